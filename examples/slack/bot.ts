@@ -36,7 +36,7 @@ await bot.initialize();
 
 const handlers = new Map([
   ["/slack", createSlackHandler(bot, triad, SLACK_STAFF.split(/[\s,]+/))],
-  ["/triad", createTriadHandler(bot, TRIAD_WEBHOOK_SECRET)],
+  ["/triad", createTriadHandler(bot, slack, TRIAD_WEBHOOK_SECRET)],
 ]);
 
 async function handleRequest(request: Request): Promise<Response> {

@@ -1,5 +1,6 @@
 /** Passes messages and clicks from Slack to Triad. Each is confirmed only when Triad has it. */
 import { hash } from "node:crypto";
+import type { SlackEvent } from "@chat-adapter/slack";
 import { type TriadClient, TriadError } from "@triad/client";
 import type { ActionEvent, Chat, Message, Thread } from "chat";
 import type { ButtonValue } from "./from-triad.ts";
@@ -55,14 +56,34 @@ async function hasJoined(triad: TriadClient, thread: Thread): Promise<boolean> {
   }
 }
 
+/** The SDK's own `text` has lost all that looks like markup, such as the stars of 20*30*40. */
+async function readText({ text = "" }: SlackEvent, { adapter }: Thread): Promise<string> {
+  const readLink = async (link: string): Promise<string> => {
+    const [target = "", ...words] = link.split("|");
+    const label = words.join("|");
+    if (target.startsWith("@"))
+      return `@${(await adapter.getUser?.(target.slice(1)))?.userName ?? target.slice(1)}`;
+    return label === "" || label === target ? target : `${label} (${target})`;
+  };
+  // Slack puts links and mentions in angle brackets, and escapes those that a person writes.
+  const pieces = text
+    .split(/<([^<>]+)>/)
+    .map((piece, i) => (i % 2 === 0 ? piece : readLink(piece)));
+  return (await Promise.all(pieces))
+    .join("")
+    .replaceAll("&lt;", "<")
+    .replaceAll("&gt;", ">")
+    .replaceAll("&amp;", "&");
+}
+
 async function submitMessage(
   triad: TriadClient,
   thread: Thread,
-  { id, text, author }: Message,
+  { id, raw, author }: Message,
 ): Promise<void> {
   const conversation = nameConversation(thread);
   const request = {
-    input: text || "(a message without text)",
+    input: (await readText(raw as SlackEvent, thread)) || "(a message without text)",
     conversation,
     user: `slack:${author.userId}`,
     replyTo: thread.id,
@@ -71,7 +92,7 @@ async function submitMessage(
   try {
     await triad.submit(request, limitTime());
   } catch (error) {
-    // Triad has this message. The SDK writes names into the text, and they may differ this time.
+    // Triad has this message. The names in its text may differ this time.
     if (!hasCode(error, "TRIAD_IDEMPOTENCY_CONFLICT")) throw error;
   }
 }

@@ -2,8 +2,10 @@
  * Posts Triad's answers and questions in their threads. Each is confirmed only when Slack has it.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
+import type { SlackAdapter } from "@chat-adapter/slack";
 import type { TaskView, WaitingView } from "@triad/client";
-import { Actions, Button, Card, CardText, type Chat, type Thread } from "chat";
+import type { Chat } from "chat";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
 
 type Question = WaitingView & { readonly task: string };
@@ -22,6 +24,10 @@ export interface ButtonValue
 }
 
 const REMEMBER_MS = 24 * 3_600_000;
+/** Slack takes one post a second in a channel. */
+const POST_PAUSE_MS = 1_000;
+/** A post may take 10 s, and must end before Triad repeats its notice after 15 s. */
+const POSTING_MS_MAX = 4_500;
 /** Slack refuses a longer row of buttons, and a longer label. */
 const BUTTONS_MAX = 25;
 const LABEL_LENGTH_MAX = 75;
@@ -31,6 +37,7 @@ const splitText = (text: string): string[] => text.match(/.{1,2900}(?:\n|$)|.{1,
 
 export function createTriadHandler(
   bot: Chat,
+  slack: SlackAdapter,
   secret: string,
 ): (request: Request) => Promise<Response> {
   const webhook = new Webhook(secret);
@@ -43,36 +50,60 @@ export function createTriadHandler(
       throw error;
     }
     const { replyTo } = notice.data;
-    const posted = `posted:${request.headers.get("webhook-id")}`;
-    if (replyTo?.startsWith("slack:") && !(await bot.getState().get(posted))) {
-      await postNotice(bot.thread(replyTo), notice);
-      await bot.getState().set(posted, true, REMEMBER_MS);
+    const posts = replyTo?.startsWith("slack:") ? listPosts(slack, replyTo, notice) : [];
+    // A repeated notice goes on after its last piece.
+    const key = `posted:${request.headers.get("webhook-id")}`;
+    let posted = (await bot.getState().get<number>(key)) ?? 0;
+    const endMs = Date.now() + POSTING_MS_MAX;
+    for (const [i, post] of posts.slice(posted).entries()) {
+      if (i > 0) await sleep(POST_PAUSE_MS);
+      if (Date.now() > endMs) return new Response(null, { status: 503 });
+      await post();
+      await bot.getState().set(key, ++posted, REMEMBER_MS);
     }
     return new Response(null, { status: 204 });
   };
 }
 
-async function postNotice(thread: Thread, { type, data }: Notice): Promise<void> {
-  if (data.question !== undefined) await thread.post(buildQuestionCard(data.question, data.user));
-  else if (type !== "task.waiting")
-    for (const markdown of splitText(data.output ?? "Sorry, I could not finish that."))
-      await thread.post({ markdown });
+function listPosts(
+  slack: SlackAdapter,
+  thread: string,
+  { type, data }: Notice,
+): (() => Promise<unknown>)[] {
+  if (data.question !== undefined) {
+    const { channel, threadTs } = slack.decodeThreadId(thread);
+    const blocks = buildQuestionBlocks(data.question, data.user);
+    const message = {
+      channel,
+      thread_ts: threadTs,
+      text: "A question waits for an answer.",
+      blocks,
+    };
+    return [() => slack.webClient.chat.postMessage(message)];
+  }
+  if (type === "task.waiting") return [];
+  const pieces = splitText(data.output ?? "Sorry, I could not finish that.");
+  return pieces.map((markdown) => () => slack.postMessage(thread, { markdown }));
 }
 
-function buildQuestionCard(asked: Question, user: string | undefined): ReturnType<typeof Card> {
+/** The SDK's cards are markup. A person must approve exactly the arguments that the call has. */
+function buildQuestionBlocks(asked: Question, user: string | undefined): { type: string }[] {
+  const plain = (text: string) => ({ type: "plain_text", text, emoji: false });
   const { task, step, member, n, questionId, answeredBy, choices = [] } = asked;
   const onlyFor = answeredBy === "user" ? user : undefined;
   const buttons = choices.map((choice, index) => {
     const value: ButtonValue = { task, step, member, n, questionId, choice, onlyFor };
-    return Button({
-      id: `choice-${index}`,
-      label: choice.slice(0, LABEL_LENGTH_MAX),
+    return {
+      type: "button",
+      action_id: `choice-${index}`,
+      text: plain(choice.slice(0, LABEL_LENGTH_MAX)),
       value: JSON.stringify(value),
-    });
+    };
   });
   const rows = Map.groupBy(buttons, (_, index) => Math.floor(index / BUTTONS_MAX)).values();
   const texts = splitText(asked.question ?? "The staff must check something in the dashboard.");
-  return Card({
-    children: [...texts.map((text) => CardText(text)), ...rows.map((row) => Actions(row))],
-  });
+  return [
+    ...texts.map((text) => ({ type: "section", text: plain(text) })),
+    ...rows.map((elements) => ({ type: "actions", elements })),
+  ];
 }

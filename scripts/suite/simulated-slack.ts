@@ -12,6 +12,8 @@ const CHANNEL = "C1";
 export interface Post {
   readonly thread: string;
   readonly text: string;
+  /** As JSON. */
+  readonly blocks: string;
   readonly buttons: readonly { readonly text: { readonly text: string } }[];
 }
 
@@ -63,7 +65,12 @@ export class SimulatedSlack implements AsyncDisposable {
           return { ok: false, error: "service_unavailable" };
         }
         const rows: readonly { readonly elements?: Post["buttons"] }[] = JSON.parse(blocks);
-        this.posts.push({ thread, text, buttons: rows.flatMap(({ elements = [] }) => elements) });
+        this.posts.push({
+          thread,
+          text,
+          blocks,
+          buttons: rows.flatMap(({ elements = [] }) => elements),
+        });
         return { ok: true, channel: CHANNEL, ts: `9.${this.posts.length}` };
       }
       default:

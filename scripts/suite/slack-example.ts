@@ -55,6 +55,8 @@ function simulateModel({ messages = [], tools = [] }: ModelQuestion): ModelReply
   if (role === "tool") return { text: String(content) };
   if (tools.some((tool) => tool.function.name === "refund"))
     return { calls: [{ name: "refund", input: { order: 7 } }] };
+  if (String(content).includes("Repeat"))
+    return { text: `${content}\n${"A line.\n".repeat(500)}The end.` };
   const number = /question (\d+)/.exec(JSON.stringify(content))?.[1];
   if (number !== undefined) return { text: `answer ${number}` };
   return { calls: [{ name: "ask_cashier", input: { input: "Refund order 7." } }] };
@@ -112,6 +114,9 @@ async function runExample(root: string, folder: string, checks: Checks): Promise
   await checks.check("only the staff approves, and the refund is paid once", () =>
     checkRefund(world),
   );
+  await checks.check("words stay as they are, and a long answer comes once", () =>
+    checkWords(world),
+  );
   await checks.check("requests without a signature are refused", async () => {
     for (const path of ["/slack", "/triad"])
       assert.equal((await fetch(bot.url + path, { method: "POST", body: "{}" })).status, 401);
@@ -166,6 +171,7 @@ async function checkRefund(world: World): Promise<void> {
   const card = await eventually("the buttons are posted", () =>
     slack.posts.find(({ buttons }) => buttons.length > 0),
   );
+  assert.doesNotMatch(card.blocks, /mrkdwn/);
   const approve = (user: string) =>
     eventually("the click is confirmed", () => slack.click(card, "yes", user));
   await approve("UCUSTOMER");
@@ -184,4 +190,18 @@ async function checkRefund(world: World): Promise<void> {
   );
   assert.equal(typeof payments[0], "string");
   assert.deepEqual(payments, [payments[0], payments[0]]);
+}
+
+async function checkWords({ slack }: World): Promise<void> {
+  const thread = "4.0";
+  const text = "Repeat 2*3*4 &lt; _x_ at <https://shop.example/7|the shop>";
+  const listPosts = () => slack.posts.filter((post) => post.thread === thread);
+  const { refusals } = slack;
+  slack.refusedText = "The end.";
+  await sendTwice(slack, { thread, ts: thread, text, mentionsBot: true });
+  await eventually("the second piece is refused", () => slack.refusals > refusals);
+  slack.refusedText = undefined;
+  await eventually("the answer has ended", () => listPosts().at(-1)?.text.includes("The end."));
+  assert.equal(listPosts().length, 2);
+  assert.ok(listPosts()[0]?.text.includes("2*3*4 < _x_ at the shop (https://shop.example/7)"));
 }
