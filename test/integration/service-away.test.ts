@@ -30,6 +30,14 @@ test("a wait for a model is shown everywhere, and outlasts a restart", async () 
   const { stdout } = await cluster.cli(["status", "--data-dir", cluster.dataDir]);
   expect(stdout).toMatch(/SERVICE AWAY.*\n.*#simulated +1 .*status 502/);
 
+  model.awayStatus = 401;
+  await expect
+    .poll(async () => (await get("/metrics")).text)
+    .toContain('triad_tasks_waiting{for="operator"} 1');
+  const refused = await cluster.cli(["status", "--data-dir", cluster.dataDir]);
+  expect(refused.stdout).toMatch(/status 401.*access to .* is refused/s);
+  expect((await get("/v1/usage?by=model")).text).toContain("simulated (control)");
+
   const messages = [{ id: "m", role: "user", parts: [{ type: "text", text: "My hat." }] }];
   const page = await fetch(`${cluster.info.http[0]}/v1/chat`, {
     method: "POST",

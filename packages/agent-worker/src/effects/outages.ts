@@ -4,7 +4,7 @@
  */
 import { type Dispatch, isStoreOutage, limits, messageOf, type Outage } from "@triad/protocol";
 import type { Suspicion } from "@triad/protocol/internal";
-import { countStrikes, isRequestsFault } from "../core/failures/fault.ts";
+import { addControl, isRequestsFault } from "../core/failures/fault.ts";
 import { callMarks } from "./call-marks.ts";
 
 interface MarkedOutage extends Omit<Outage, "reason" | "waitMs"> {
@@ -79,7 +79,12 @@ export class OutageWaits {
     const suspicions =
       this.past === undefined || settled.has(this.past) ? [] : this.past.suspicions;
     return (
-      suspicions?.find((one) => one.service === service) ?? { service, strikes: 0, paidUsd: 0 }
+      suspicions?.find((one) => one.service === service) ?? {
+        service,
+        strikes: 0,
+        isOverload: false,
+        paidUsd: 0,
+      }
     );
   }
 
@@ -112,10 +117,9 @@ export class OutageWaits {
     if (!this.hasControls) return wait;
     if (strike === undefined) return { ...wait, suspicions };
 
-    const past = this.findSuspicion(services[0] as string);
-    const strikes = countStrikes(past.strikes, "answered");
-    return isRequestsFault(strikes, strike)
+    const suspicion = addControl(this.findSuspicion(services[0] as string), "answered", strike);
+    return isRequestsFault(suspicion.strikes, strike)
       ? undefined
-      : { ...wait, suspicions: [{ ...past, strikes }] };
+      : { ...wait, suspicions: [suspicion] };
   }
 }

@@ -50,7 +50,7 @@ export async function askModels<T, Cut = never>(
           await model.control();
           break;
         case "blame":
-          ports.warn(`the model answers other requests, but not this one: ${model.error?.message}`);
+          ports.log(`the model answers other requests, but not this one: ${model.error?.message}`);
           await model.blame();
           break;
         case "shorten":

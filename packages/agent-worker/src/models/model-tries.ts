@@ -144,7 +144,7 @@ export class ModelTries<T, Cut> implements ModelState {
   }
 
   get strikes(): number {
-    return this.suspect.strikes;
+    return this.suspect.suspicion.strikes;
   }
 
   get isBlamed(): boolean {
@@ -225,6 +225,7 @@ export class ModelTries<T, Cut> implements ModelState {
   async control(): Promise<void> {
     const last = this.tries.at(-1) as FailedTry;
     const control = await this.suspect.control(
+      last.failure,
       this.model.declared ?? this.service,
       this.controlPorts,
     );

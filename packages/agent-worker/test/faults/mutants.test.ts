@@ -25,10 +25,10 @@ const RULES: readonly Mutant[] = [
     replace: "if (false)",
   },
   {
-    name: "a failed control clears a request",
+    name: "a request is blamed only if that can't be chance",
     file: `${SOURCE}/core/failures/fault.ts`,
-    find: "before + 1 : 0",
-    replace: "before + 1 : before + 1",
+    find: "return strikes >= STRIKES_TO_BLAME",
+    replace: "return strikes >= 1",
   },
   {
     name: "an unknown error is awaited",

@@ -164,7 +164,7 @@ test.each([
   [400, "Your credit balance is too low."],
   [429, "Request too large: too many tokens."],
 ])("the lasting refusal %i %j takes at most eight requests", async (status, words) => {
-  const { chat, requests } = openDesk(() => refuse(status, words));
+  const { chat, requests } = openDesk(() => refuse(status, words), { defaults: "0.6" });
   for (let n = 0; n < 6; n++) await chat.say("Hello");
   const { error } = await chat.say("Read.", {
     files: { "a.txt": "a", "b.txt": "b", "c.txt": "c" },

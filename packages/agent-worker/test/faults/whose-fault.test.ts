@@ -79,7 +79,7 @@ test("a request that always fails ends within minutes, pauses others once, and i
 });
 
 test.each([
-  [{ defaults: "0.7" }, 401, "completed"],
+  [NEWEST, 401, "completed"],
   [{ defaults: "0.6" }, 401, "failed"],
   [{ defaults: "0.6" }, 404, "failed"],
   [{ defaults: "0.6" }, 424, "completed"],
@@ -151,10 +151,15 @@ describe("a large request", () => {
   });
 
   test("outwaits twenty minutes of a rate limit that lets only small ones pass", async () => {
+    // One other error among them does not add to their strikes.
+    let refusals = 0;
     const { chat } = await openChat((text, minutes) =>
-      text.length > page.length && minutes < 20 ? refuse(429) : `${/A-7/.exec(text)}`,
+      text.length > page.length && minutes < 20
+        ? refuse(++refusals === 20 ? 500 : 429)
+        : `${/A-7/.exec(text)}`,
     );
     expect((await chat.say(page.repeat(3))).output).toBe("A-7");
+    expect(refusals).toBeGreaterThan(40);
   });
 });
 
@@ -215,7 +220,7 @@ test.each([
     }),
   ];
   const chat = testConversation(
-    defineTeam({ ...NEWEST, name: "desk", model: provider("gpt-4.1"), agents }),
+    defineTeam({ defaults: NEWEST_DEFAULTS, name: "desk", model: provider("gpt-4.1"), agents }),
   );
   await chat.say("A pot.");
   expect((await chat.say("Another.")).output).toBe("Found.");

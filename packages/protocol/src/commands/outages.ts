@@ -20,7 +20,13 @@ export const serviceSchema = text(SERVICE_LENGTH_MAX);
  */
 export const STRIKES_TO_BLAME = 8;
 
-const suspicion = z.object({ service: serviceSchema, strikes: whole, paidUsd: z.number().min(0) });
+const suspicion = z.object({
+  service: serviceSchema,
+  strikes: whole,
+  /** Of the last strike. */
+  isOverload: z.boolean(),
+  paidUsd: z.number().min(0),
+});
 /** The failures of a request since its last failed control, and their cost. From feature level 6. */
 export interface Suspicion extends Shape<typeof suspicion> {}
 

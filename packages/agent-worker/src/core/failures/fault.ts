@@ -2,7 +2,7 @@
  * The part of the policy that says whose fault a failure is. A control is another request to the
  * same service with the same key. A strike is a failure whose control was answered. Pure.
  */
-import { STRIKES_TO_BLAME } from "@triad/protocol/internal";
+import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "./classify.ts";
 
 export type ControlResult = "answered" | "failed";
@@ -12,9 +12,16 @@ const OVERLOAD_STRIKES_TO_BLAME = 2 * STRIKES_TO_BLAME;
 /** After so long a pause that the service has asked for, fewer strikes are needed. */
 const LONG_PAUSE_MS = 20_000;
 
-/** One failed control shows that others fail too, so the count begins anew. */
-export function countStrikes(before: number, control: ControlResult): number {
-  return control === "answered" ? before + 1 : 0;
+/** A failed control shows that others fail too, so the count begins anew. */
+export function addControl(
+  before: Suspicion,
+  control: ControlResult,
+  { isOverload = false }: Pick<Failure, "isOverload">,
+): Suspicion {
+  if (control === "failed") return { ...before, strikes: 0, paidUsd: 0 };
+  // A long wait for a rate limit must not let one other error end the task.
+  const strikes = before.isOverload && !isOverload ? 1 : before.strikes + 1;
+  return { ...before, strikes, isOverload };
 }
 
 /** @param isLarge under a shared limit of tokens, it may be unlucky for any length of time */
