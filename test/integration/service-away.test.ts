@@ -36,7 +36,7 @@ test("a wait for a model is shown everywhere, and outlasts a restart", async () 
     .toContain('triad_tasks_waiting{for="operator"} 1');
   const refused = await cluster.cli(["status", "--data-dir", cluster.dataDir]);
   expect(refused.stdout).toMatch(/status 401.*access to .* is refused/s);
-  expect((await get("/v1/usage?by=model")).text).toContain("simulated (control)");
+  expect((await get("/v1/usage")).text).toContain("simulated (control)");
 
   const messages = [{ id: "m", role: "user", parts: [{ type: "text", text: "My hat." }] }];
   const page = await fetch(`${cluster.info.http[0]}/v1/chat`, {

@@ -34,7 +34,11 @@ const schedules = fc.record({
   flaky: fc.option(fc.record({ fault: anyFault, seed: fc.nat() }), { nil: undefined, freq: 2 }),
   mcp: fc.tuple(
     disturbance(fc.constantFrom("no list"), 3, 10),
-    disturbance(fc.constantFrom(424, 429, 500, 502, 503, "unreachable"), OUTAGE_REQUESTS_MAX, 10),
+    disturbance(
+      fc.constantFrom<Disturbance["fault"]>(424, 429, 500, 502, 503, "unreachable"),
+      OUTAGE_REQUESTS_MAX,
+      10,
+    ),
   ),
   files: fc.tuple(disturbance(fc.constantFrom("unreachable"), OUTAGE_REQUESTS_MAX, 2)),
 });
