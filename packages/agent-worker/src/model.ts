@@ -3,7 +3,11 @@
  * because the log stores them and the scripts of tests get them.
  */
 
-import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
+import type {
+  LanguageModelV4,
+  LanguageModelV4CallOptions,
+  LanguageModelV4StreamPart,
+} from "@ai-sdk/provider";
 import { type Json, TriadError } from "@triad/protocol";
 import type { ModelSettings, ToolChoice } from "./authoring/instructed-agent.ts";
 import type { EarlierRounds } from "./compat/tool-round.ts";
@@ -92,6 +96,8 @@ export interface Asked {
   readonly onText?: ((piece: string) => void) | undefined;
   /** Gets the thoughts that come before the text, while they arrive. */
   readonly onThought?: ((piece: string) => void) | undefined;
+  /** Gets each part of a stream as the model has sent it. */
+  readonly onPart?: ((part: LanguageModelV4StreamPart) => void) | undefined;
   /**
    * Called with each piece of a stream that the model has written: text, a thought, or a part of a
    * call.

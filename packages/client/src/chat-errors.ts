@@ -43,7 +43,7 @@ function maskStream(mask: Mask): TransformStream<Uint8Array, Uint8Array<ArrayBuf
 }
 
 /** For a chunk of a stream, and for a part of a message. */
-function maskPart(part: Fields, mask: Mask): Fields {
+export function maskPart(part: Fields, mask: Mask): Fields {
   if (part["type"] === "abort") return maskField(part, "reason", mask);
   if (part["type"] === "data-agent") return { ...part, data: maskCalledAgent(part["data"], mask) };
   return maskField(part, "errorText", mask);

@@ -1,7 +1,13 @@
 /** `client.chats`: the chats that Triad stores for pages. */
-import type { Json } from "@triad/protocol/words";
+import { type Json, TriadError } from "@triad/protocol/words";
 import { pathPart, queryOf } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
+import {
+  type ChatStream,
+  type ResumeChatOptions,
+  resumeChat,
+  toUserHeader,
+} from "./stream-chat.ts";
 
 export interface ChatView {
   readonly id: string;
@@ -62,6 +68,9 @@ export interface ChatOptions {
   readonly signal?: AbortSignal;
 }
 
+/** A deletion waits this long for the undo of the tasks that it cancels. */
+const UNDO_MS = 30_000;
+
 export class Chats {
   readonly #requests: RequestSender;
 
@@ -119,13 +128,38 @@ export class Chats {
     );
   }
 
-  /** Cancels what runs, and removes all branches with their tasks and files. */
-  async remove(id: string, { user, ...call }: ChatOptions = {}): Promise<void> {
-    await this.#requests.json<ChatView>(
-      "DELETE",
-      `/v1/chat/${pathPart(id)}${queryOf({ user })}`,
-      ["id"],
-      call,
-    );
+  /**
+   * An answer of `client.streamChat` again, from its beginning. Nothing runs twice. Undefined if
+   * Triad does not have it.
+   */
+  resume(id: string, options: ResumeChatOptions = {}): Promise<ChatStream | undefined> {
+    return resumeChat(this.#requests, id, options);
+  }
+
+  /** Cancels the chat's answer, if one runs or waits. */
+  async stop(id: string, { user, ...call }: ChatOptions = {}): Promise<void> {
+    const sent = { headers: toUserHeader(user), body: {}, ...call };
+    try {
+      await this.#requests.open(`/v1/chat/${pathPart(id)}/stop`, sent, "POST");
+    } catch (error) {
+      if (!(error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND")) throw error;
+    }
+  }
+
+  /**
+   * Cancels what runs, and removes all branches with their tasks and files. With `ifExists`, a chat
+   * that Triad does not have is no error.
+   */
+  async remove(
+    id: string,
+    { user, ifExists, ...call }: ChatOptions & { readonly ifExists?: boolean } = {},
+  ): Promise<void> {
+    const path = `/v1/chat/${pathPart(id)}${queryOf({ user })}`;
+    try {
+      await this.#requests.json<ChatView>("DELETE", path, ["id"], { heldMs: UNDO_MS, ...call });
+    } catch (error) {
+      const isAbsent = error instanceof TriadError && error.code === "TRIAD_CHAT_NOT_FOUND";
+      if (!(isAbsent && ifExists)) throw error;
+    }
   }
 }

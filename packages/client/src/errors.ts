@@ -67,7 +67,10 @@ function errorPart(
  * coordinator that is down. Other statuses are final.
  */
 export function refusalOf(status: number, headers: Headers, text: string, url: string): Refusal {
-  const body = errorPart(parsed(text));
+  // The routes of chat pages send a plain text.
+  const code = headers.get("triad-error-code");
+  const plain = code === null ? undefined : { code, message: text, retryable: status === 503 };
+  const body = errorPart(parsed(text)) ?? plain;
   const byStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {
     const message = `${url} answered ${status} without a Triad error; is a coordinator at that address?`;

@@ -4,3 +4,17 @@ export interface ShowOptions {
   /** The part is not stored. A page gets it only in `onData`, and only while the step runs. */
   readonly transient?: boolean;
 }
+
+/** A `UIMessageChunk` of the AI SDK. */
+export interface PageChunk {
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** A `UIMessageStreamWriter` of the AI SDK, of any version and for any type of message. */
+export interface PageWriter {
+  write(chunk: PageChunk): void;
+  /** What the stream has after the step's end is lost. So let the tool wait for that stream. */
+  merge(stream: ReadableStream<PageChunk>): void;
+  onError: ((error: unknown) => void) | undefined;
+}

@@ -22,7 +22,7 @@ import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
 import type { McpServer } from "./mcp-server.ts";
-import type { ShowOptions } from "./show-options.ts";
+import type { PageWriter, ShowOptions } from "./show-options.ts";
 
 export type { Recalled };
 
@@ -578,6 +578,8 @@ export interface Turn extends TurnFiles {
    * may call this too.
    */
   show(name: string, data: unknown, options?: ShowOptions): void;
+  /** For tools that take a `UIMessageStreamWriter`. Data goes to `show`, and text to `emit`. */
+  readonly writer: PageWriter;
 
   handoff(options: HandoffOptions): HandoffResult;
   finish(options?: ResultOptions): FinishResult;

@@ -23,6 +23,7 @@ import { isToolSearch } from "../tools/tool-search.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
+import { noteDynamicCalls, watchProviderCalls } from "./shown-calls.ts";
 import { SmallerRequests } from "./smaller-requests.ts";
 
 /** What is recorded beside the response. The names of the fields are stored. */
@@ -159,10 +160,14 @@ async function createOrder(
     isReduced: (plan.less?.events.length ?? 0) > 0,
     isLast: isSummary || plan.isLast === true,
     onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
+    onPart:
+      dispatch.hasPage &&
+      watchProviderCalls((part) => generation.emit(`${JSON.stringify(part)}\n`, "parts")),
     recorded: { ...plan, ...about, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
     annotate: ({ text, toolCalls }) => ({
       ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
+      ...noteDynamicCalls(toolCalls, tools),
       ...(activeTools &&
         toolCalls.some(({ name }) => isToolSearch(tools[name])) && { searchable: activeTools }),
     }),

@@ -24,3 +24,34 @@ export class EmittedText {
     return "";
   }
 }
+
+/** In UTF-16 units. */
+const BURST_LENGTH = 4 * limits.BODY_BYTES_MAX;
+const LENGTH_PER_MS = 8_000;
+
+/**
+ * Transient data has no total, because nobody keeps it: an editor may get its whole draft after each
+ * token. Only what piles up on its way out is limited.
+ */
+export class EmittedParts {
+  private backlog = 0;
+  private lastAtMs = performance.now();
+  private hasWarned = false;
+
+  /** Returns the part's line, or nothing. */
+  take(line: string, log: () => Logger): string {
+    const nowMs = performance.now();
+    this.backlog = Math.max(0, this.backlog - (nowMs - this.lastAtMs) * LENGTH_PER_MS);
+    this.lastAtMs = nowMs;
+    if (this.backlog + line.length <= BURST_LENGTH) {
+      this.backlog += line.length;
+      return line;
+    }
+    if (!this.hasWarned)
+      log().warn(
+        `the step shows more than ${LENGTH_PER_MS * 1000} characters of transient data a second; some parts are dropped`,
+      );
+    this.hasWarned = true;
+    return "";
+  }
+}

@@ -16,7 +16,7 @@ import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { LiveChannel } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import { asJson } from "../tools/json-value.ts";
-import { EmittedText } from "./emitted-text.ts";
+import { EmittedParts, EmittedText } from "./emitted-text.ts";
 
 interface Ports {
   readonly dispatch: Dispatch;
@@ -36,7 +36,7 @@ const TAKEN = ["file", "agent"];
 
 export class LiveOutput {
   private readonly ports: Ports;
-  private readonly emitted: Partial<Record<LiveChannel, EmittedText>> = {};
+  private readonly emitted: Partial<Record<LiveChannel, EmittedText | EmittedParts>> = {};
 
   constructor(ports: Ports) {
     this.ports = ports;
@@ -45,7 +45,7 @@ export class LiveOutput {
   emit(delta: string, event: LiveChannel = "delta"): void {
     const { definition, dispatch, isOver, log, send } = this.ports;
     if (isOver() || (event !== "parts" && holdsText(definition, dispatch))) return;
-    this.emitted[event] ??= new EmittedText();
+    this.emitted[event] ??= event === "parts" ? new EmittedParts() : new EmittedText();
     const text = this.emitted[event].take(delta, log);
     if (text !== "") send(text, event);
   }

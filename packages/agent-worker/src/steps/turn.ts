@@ -8,6 +8,7 @@ import type { LanguageModelV4 } from "@ai-sdk/provider";
 import {
   type FactsDelta,
   type FileView,
+  getDefaults,
   type Json,
   limits,
   type RuntimeContext,
@@ -15,7 +16,6 @@ import {
   type TranscriptEvent,
   type ViewReport,
 } from "@triad/protocol";
-import { getDefaults } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
@@ -59,6 +59,7 @@ import { fetchLessons } from "./fetch-lessons.ts";
 import { loadMemberAnswers } from "./joined-answers.ts";
 import { createChoiceSchema } from "./judge-choice.ts";
 import { LiveOutput } from "./live-output.ts";
+import { createPageWriter } from "./page-writer.ts";
 import { StepFiles } from "./step-files.ts";
 import { waitForStore } from "./store-wait.ts";
 import { TurnBase } from "./turn-base.ts";
@@ -77,6 +78,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private viewMade: TurnView | undefined;
   private workspaceMade: StepWorkspace | undefined;
   private serversMade: TurnServers | undefined;
+  private writerMade: Turn["writer"] | undefined;
   private liveMade: LiveOutput | undefined;
   private readonly loop: TurnLoop | undefined;
 
@@ -412,6 +414,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   show(name: string, data: unknown, options: ShowOptions = {}): void {
     this.live.show(name, data, options);
+  }
+
+  get writer(): Turn["writer"] {
+    this.writerMade ??= createPageWriter(this);
+    return this.writerMade;
   }
 
   /** @param handsOff what the step has returned */

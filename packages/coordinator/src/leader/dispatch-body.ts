@@ -8,6 +8,7 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import { leftOf, tightestBudget } from "../rules/state/accounts/budget.ts";
+import { listEarlierMessages } from "../rules/state/conversations/imported-checks.ts";
 import { getPinnedView, type PinnedView } from "../rules/state/conversations/pinned-view.ts";
 import { hasOthersAnswer, userFactsAt } from "../rules/state/conversations/user-facts.ts";
 import { heardInput } from "../rules/state/records/input-records.ts";
@@ -120,9 +121,12 @@ function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBo
 
 function buildCheckFields(
   task: TaskRecord,
-  { observations, facts, history = [] }: InputRecord,
+  input: InputRecord,
 ): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
-  if (isInCheck(task)) return { check: { openedAt: task.openedAt, observations, facts, history } };
+  if (isInCheck(task))
+    return {
+      check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
+    };
   const checkedFor = task.check?.passedFor;
   // Only an agent's first step asks.
   const isFirst = task.rounds === undefined || task.handoffs > 0;

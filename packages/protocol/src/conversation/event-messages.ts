@@ -44,11 +44,14 @@ export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] 
       ...(stored ?? []),
       { role: "triad", by, parts: [{ type, how: classifyEnd(text), text }] },
     ];
-  if (stored !== undefined) return stored;
+  // Of a user's message, only the files with an address are stored so.
+  const linked = stored?.[0]?.role === "user" ? stored[0].parts : [];
+  if (stored !== undefined && linked.length === 0) return stored;
   if (by === CLUSTER_VOICE) return [{ role: "triad", by, parts: [{ type: "note", text }] }];
   const parts: MessagePart[] = [
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...files.map((file) => ({ type: "file", mediaType: file.type, file }) as const),
+    ...linked,
   ];
   const isOfUser = by === "user" && type !== "step";
   return parts.length === 0

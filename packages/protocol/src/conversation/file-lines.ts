@@ -5,6 +5,7 @@
 import type { FileView } from "../api/api-types.ts";
 import { isFile } from "../tasks/file.ts";
 import { parsedJson } from "../text/json-beginning.ts";
+import type { FilePart } from "./message.ts";
 
 const TAG = "<triad-file>";
 const LINE = /(<triad-file>[^<]*<\/triad-file>)/;
@@ -15,6 +16,15 @@ export function fileLine({ name, type, bytes, id }: FileView): string {
 
 export function withFileLines(text: string, files: readonly FileView[] = []): string {
   return files.length === 0 ? text : [text, ...files.map(fileLine)].join("\n");
+}
+
+/** For the files that have only an address. The worker's linked-files.ts reads these lines. */
+export function createLinkLines(files: readonly FilePart[]): string {
+  return files
+    .filter(({ url }) => url !== undefined)
+    .map(({ url, mediaType, filename }) => JSON.stringify({ url, mediaType, filename }))
+    .map((link) => `${TAG}${link.replaceAll("<", "\\u003c")}</triad-file>\n`)
+    .join("");
 }
 
 /** The text in pieces, with each file after its line. */

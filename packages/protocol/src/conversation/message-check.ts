@@ -3,7 +3,12 @@
  * conversation. From feature level 4.
  */
 import { z } from "zod";
-import { FILES_MAX, INLINE_BODY_BYTES_MAX, OBSERVATIONS_MAX } from "../limits.ts";
+import {
+  CHAT_IMPORT_CHECKS_MAX,
+  FILES_MAX,
+  INLINE_BODY_BYTES_MAX,
+  OBSERVATIONS_MAX,
+} from "../limits.ts";
 import { observationSchema } from "../tasks/task.ts";
 import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
@@ -12,8 +17,11 @@ import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wi
  */
 export const CHECK_STEP = 0;
 
+/** From feature level 6, a check gets imported messages as further observations. */
+const PLACES_MAX = OBSERVATIONS_MAX + CHAT_IMPORT_CHECKS_MAX;
+
 const earlierMessage = z.object({
-  observation: whole.max(OBSERVATIONS_MAX),
+  observation: whole.max(PLACES_MAX),
   files: list(whole.max(FILES_MAX), FILES_MAX),
 });
 /**
@@ -22,24 +30,24 @@ const earlierMessage = z.object({
  */
 export interface EarlierMessage extends Shape<typeof earlierMessage> {}
 
-export const earlierMessagesSchema = list(earlierMessage, OBSERVATIONS_MAX);
+export const earlierMessagesSchema = list(earlierMessage, PLACES_MAX);
 
 /** Places in the request's `observations`. */
-export const droppedSchema = list(whole.max(OBSERVATIONS_MAX), OBSERVATIONS_MAX);
+export const droppedSchema = list(whole.max(PLACES_MAX), PLACES_MAX);
 
 /** Without `observation`, it is the task's own message. */
 export const rewrittenSchema = list(
   z.object({
-    observation: optional(whole.max(OBSERVATIONS_MAX)),
+    observation: optional(whole.max(PLACES_MAX)),
     text: text(INLINE_BODY_BYTES_MAX),
   }),
-  OBSERVATIONS_MAX + 1,
+  PLACES_MAX + 1,
 );
 export type Rewritten = readonly { readonly observation?: number; readonly text: string }[];
 
 export const checkSchema = z.object({
   openedAt: whole,
-  observations: list(observationSchema, OBSERVATIONS_MAX),
+  observations: list(observationSchema, PLACES_MAX),
   facts: factsDeltaSchema,
   history: earlierMessagesSchema,
 });

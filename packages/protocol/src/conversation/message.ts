@@ -37,6 +37,9 @@ export interface FilePart extends FromProvider {
   readonly file?: FileReference;
   /** Base64, in place of `file`, if a model's file could not be stored. */
   readonly data?: string;
+  /** In place of `file`, if a user's file is in the store of an application. */
+  readonly url?: string;
+  readonly filename?: string;
 }
 
 export interface CallPart extends FromProvider {

@@ -9,7 +9,7 @@
  * - M3: Nobody but Triad can write the tag of a note.
  */
 import { CLUSTER_VOICE, type DecodedEvent } from "./event-messages.ts";
-import { withFileLines } from "./file-lines.ts";
+import { createLinkLines, withFileLines } from "./file-lines.ts";
 import { applyOmissions, findOmissions, type LeftOutReader } from "./left-out.ts";
 import {
   type ConversationMessage,
@@ -266,7 +266,8 @@ function renderPlainEvent(
     const files = findParts(messages, "file").flatMap(({ file }) => file ?? []);
     const spokenMessage: PromptMessage = {
       role: "user",
-      content: withFileLines(escapeNoteTags(text), files),
+      content:
+        createLinkLines(findParts(messages, "file")) + withFileLines(escapeNoteTags(text), files),
     };
     if (type === "opened" && task === reader.called)
       return [

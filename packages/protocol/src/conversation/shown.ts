@@ -2,6 +2,7 @@
 
 import type { DataPart } from "../api/parts.ts";
 import type { Json } from "../text/json.ts";
+import type { MessagePart } from "./message.ts";
 
 /** What a page gets beside an agent's text and tool calls. */
 export interface Show {
@@ -22,6 +23,12 @@ export type RecordedData = ShownData & { readonly after: number };
 /** One line of the `parts` of live events. */
 export type LivePart =
   | (ShownData & { readonly type: "data" })
+  /** A provider has run a tool of its own. `toolCall` is the provider's id. */
+  | {
+      readonly type: "providerCall";
+      readonly toolCall: string;
+      readonly parts: readonly MessagePart[];
+    }
   | { readonly type: "progress"; readonly toolCall: string; readonly output: Json };
 
 /** Between two thoughts of one answer. */

@@ -79,10 +79,11 @@ function isPlain({
   facts,
   observations,
   hasPage,
+  imported,
 }: OpenTask): boolean {
   const isAddressed =
     [to, startAt, startInMs].some((field) => field !== undefined) || whenBusy === "interrupt";
   // A chat's server sends facts with each message, because it can't tell which is an answer.
   const setsFacts = Object.keys(facts).length > 0 && hasPage !== true;
-  return !isAddressed && !setsFacts && observations.length === 0;
+  return !isAddressed && !setsFacts && observations.length === 0 && imported === undefined;
 }

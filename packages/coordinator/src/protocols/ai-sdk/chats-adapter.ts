@@ -25,6 +25,7 @@ import type { ChatRecord, ListedChat } from "../../rules/state/records/chat-reco
 import { keys } from "../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { readChatHeaders } from "../chats/chat-request.ts";
+import { waitsForStaff } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import { addressFiles, verifyGrant } from "./file-address.ts";
 import { readMessagePage } from "./opened-chat.ts";
@@ -163,7 +164,8 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
 async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
   const query = read(openQuery, request.query, "query");
   const chat = getStoredChat(ports, request, query);
-  if (chat.found().version === query.since) await waitForChange(ports, chat, query.since, signal);
+  if (chat.found().version === query.since)
+    await waitUntil(ports, () => chat.record()?.version !== query.since, signal);
   const record = chat.found();
   const page = await readMessagePage(ports, chat, record, {
     ...query,
@@ -178,21 +180,17 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
   return { ...toChatView(record), ...page };
 }
 
-/** Resolves when the chat has another version, or after FOLLOW_MS. */
-async function waitForChange(
+/** Resolves when the state fulfils the condition, or after FOLLOW_MS. */
+async function waitUntil(
   { onApplied, clock }: AdapterPorts,
-  chat: StoredChat,
-  version: number,
+  holds: () => boolean,
   signal: AbortSignal,
 ): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const end = (): void => resolve();
-  const stops = [
-    onApplied(() => chat.record()?.version !== version && end()),
-    clock.schedule(FOLLOW_MS, end),
-  ];
+  const stops = [onApplied(() => holds() && end()), clock.schedule(FOLLOW_MS, end)];
   signal.addEventListener("abort", end, { once: true });
-  if (!signal.aborted) await promise;
+  if (!signal.aborted && !holds()) await promise;
   for (const stop of stops) stop();
 }
 
@@ -210,19 +208,31 @@ async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
   return toChatView(chat.found());
 }
 
-async function removeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
-  const { commands, files } = ports;
+async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
+  const { state, commands, files } = ports;
   const { who } = request.caller;
   const chat = getStoredChat(ports, request);
   const conversation = chat.found().branches[0]?.conversation ?? "";
   const pace = new Pace();
+  const cancelled: string[] = [];
   // The newest first, so that no queued task begins.
   for (const task of chat.tasks()) {
-    if (task.phase !== "ended") await commands.cancel(task.id, who);
+    if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
     if (pace.took()) await pace.rest();
   }
   const { deletedChatKeepsSignals } = getDefaults(ports.state.team());
   const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
+  const listUndoing = () =>
+    cancelled.flatMap((id) => state.task(id) ?? []).filter(({ phase }) => phase !== "ended");
+  await waitUntil(ports, () => listUndoing().every((task) => waitsForStaff(state, task)), signal);
+  const [undoing] = listUndoing();
+  // Without its records, nobody could finish the undo.
+  if (undoing !== undefined)
+    throw new TriadError(
+      "TRIAD_CONVERSATION_BUSY",
+      "The chat is stopped, and its work is still being undone. Delete it again later.",
+      { task: undoing.id },
+    );
   await files.garbage.after(conversation, () => commands.forget(conversation, who, scope));
   return { id: chat.id };
 }

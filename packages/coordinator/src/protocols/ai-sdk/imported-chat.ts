@@ -13,6 +13,8 @@ import {
   truncateText,
   utf8Length,
 } from "@triad/protocol";
+import { encodeLinkedFiles, isLinkedFile } from "../../rules/state/conversations/linked-files.ts";
+import { digestMessage } from "./message-digest.ts";
 import type { SentMessage } from "./ui-messages.ts";
 
 type Part = SentMessage["parts"][number];
@@ -26,15 +28,63 @@ const REPLACED =
 
 const countBytes = (value: unknown): number => utf8Length(JSON.stringify(value));
 
-export function importMessages(messages: readonly SentMessage[]): readonly ImportedMessage[] {
+/** In bytes, for each text and value: in what the page shows, and in what the model gets. */
+interface Sizes {
+  readonly shown: number;
+  readonly heard: number;
+}
+
+/** Large values are cut further and further, before any message is left out. */
+const SIZES: readonly Sizes[] = [
+  { shown: Number.POSITIVE_INFINITY, heard: VALUE_BYTES_MAX },
+  { shown: VALUE_BYTES_MAX, heard: VALUE_BYTES_MAX },
+  { shown: 4_000, heard: VALUE_BYTES_MAX },
+  { shown: 4_000, heard: 4_000 },
+];
+
+interface ImportOptions {
+  /** A route sends the messages again with each request, and a page may have written them. */
+  readonly isFromRoute?: boolean;
+  /** How many messages of the user are taken. */
+  readonly userMessagesMax?: number | undefined;
+}
+
+function takeNewest(
+  messages: readonly SentMessage[],
+  sizes: Sizes,
+  options: ImportOptions,
+): readonly ImportedMessage[] {
+  const { isFromRoute = false, userMessagesMax = Number.POSITIVE_INFINITY } = options;
   const kept: ImportedMessage[] = [];
-  let [bytes, events] = [0, 0];
+  let [bytes, events, ofUser] = [0, 0, 0];
   for (const message of messages.toReversed()) {
-    const imported = importMessage(message);
+    let imported = importMessage(message, sizes, isFromRoute);
+    const isHuge =
+      countBytes(imported) > limits.CHAT_IMPORT_BYTES_MAX / 2 ||
+      imported.events.length > limits.CHAT_IMPORT_EVENTS_MAX / 2;
+    if (isHuge && sizes === SIZES.at(-1))
+      imported = createNote(
+        `left-out-${kept.length}`,
+        "[A message is left out, because it is too long]",
+      );
     bytes += countBytes(imported);
     events += Math.max(1, imported.events.length);
     if (bytes > limits.CHAT_IMPORT_BYTES_MAX || events >= limits.CHAT_IMPORT_EVENTS_MAX) break;
+    if (message.role === "user" && ++ofUser > userMessagesMax) break;
     kept.unshift(imported);
+  }
+  return kept;
+}
+
+export function importMessages(
+  messages: readonly SentMessage[],
+  options: ImportOptions = {},
+): readonly ImportedMessage[] {
+  let kept: readonly ImportedMessage[] = [];
+  for (const sizes of SIZES) {
+    if (kept.length === messages.length) break;
+    const taken = takeNewest(messages, sizes, options);
+    if (taken.length > kept.length) kept = taken;
   }
   if (kept.length === messages.length) return kept;
   const text = `[Earlier messages left out, because the chat is too long: ${messages.length - kept.length}]`;
@@ -55,7 +105,7 @@ export function noteReplacedCalls(
   const lines = replaced
     .flatMap(({ events }) => events)
     .flatMap(({ by, text, messages }) => {
-      if (messages !== undefined) return `- ${text}`;
+      if (messages !== undefined && by === CLUSTER_VOICE) return `- ${text}`;
       const isEarlierNote = by === CLUSTER_VOICE && text.startsWith(REPLACED);
       return isEarlierNote ? text.slice(REPLACED.length) : [];
     });
@@ -64,20 +114,42 @@ export function noteReplacedCalls(
     : [createNote("replaced-calls", fitText(REPLACED + lines.join("\n")))];
 }
 
-function importMessage({ id, role, metadata, parts: given }: SentMessage): ImportedMessage {
+function importMessage(message: SentMessage, sizes: Sizes, isFromRoute: boolean): ImportedMessage {
+  const { id, role, metadata, parts: given } = message;
   const parts = given.map(convertInvocation).map(settlePart);
+  const isTyped = isFromRoute && role === "user";
+  const linked = isTyped ? parts.filter(isLinkedFile).slice(0, limits.FILES_MAX) : [];
   const events: ImportedEvent[] = [];
   const texts: string[] = [];
-  const takeText = (): string => fitText(texts.splice(0).join("\n\n").trim());
+  const takeText = (): string => fitText(texts.splice(0).join("\n\n").trim(), sizes.heard);
   for (const part of parts) {
     if (part.type === "text") texts.push(part.text ?? "");
-    if (part.type === "file") texts.push(describeFile(part));
-    if (role === "assistant" && isCall(part)) events.push(importCall(part, takeText()));
+    if (part.type === "file" && !linked.includes(part)) texts.push(describeFile(part));
+    if (role === "assistant" && isCall(part))
+      events.push(importCall(part, takeText(), sizes.heard));
   }
   const text = takeText();
-  if (text !== "") events.push({ by: role, text });
-  return { shown: JSON.stringify({ id, role, metadata, parts }), events };
+  if (text !== "" || linked.length > 0)
+    events.push({ by: role, text, ...encodeLinkedFiles(linked) });
+  const shown = {
+    id,
+    role,
+    ...fitFields({ metadata }, sizes.shown),
+    parts: parts.map((part) => fitFields(part, sizes.shown)),
+  };
+  return {
+    shown: JSON.stringify({ ...shown, ...(isTyped && { digest: digestMessage(message) }) }),
+    events,
+    ...(isTyped && events.length > 0 && { needsCheck: true }),
+  };
 }
+
+function fitFields(fields: object, bytesMax: number): object {
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given.map(([name, value]) => [name, fitValue(value, bytesMax)]));
+}
+
+const toText = (value: unknown): string => (typeof value === "string" ? value : "");
 
 const isCall = ({ type }: Part): boolean => type.startsWith("tool-") || type === "dynamic-tool";
 
@@ -88,13 +160,13 @@ const describeFile = ({ filename = "" }: Part): string =>
 function convertInvocation(part: Part): Part {
   if (part.type !== "tool-invocation" || part["toolInvocation"] === undefined) return part;
   const { toolName, toolCallId, args, state, result } = Object(part["toolInvocation"]);
-  const call = { type: `tool-${toolName}`, toolCallId, input: args };
+  const call = { type: `tool-${toText(toolName)}`, toolCallId, input: args };
   return state === "result" ? { ...call, state: "output-available", output: result } : call;
 }
 
 /** No task waits for an open call of the old chat, so a page must not offer to answer it. */
 function settlePart(part: Part): Part {
-  if (part.type === "file" && String(part.url).startsWith("data:"))
+  if (part.type === "file" && toText(part.url).startsWith("data:"))
     return { type: "text", text: describeFile(part) };
   if (!isCall(part) || part.state?.startsWith("output-")) return part;
   const { approval: _, ...call } = part;
@@ -102,14 +174,14 @@ function settlePart(part: Part): Part {
 }
 
 /** @param text what the assistant has said before the call */
-function importCall(part: Part, text: string): ImportedEvent {
+function importCall(part: Part, text: string, bytesMax: number): ImportedEvent {
   const name =
-    part.type === "dynamic-tool" ? String(part["toolName"]) : part.type.slice("tool-".length);
+    part.type === "dynamic-tool" ? toText(part["toolName"]) : part.type.slice("tool-".length);
   const call = { toolCallId: "imported", toolName: name.slice(0, limits.NAME_LENGTH_MAX) };
   const hasFailed = part.state !== "output-available";
   const result = hasFailed ? (part.errorText ?? "The call was not approved.") : part.output;
-  const input = fitValue(part["input"] ?? {});
-  const output = createToolOutput(fitValue(result ?? null), hasFailed);
+  const input = fitValue(part["input"] ?? {}, bytesMax);
+  const output = createToolOutput(fitValue(result ?? null, bytesMax), hasFailed);
   const said = text === "" ? [] : [{ type: "text", text } as const];
   const messages: readonly ConversationMessage[] = [
     {
@@ -129,11 +201,13 @@ function importCall(part: Part, text: string): ImportedEvent {
 
 const shorten = (value: unknown): string => truncateText(JSON.stringify(value), 200);
 
-const fitValue = (value: unknown): Json =>
-  countBytes(value) <= VALUE_BYTES_MAX ? (value as Json) : fitText(JSON.stringify(value));
+function fitValue(value: unknown, bytesMax: number): Json {
+  if (countBytes(value) <= bytesMax) return value as Json;
+  return fitText(typeof value === "string" ? value : JSON.stringify(value), bytesMax);
+}
 
-function fitText(text: string): string {
-  let length = Math.min(text.length, VALUE_BYTES_MAX);
-  while (countBytes(text.slice(0, length)) > VALUE_BYTES_MAX) length = Math.floor(length * 0.9);
+function fitText(text: string, bytesMax = VALUE_BYTES_MAX): string {
+  let length = Math.min(text.length, bytesMax);
+  while (countBytes(text.slice(0, length)) > bytesMax) length = Math.floor(length * 0.9);
   return truncateText(text, length).toWellFormed();
 }

@@ -33,11 +33,13 @@ export function encodeMessageForm(
   { files = [] }: Said,
   history: readonly EarlierSaid[],
 ): string {
-  const hashes = files.map(({ hash }) => hash).values();
+  const addresses = files
+    .map(({ hash, isLinked }) => (isLinked ? {} : { url: `${FILE_URL_PREFIX}${hash}` }))
+    .values();
   const short = parts.map((part) => ({
     ...part,
     ...(typeof part.text === "string" ? { text: part.text.length } : {}),
-    ...(part.type === "file" ? { url: `${FILE_URL_PREFIX}${hashes.next().value}` } : {}),
+    ...(part.type === "file" ? addresses.next().value : {}),
   }));
   const earlier = history
     .filter((one) => one.text !== "" || one.files !== undefined)

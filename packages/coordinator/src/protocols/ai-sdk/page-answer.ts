@@ -60,7 +60,8 @@ export class PageAnswers {
         continued,
       };
     const latest = this.tasks.at(-1);
-    if (latest !== undefined) return { task: latest.id, answered: "", mark: "", continued };
+    if (latest !== undefined && this.asked.route === undefined)
+      return { task: latest.id, answered: "", mark: "", continued };
     throw new TriadError(
       "TRIAD_TASK_NOT_FOUND",
       "The question of this chat is not known. It may have been removed.",
@@ -88,6 +89,22 @@ export class PageAnswers {
     return hasAnswered;
   }
 
+  /**
+   * As with the AI SDK, a route's new message takes the place of the open approvals and tools of the
+   * page. Only a click can approve.
+   */
+  async declineCalls(): Promise<void> {
+    const { session, user } = this;
+    const { state } = session.ports;
+    for (const question of this.tasks.flatMap((task) => listOpenQuestions(state, task))) {
+      if (!isAboutCall(state, question) || !session.mayAnswer(question, user)) continue;
+      const value = isPageCall(state, question)
+        ? { error: "The page has not answered this call." }
+        : "no";
+      await session.answer(question, value, session.digest(question.id), user);
+    }
+  }
+
   private match(
     messages: readonly SentMessage[],
     list: (task: TaskRecord) => readonly Question[],
@@ -109,6 +126,13 @@ export class PageAnswers {
     const value = toAnswerValue(session.ports.state, question, given);
     return session.answer(question, value, session.digest(question.id), user);
   }
+}
+
+/** Whether a page shows the question as a part of its call, and not as the tool `ask`. */
+export function isAboutCall(state: StateReader, question: Question): boolean {
+  const { task, asked, member, n } = question;
+  const { toolCall } = state.effect(task, asked, member, n) ?? {};
+  return toolCall !== undefined && (isApproval(state, question) || isPageCall(state, question));
 }
 
 const isPageCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>

@@ -9,13 +9,22 @@ import type { Caller } from "../../api/access/guard.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
 import { messageSchema, parseBody, type UiRequest } from "./ui-messages.ts";
 
-export type ServerRequest = Pick<UiRequest, "page" | "facts" | "oldMessages">;
+export type ServerRequest = Pick<UiRequest, "page" | "facts" | "oldMessages" | "route">;
 
+const id = z.string().min(1).max(limits.CHAT_ID_LENGTH_MAX);
 const schema = z.strictObject({
   page: z.unknown(),
   // Names and sizes are checked with the task.
   facts: z.record(z.string(), anyJson).optional(),
   oldMessages: z.array(messageSchema).optional(),
+  route: z
+    .strictObject({
+      request: id,
+      hasBegun: z.boolean().optional(),
+      answerId: id.optional(),
+      resume: z.strictObject({ answerTo: id.optional() }).optional(),
+    })
+    .optional(),
 });
 
 /** @throws TriadError TRIAD_FORBIDDEN, TRIAD_BAD_REQUEST */

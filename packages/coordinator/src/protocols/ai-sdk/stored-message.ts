@@ -12,6 +12,7 @@
  *   without a word (chats/regenerated.ts).
  * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
  *   takes the sent history, once.
+ * - S6: A route has the history itself. Its messages say what a task follows (route-history.ts).
  */
 import { type ChatPlace, type ChatReply, getDefaults, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
@@ -40,19 +41,29 @@ import {
   readUserMessage,
 } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
+import { isAboutCall, PageAnswers } from "./page-answer.ts";
 import { PageChat } from "./page-chat.ts";
 import { parseAnswerId } from "./page-ids.ts";
 import type { PageMessage } from "./page-message.ts";
+import { compareHistory, importLacking } from "./route-history.ts";
 import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
-import { readUiMessage, type SentMessage, type UiRequest } from "./ui-messages.ts";
+import {
+  type RouteRequest,
+  readRouteMessage,
+  readUiMessage,
+  type SentMessage,
+  type UiRequest,
+} from "./ui-messages.ts";
 
 export type Taken = ChatTask & PageMessage;
 
 /** What a new task follows. */
 interface Position {
   readonly after: TaskRecord | undefined;
-  /** Only for a task that begins the chat. */
+  /** What its conversation lacks. */
   readonly history: readonly EarlierSaid[];
+  /** A branch that is no edit cancels nothing. */
+  readonly keepsOthers?: boolean;
 }
 
 /** A try fails if another message of the chat was faster. */
@@ -70,10 +81,14 @@ export async function takeStored(
   asked: UiRequest,
 ): Promise<Taken> {
   checkSpeakers(caller, asked.said);
-  if (chat.record() === undefined) await adopt(ports, caller, chat, asked);
+  if (chat.record() === undefined && asked.route === undefined)
+    await adopt(ports, caller, chat, asked);
   for (let tries = 1; ; tries++) {
     try {
-      return await new StoredMessage(ports, caller, chat, asked).take();
+      const message = new StoredMessage(ports, caller, chat, asked);
+      return await (asked.route === undefined
+        ? message.take()
+        : message.takeFromRoute(asked.route));
     } catch (error) {
       if (
         !(error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") ||
@@ -137,7 +152,7 @@ class StoredMessage {
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
-    const found = this.findLast(last?.id ?? messageId);
+    const found = asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
     const isSame = found !== undefined && (last === undefined || chat.isUnchanged(found, last));
     const replaced = again || messageId === undefined ? undefined : chat.find(messageId);
     this.named = replaced ?? (again || !isSame ? found : undefined);
@@ -150,7 +165,8 @@ class StoredMessage {
     if (sent === undefined)
       throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
     this.sent = sent;
-    this.said = { ...readUiMessage(sent), name: sent.id };
+    const read = asked.route === undefined ? readUiMessage : readRouteMessage;
+    this.said = { ...read(sent), name: sent.id };
   }
 
   /** A regenerate need not name a message. */
@@ -182,6 +198,47 @@ class StoredMessage {
     return head === undefined || question === undefined
       ? this.open(position)
       : this.reply(head, question); // Follows S3.
+  }
+
+  /** Follows S6. A message that comes again in another call asks for another answer. */
+  async takeFromRoute({ request, hasBegun }: RouteRequest): Promise<Taken> {
+    const { ports, chat, head, sent, asked } = this;
+    const { state } = ports;
+    const session = new Session(ports, this.caller);
+    const { repeated, after, lacking, isEdit } = await compareHistory(ports, chat, asked.messages);
+    const reply = chatMessageOf(state, repeated?.id ?? "").replies?.find(
+      ({ message }) => message === sent.id,
+    );
+    if (repeated !== undefined && reply !== undefined) return this.repeatReply(repeated, reply);
+    const { digest } = this.request(request).sender;
+    const tried = findTasksByDigest(state, digest).at(-1);
+    if (tried !== undefined) return this.repeat(tried, []);
+    if (hasBegun)
+      throw new TriadError("TRIAD_CHAT_NOT_FOUND", "The chat was deleted during its answer.");
+
+    const { task: same, notice } = planRegeneration(
+      state,
+      repeated === undefined ? [] : [repeated],
+    );
+    if (same !== undefined) {
+      for (const id of isEdit ? chat.openElsewhere(repeated) : []) await session.cancel(id);
+      const taken = await this.showAgain(same, notice);
+      await session.note(digest, same);
+      return taken;
+    }
+
+    const history = await importLacking(ports, chat, lacking);
+    if (head !== undefined && after?.id === head.id) {
+      const question = asked.hasClicked || lacking.length > 0 ? undefined : this.questionOf(head);
+      if (question !== undefined && !isAboutCall(state, question))
+        return this.reply(head, question);
+      await new PageAnswers(session, chat.user, [head], asked).declineCalls();
+    }
+    return this.open(
+      { after, history, keepsOthers: !isEdit && repeated === undefined },
+      request,
+      notice,
+    );
   }
 
   /** @param earlier the try that this one replaces */
@@ -296,7 +353,7 @@ class StoredMessage {
 
   /** Follows S2. */
   private async open(
-    { after, history }: Position,
+    { after, history, keepsOthers = false }: Position,
     earlier?: string,
     notice?: string,
   ): Promise<Taken> {
@@ -323,12 +380,12 @@ class StoredMessage {
     // A message that has entered the branch was told of all that had ended before it.
     const toldAt = goesOn && after.steps > 0 && after.refusal !== "input" ? after.openedAt : 0;
     const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
-      isReplaced: ({ phase }) => !goesOn && phase !== "ended",
+      isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
       isKnown: ({ endedAt }) => endedAt !== null && endedAt <= toldAt,
     });
     const task = await this.request(earlier, place, otherVersions).submit(
       where,
-      after === undefined ? history : this.toldAfter(after),
+      after === undefined ? history : [...this.toldAfter(after), ...history],
       goesOn ? after.id : undefined,
     );
     // The conversation has taken the message as the answer to an earlier task's question with

@@ -82,6 +82,8 @@ export class UiChunks {
       case "source":
         return yield* this.add(toSourceChunk(part));
       case "data": {
+        // A tool has given it to `turn.writer`.
+        if (part.name === "triad-chunk") return yield* this.add(part.data as UIMessageChunk);
         const chunk = {
           type: `data-${part.name}`,
           data: part.data,

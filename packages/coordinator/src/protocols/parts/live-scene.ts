@@ -1,5 +1,6 @@
 /** Puts what a running start has emitted into the scene that the log has. Pure. */
 import type { Emitted } from "./live-text.ts";
+import { type PageDetail, showProviderPart } from "./page-parts.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
 
@@ -7,6 +8,7 @@ export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,
   step: number,
   live: Emitted | undefined,
+  page?: PageDetail,
 ): Scene {
   if (live === undefined) return recorded;
   const scene = withLive(recorded, live.text);
@@ -17,8 +19,9 @@ export function buildLiveScene(
     ? []
     : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
   const parts = live.parts.flatMap((part, i): readonly Happening[] => {
-    const id = `live-${live.fence}-${i}`;
+    const id = `live-${live.fence}-${live.skipped + i}`;
     if (part.type === "data") return [{ ...part, step, id, transient: true }];
+    if (part.type !== "progress") return [];
     const call = callIds.get(part.toolCall);
     return call === undefined ? [] : [{ type: "progress", step, id, call, output: part.output }];
   });
@@ -26,5 +29,10 @@ export function buildLiveScene(
   const byCall = Map.groupBy(parts, (part) => (part.type === "progress" ? part.call : ""));
   const before = (item: Scene[number]): Scene =>
     typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : [];
-  return [...thoughts, ...scene.flatMap((item) => [...before(item), item]), ...parts];
+  const shown = scene.flatMap((item) => [...before(item), item]);
+  // Once the answer is recorded, these are at their places in it.
+  const ofProvider = (page === "sdk" && recorded.length === 0 ? live.parts : [])
+    .flatMap((part) => (part.type === "providerCall" ? part.parts : []))
+    .flatMap((part) => showProviderPart(part, step));
+  return [...thoughts, ...ofProvider, ...shown, ...parts];
 }

@@ -5,8 +5,14 @@
  * - The text ends before the first event that is missing.
  * - An event counts once this coordinator has applied the effects that came before it. So text and
  *   tool calls keep their order.
+ * - A step may send any amount of transient data. Only what the reader lacks is kept of much data,
+ *   and a reader that falls far behind misses some.
  */
 import { type LiveEvent, type LivePart, parsedJson } from "@triad/protocol";
+
+/** In UTF-16 units. A worker repeats nothing once a step has emitted half of this. */
+const PARTS_LENGTH_KEPT = 2_000_000;
+const UNREAD_LENGTH_MAX = 64 * 1024 * 1024;
 
 interface Piece {
   readonly from: number;
@@ -21,6 +27,8 @@ export interface Emitted {
   readonly text: string;
   readonly thoughts: string;
   readonly parts: readonly LivePart[];
+  /** How many earlier parts are no longer kept. */
+  readonly skipped: number;
 }
 
 interface Joined {
@@ -28,11 +36,21 @@ interface Joined {
   text: string;
   thoughts: string;
   readonly parts: LivePart[];
+  skipped: number;
+  partsLength: number;
   /** The beginning of the next part. */
   line: string;
 }
 
-const nothing = (): Joined => ({ count: 0, text: "", thoughts: "", parts: [], line: "" });
+const nothing = (): Joined => ({
+  count: 0,
+  text: "",
+  thoughts: "",
+  parts: [],
+  skipped: 0,
+  partsLength: 0,
+  line: "",
+});
 
 export class LiveText {
   readonly fence: number;
@@ -41,6 +59,7 @@ export class LiveText {
   private early: Piece[] = [];
   /** The texts of the first pieces, so that a new one does not join all of them again. */
   private joined = nothing();
+  private unreadLength = 0;
 
   constructor(fence: number) {
     this.fence = fence;
@@ -48,7 +67,9 @@ export class LiveText {
 
   /** @returns whether an earlier event is missing */
   add({ n, from = n, text, after = 0, beside }: LiveEvent): boolean {
-    this.early.push({ from, n, text, after, ...beside });
+    const isFull = beside?.of === "parts" && this.unreadLength > UNREAD_LENGTH_MAX;
+    this.unreadLength += beside?.text.length ?? 0;
+    this.early.push({ from, n, text, after, ...beside, ...(isFull && { text: "\n" }) });
     this.early.sort((a, b) => a.from - b.from || b.n - a.n);
     const waiting: Piece[] = [];
     for (const piece of this.early) {
@@ -62,12 +83,17 @@ export class LiveText {
   /** @param known the number of the latest effect that is applied here. It never falls */
   upTo(known: number): Emitted {
     const { pieces, joined } = this;
+    if (joined.partsLength > PARTS_LENGTH_KEPT) joined.skipped += joined.parts.splice(0).length;
+    if (this.early.length === 0) this.unreadLength = 0;
     for (
       let piece = pieces[joined.count];
       piece !== undefined && piece.after <= known;
       piece = pieces[++joined.count]
-    )
+    ) {
       join(joined, piece);
+      if (piece.of === "parts" && joined.partsLength > PARTS_LENGTH_KEPT)
+        pieces[joined.count] = { ...piece, text: "" };
+    }
     return { ...joined, fence: this.fence };
   }
 
@@ -90,6 +116,7 @@ function join(joined: Joined, { of, text }: Piece): void {
   else if (of === undefined) joined.text += text;
   else {
     const [end = "", ...lines] = text.split("\n");
+    joined.partsLength += text.length;
     joined.line += end;
     for (const next of lines) {
       const part = parsedJson(joined.line);

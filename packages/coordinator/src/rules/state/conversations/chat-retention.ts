@@ -48,6 +48,8 @@ export const addRetention = (tx: StateReader, at: number, of: "chat" | "wait" = 
 
 /** Follows R2. */
 export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {
+  // A chat that stays is looked at only for its waits.
+  if (retentionOf(tx, "chat") > retentionOf(tx, "wait")) return addRetention(tx, at);
   return Math.max(addRetention(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
 }
 

@@ -9,9 +9,11 @@
  * - K3: A check begins when its task's turn has come, so that guardrails see all that was said
  *   before. That of a message that steers or interrupts begins at once.
  */
+
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
 import { filesOfStep, withFiles } from "../conversations/answer-files.ts";
+import { applyImportVerdicts } from "../conversations/imported-checks.ts";
 import type { InputRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
@@ -41,6 +43,7 @@ export function finishCheck(
   if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
     app.tx.put(keys.input(task.id), {
       ...without(input, dropped),
+      ...applyImportVerdicts(input, command),
       facts: { ...input.facts, ...facts },
       ...(rewritten && { rewritten }),
     });

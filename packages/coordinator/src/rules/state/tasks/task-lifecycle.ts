@@ -29,6 +29,7 @@ import {
   shareOriginals,
 } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
+import { readLinkedFiles } from "../conversations/linked-files.ts";
 import { stoppedAnswer } from "../conversations/stopped-answer.ts";
 import { tellChanges, tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
@@ -375,6 +376,7 @@ export function startTask(
   const message = {
     ...author,
     text: heardInput(input),
+    ...readLinkedFiles(app.tx, task),
     facts: after.facts,
     ...(files === undefined ? {} : { files }),
   };

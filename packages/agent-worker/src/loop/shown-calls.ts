@@ -1,0 +1,44 @@
+/** What a chat page needs to show the calls of a round as the AI SDK does. */
+import type { LanguageModelV4StreamPart, LanguageModelV4ToolCall } from "@ai-sdk/provider";
+import {
+  createToolOutput,
+  type Json,
+  type LivePart,
+  type MessagePart,
+  parsedJson,
+  type ToolCall,
+} from "@triad/protocol";
+import type { ToolSet } from "./round-context.ts";
+
+/** For the record of a response. */
+export function noteDynamicCalls(
+  calls: readonly ToolCall[],
+  tools: ToolSet,
+): { readonly dynamicCalls?: readonly string[] } {
+  const dynamicCalls = calls.flatMap(({ id, name }) => (tools[name]?.type === "dynamic" ? id : []));
+  return dynamicCalls.length === 0 ? {} : { dynamicCalls };
+}
+
+/**
+ * A provider's call comes before the text that uses it, so a page can't wait for the record. It is
+ * shown together with its result: a stream that breaks then leaves no call open.
+ */
+export function watchProviderCalls(
+  show: (part: LivePart) => void,
+): (part: LanguageModelV4StreamPart) => void {
+  const calls = new Map<string, LanguageModelV4ToolCall>();
+  return (part) => {
+    if (part.type === "tool-call" && part.providerExecuted === true)
+      calls.set(part.toolCallId, part);
+    if (part.type !== "tool-result" || part.preliminary === true) return;
+    const { toolCallId, toolName, result, isError = false, providerMetadata } = part;
+    const call = calls.get(toolCallId);
+    if (call === undefined) return;
+    const output = createToolOutput(result as Json, isError);
+    const parts = [
+      { ...call, input: parsedJson(call.input) ?? {}, providerOptions: call.providerMetadata },
+      { type: "tool-result", toolCallId, toolName, output, providerOptions: providerMetadata },
+    ];
+    show({ type: "providerCall", toolCall: toolCallId, parts: parts as MessagePart[] });
+  };
+}

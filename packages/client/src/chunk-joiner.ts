@@ -1,0 +1,119 @@
+/**
+ * Makes one stream of a page's chunks out of several that each begin at the start of the answer. Pure.
+ *
+ * - J1: What the reader has is not sent again. A text goes on where it broke off.
+ * - J2: If a model writes another text in its second try, that follows the broken one as a part of
+ *   its own. `reset-step` is not passed on: early versions of `ai` 7 refuse it, and it would also
+ *   remove what the route itself has written.
+ */
+
+export interface Chunk {
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** A text or a thought that the reader has got. */
+interface Written {
+  readonly kind: string;
+  readonly id: string;
+  readonly step: number;
+  text: string;
+}
+
+export class ChunkJoiner {
+  private readonly written: Written[] = [];
+  private open: Written | undefined;
+  /** How often the reader has got each other chunk, and how often the current try has had it. */
+  private readonly sent = new Map<string, number>();
+  private seen = new Map<string, number>();
+  private seenInStep: string[] = [];
+  /** The texts that the current try may still repeat. */
+  private repeatable: readonly Written[] = [];
+  /** The incoming text, as long as it may be a repetition. */
+  private repeated: string | undefined;
+
+  private get step(): number {
+    return this.seen.get(toKey({ type: "start-step" })) ?? 0;
+  }
+
+  /** The next chunk is the first of the answer again. */
+  restart(): void {
+    this.seen = new Map();
+    this.seenInStep = [];
+    this.repeatable = [...this.written];
+  }
+
+  *next(chunk: Chunk): Generator<Chunk> {
+    const [, kind = "", phase] = /^(text|reasoning)-(start|delta|end)$/.exec(chunk.type) ?? [];
+    if (phase === "start") this.repeated = "";
+    else if (phase === "delta") yield* this.write(kind, String(chunk["delta"]));
+    else if (phase === "end") yield* this.endIncoming(kind);
+    else if (chunk.type === "reset-step") this.restartStep();
+    else if (chunk["transient"] === true || chunk["preliminary"] === true) yield chunk;
+    else if (this.count(chunk)) yield* [...this.close(), chunk];
+  }
+
+  /** Returns whether the reader lacks the chunk. */
+  private count(chunk: Chunk): boolean {
+    const key = toKey(chunk);
+    const count = (this.seen.get(key) ?? 0) + 1;
+    this.seen.set(key, count);
+    if (chunk.type === "start-step") this.seenInStep = [];
+    else if (chunk.type !== "start") this.seenInStep.push(key);
+    if (count <= (this.sent.get(key) ?? 0)) return false;
+    this.sent.set(key, count);
+    return true;
+  }
+
+  private restartStep(): void {
+    for (const key of this.seenInStep.splice(0)) this.seen.set(key, (this.seen.get(key) ?? 1) - 1);
+    this.repeatable = [...this.written];
+  }
+
+  private findRepeated(kind: string, text: string): Written | undefined {
+    return this.repeatable.find(
+      (one) => one.kind === kind && one.step >= this.step && one.text.startsWith(text),
+    );
+  }
+
+  private *write(kind: string, delta: string): Generator<Chunk> {
+    if (this.repeated === undefined && this.open !== undefined)
+      return yield append(this.open, delta);
+    const text = (this.repeated ?? "") + delta;
+    this.repeated = text;
+    if (this.findRepeated(kind, text) !== undefined) return; // Follows J1.
+    const { open } = this;
+    const goesOn =
+      open?.kind === kind && this.repeatable.includes(open) && text.startsWith(open.text);
+    this.repeated = undefined;
+    if (goesOn) {
+      this.repeatable = [];
+      return yield append(open, text.slice(open.text.length));
+    }
+    yield* this.close(); // Follows J2.
+    this.open = { kind, id: `${kind}-${this.written.length + 1}`, step: this.step, text: "" };
+    this.written.push(this.open);
+    yield* [{ type: `${kind}-start`, id: this.open.id }, append(this.open, text)];
+  }
+
+  private *endIncoming(kind: string): Generator<Chunk> {
+    const own = this.repeated === undefined ? this.open : this.findRepeated(kind, this.repeated);
+    this.repeatable = this.repeatable.filter((one) => one !== own);
+    if (own === this.open) yield* this.close();
+  }
+
+  private *close(): Generator<Chunk> {
+    if (this.open !== undefined) yield { type: `${this.open.kind}-end`, id: this.open.id };
+    this.open = undefined;
+  }
+}
+
+function append(written: Written, delta: string): Chunk {
+  written.text += delta;
+  return { type: `${written.kind}-delta`, id: written.id, delta };
+}
+
+const toKey = (chunk: Chunk): string =>
+  chunk["toolCallId"] === undefined
+    ? JSON.stringify(chunk)
+    : `${chunk.type} ${chunk["toolCallId"]}`;

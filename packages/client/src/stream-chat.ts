@@ -1,0 +1,192 @@
+/**
+ * `client.streamChat`: the answer of a team as the chunks of the AI SDK, for a route that keeps its
+ * chats itself. If the stream breaks, the same request is sent again, and the answer goes on.
+ */
+import { TriadError } from "@triad/protocol/words";
+import { notCoordinator } from "./answer.ts";
+import { backOffMs } from "./back-off.ts";
+import { maskPart } from "./chat-errors.ts";
+import { withFileIds } from "./chat-uploads.ts";
+import { type Chunk, ChunkJoiner } from "./chunk-joiner.ts";
+import { EMPTY_STREAMS_MAX, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
+import { pause } from "./pause.ts";
+import type { Opened, RequestSender } from "./request-sender.ts";
+import { SseParser } from "./sse-parser.ts";
+
+/** A stream of `UIMessageChunk`s. It fits the writer of your own version of `ai`. */
+// biome-ignore lint/suspicious/noExplicitAny: a writer takes only the chunks of its own type of message
+export type ChatStream = ReadableStream<any>;
+
+interface AnswerOptions {
+  /** Whose chat it is. Agents and tools get the name as `user`. */
+  readonly user?: string | undefined;
+  /** The id of the answer. Default: `createUIMessageStream` makes one, or else the page. */
+  readonly messageId?: string | undefined;
+  /** Returns what the page reads of an error. Default: "An error occurred.", as with the AI SDK. */
+  readonly onError?: ((error: Error) => string) | undefined;
+  /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface StreamChatOptions extends AnswerOptions {
+  /** The id of the chat. */
+  readonly id: string;
+  /** The chat's `UIMessage`s. The last one is the user's, or has their clicks and results. */
+  readonly messages: readonly {
+    readonly id: string;
+    readonly role: string;
+    readonly parts: readonly object[];
+  }[];
+  /** The agent that answers. Default: the team chooses. */
+  readonly agent?: string | undefined;
+  /** Set with a new message. Instructions, `prepareStep` and tools read them. */
+  readonly facts?: object | undefined;
+  /** Secrets for the tools, such as the user's token. */
+  readonly runtimeContext?: object | undefined;
+}
+
+export interface ResumeChatOptions extends AnswerOptions {
+  /** The id of the user's message. Default: the last one. */
+  readonly answerTo?: string | undefined;
+}
+
+/** An answer that has begun waits this long for a cluster that restarts. */
+const RESTART_MS = 120_000;
+const NO_CONTENT = 204;
+
+type Open = (signal: AbortSignal) => Promise<Opened>;
+
+export const toUserHeader = (user: string | undefined): Record<string, string> => {
+  if (user === "") throw new TriadError("TRIAD_BAD_REQUEST", "`user` must not be empty.");
+  return user === undefined ? {} : { "triad-user": encodeURIComponent(user) };
+};
+
+export async function streamChat(
+  requests: RequestSender,
+  options: StreamChatOptions,
+): Promise<ChatStream> {
+  const { id, user, messages, agent, facts, runtimeContext, messageId, signal } = options;
+  if (!Array.isArray(messages))
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      "`messages` must be the list of the chat's UIMessages.",
+    );
+  const sender = toUserHeader(user);
+  const upload = async (bytes: ArrayBuffer): Promise<Response> => {
+    const sent = { headers: sender, body: new Blob([bytes]), ...(signal && { signal }) };
+    return (await requests.open("/v1/files", sent, "POST")).response;
+  };
+  // A page may have written them, so they are no instructions.
+  const spoken = messages.filter((message) => message?.role !== "system");
+  const page = await withFileIds(JSON.stringify({ id, messages: spoken, model: agent }), upload);
+  const route = { request: crypto.randomUUID(), answerId: messageId, hasBegun: false };
+  const body = { page: JSON.parse(String(page)), facts, route };
+  const context = runtimeContext && {
+    "triad-runtime-context": encodeURIComponent(JSON.stringify(runtimeContext)),
+  };
+  const headers = { ...sender, ...context };
+  const stream = await openAnswer(
+    (signal) => requests.open("/v1/server-chat", { headers, body, signal }, "POST"),
+    options,
+  );
+  route.hasBegun = true;
+  if (stream === undefined)
+    throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "The answer is not from a coordinator.");
+  return stream;
+}
+
+export function resumeChat(
+  requests: RequestSender,
+  id: string,
+  options: ResumeChatOptions,
+): Promise<ChatStream | undefined> {
+  const resume = { answerTo: options.answerTo };
+  const body = {
+    page: { id },
+    route: { request: crypto.randomUUID(), answerId: options.messageId, resume },
+  };
+  return openAnswer(async (signal) => {
+    const headers = toUserHeader(options.user);
+    const opened = await requests.open("/v1/server-chat", { headers, body, signal }, "POST");
+    resume.answerTo ??= decodeURIComponent(opened.response.headers.get("triad-answer-to") ?? "");
+    return opened;
+  }, options);
+}
+
+async function openAnswer(
+  open: Open,
+  { signal: given, onError = () => "An error occurred." }: AnswerOptions,
+): Promise<ChatStream | undefined> {
+  const closing = new AbortController();
+  const signal = AbortSignal.any([closing.signal, ...(given === undefined ? [] : [given])]);
+  const first = await open(signal);
+  if (first.response.status === NO_CONTENT) return undefined;
+  const chunks = followAnswer(first, open, signal);
+  const mask = (text: string): string => String(onError(new Error(text)));
+  return new ReadableStream({
+    async pull(controller) {
+      const { done, value } = await chunks.next();
+      if (done) controller.close();
+      else controller.enqueue(value.type === "abort" ? { type: "abort" } : maskPart(value, mask));
+    },
+    cancel: () => closing.abort(),
+  });
+}
+
+async function* followAnswer(
+  first: Opened,
+  open: Open,
+  signal: AbortSignal,
+): AsyncGenerator<Chunk, void> {
+  const joiner = new ChunkJoiner();
+  try {
+    for (let opened = first, fruitless = 0; ; opened = await reopen(open, signal)) {
+      for await (const data of readUntilBreak(opened.response)) {
+        if (data === "[DONE]") return;
+        for (const chunk of joiner.next(JSON.parse(data))) {
+          if (chunk["transient"] !== true) fruitless = 0;
+          yield chunk;
+        }
+      }
+      if (++fruitless > EMPTY_STREAMS_MAX)
+        throw new TriadError(
+          "TRIAD_CLUSTER_UNREACHABLE",
+          "The stream of the answer keeps breaking.",
+        );
+      opened.leave();
+      joiner.restart();
+      await pause(backOffMs(fruitless, 1, Math.random()), signal);
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    yield* joiner.next({ type: "abort" });
+  }
+}
+
+async function* readUntilBreak(response: Response): AsyncGenerator<string, void> {
+  if (!response.headers.get("content-type")?.startsWith("text/event-stream"))
+    throw notCoordinator("the answer is not an event stream", response);
+  try {
+    for await (const event of eventsOf(
+      response,
+      IDLE_MS_DEFAULT,
+      new SseParser(Number.POSITIVE_INFINITY),
+    ))
+      if (typeof event !== "string") yield event.data;
+  } catch {
+    // The connection broke. The caller misses the end, and asks again.
+  }
+}
+
+async function reopen(open: Open, signal: AbortSignal): Promise<Opened> {
+  const endMs = performance.now() + RESTART_MS;
+  for (let tries = 1; ; tries++) {
+    try {
+      return await open(signal);
+    } catch (error) {
+      const isAway = error instanceof TriadError && error.code === "TRIAD_CLUSTER_UNREACHABLE";
+      if (!isAway || performance.now() > endMs) throw error;
+    }
+    await pause(backOffMs(tries, 1, Math.random()), signal);
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * The imported messages that must pass the input guardrails. A task's check gets them as further
+ * observations. From level 6 on.
+ */
+import type { MessageCheck, StepFinished } from "@triad/protocol";
+import type { InputRecord } from "../records/records.ts";
+
+/** The earlier messages of a request, as its check gets them. */
+export function listEarlierMessages({
+  observations,
+  history = [],
+  imported = [],
+}: InputRecord): Pick<MessageCheck, "observations" | "history"> {
+  const texts = imported.flatMap(({ needsCheck, events }) =>
+    needsCheck ? (events[0]?.text ?? "") : [],
+  );
+  return {
+    observations: [...observations, ...texts.map((text) => ({ by: "user", text }))],
+    history: [
+      ...history,
+      ...texts.map((_text, n) => ({ observation: observations.length + n, files: [] })),
+    ],
+  };
+}
+
+/** A refused message goes with the words of its answer. Calls stay, because they have happened. */
+export function applyImportVerdicts(
+  { observations, imported }: InputRecord,
+  { dropped, rewritten }: Pick<StepFinished, "dropped" | "rewritten">,
+): Pick<InputRecord, "imported"> {
+  if (imported === undefined) return {};
+  let place = observations.length - 1;
+  let isRefused = false;
+  return {
+    imported: imported.map(({ needsCheck, shown, events }) => {
+      if (needsCheck !== true)
+        return { shown, events: events.filter(({ by }) => !(isRefused && by === "assistant")) };
+      place++;
+      isRefused = dropped?.includes(place) === true;
+      const { text } = rewritten?.find(({ observation }) => observation === place) ?? {};
+      return {
+        shown,
+        events: isRefused ? [] : events.map((event) => ({ ...event, text: text ?? event.text })),
+      };
+    }),
+  };
+}
