@@ -82,13 +82,21 @@ export function testMovedRoute(house: House): void {
       );
     });
 
+    it("cuts a large result, and keeps the other messages", async () => {
+      const old = ["a", "b", "c"].flatMap((text) => makeExchange(text, "ü".repeat(300_000)));
+      const site = new Site(house, "ida", { history: "stored", importChat: () => old });
+      expect(await new StoredPage(site, "large").type("red")).toContain("a, b, c, red");
+      expect((await site.open("large")).messages).toHaveLength(8);
+    });
+
     it("imports the end of a chat that is too long, and says so", async () => {
-      const old = ["a", "b", "c", "d"].flatMap((text) => makeExchange(text, "ü".repeat(70_000)));
+      const texts = [...Array.from({ length: 600 }, (_, n) => `m${n}`), "c", "d"];
+      const old = texts.flatMap((text) => makeExchange(text, "ok"));
       const site = new Site(house, "ida", { history: "stored", importChat: () => old });
       const page = new StoredPage(site, "too-long");
       expect(await page.type("red")).toContain("c, d, red");
       const { messages } = await site.open(page.id);
-      expect(messages.slice(0, 2).map(({ id }) => id)).toEqual(["left-out", "c"]);
+      expect(messages[0]?.id).toBe("left-out");
     });
 
     it("decides what a page reads of errors, also later", async () => {

@@ -251,7 +251,10 @@ describe("retention", () => {
   ])(
     "of %s days keeps a chat whole for %i days after its last answer, and then leaves nothing",
     async (own, days) => {
-      const state = new Chats(own === undefined ? undefined : { retentionMs: own * DAY_MS });
+      const state = new Chats(
+        own === undefined ? undefined : { retentionMs: own * DAY_MS },
+        own === undefined ? { defaults: "0.6" } : {},
+      );
       state.begin("t1");
       state.call("t1");
       state.say("t2", "c", { a: 1 });
@@ -268,6 +271,15 @@ describe("retention", () => {
     },
   );
 
+  it("keeps a chat for ever, unless its team says otherwise", () => {
+    const state = new Chats();
+    for (const task of ["t1", "t2"]) {
+      state.say(task);
+      state.pass(1_000 * DAY_MS);
+    }
+    expect([state.task("t1")?.status, state.chat().record()?.head]).toEqual(["completed", "t2"]);
+  });
+
   it("keeps a chat whose task has not ended", () => {
     const state = new Chats({ retentionMs: DAY_MS });
     state.begin("t1");
@@ -280,7 +292,7 @@ describe("retention", () => {
   });
 
   it("applies a longer time at once, and a shorter one only after a week", () => {
-    const state = new Chats();
+    const state = new Chats(undefined, { defaults: "0.6" });
     const set = (retentionMs: number): unknown => state.run({ type: "SetConfig", retentionMs });
     state.say("t1");
     set(100 * DAY_MS);

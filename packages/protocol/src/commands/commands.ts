@@ -411,6 +411,8 @@ const effectResolved = z.object({
   by: optional(name),
   /** `by` is a user of the space, and no mere label. From feature level 4. */
   isUser: optional(z.literal(true)),
+  /** A new message of the conversation follows at once. From feature level 6. */
+  expectsMessage: optional(z.literal(true)),
   who,
   assign,
 });

@@ -16,6 +16,7 @@ export interface AskedEffect extends Answerer {
   readonly questionId?: string;
   /** See EffectResolved. */
   readonly isUser?: true;
+  readonly expectsMessage?: boolean;
 }
 
 /** A person's answer: a verdict, or a text that is converted to a value the question allows. */

@@ -2,7 +2,14 @@
  * Keeps a user's message as the page has sent it. The task has its text and its files, so the form
  * has only the lengths and the ids.
  */
-import { FILE_URL_PREFIX, limits, nameIn, TriadError, utf8Length } from "@triad/protocol";
+import {
+  type ChatReply,
+  FILE_URL_PREFIX,
+  limits,
+  nameIn,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import type { UIMessage } from "ai";
 import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -20,6 +27,8 @@ interface Form {
   readonly metadata?: unknown;
   /** The ids of the last messages of the history that came with it. */
   readonly earlier?: readonly string[];
+  /** Of a typed answer: the ids of the questions that were open. */
+  readonly open?: readonly string[];
 }
 
 /** A message of the history that a chat's first task has brought along. */
@@ -32,6 +41,7 @@ export function encodeMessageForm(
   { parts, metadata }: Form,
   { files = [] }: Said,
   history: readonly EarlierSaid[],
+  open?: readonly string[],
 ): string {
   const addresses = files
     .map(({ hash, isLinked }) => (isLinked ? {} : { url: `${FILE_URL_PREFIX}${hash}` }))
@@ -47,6 +57,7 @@ export function encodeMessageForm(
   const form = JSON.stringify({
     parts: short,
     metadata,
+    open,
     ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }),
   });
   if (utf8Length(form) <= limits.CHAT_FORM_BYTES_MAX) return form;
@@ -72,6 +83,12 @@ export function decodeMessageForm(id: string, form: string, text: string): UIMes
     ...(metadata === undefined ? {} : { metadata }),
   };
 }
+
+/** The questions whose answers have come after this typed one. */
+export const listLaterAnswers = ({ question, form, complaint }: ChatReply): readonly string[] => [
+  question,
+  ...((complaint === undefined ? undefined : (JSON.parse(form) as Form).open) ?? []),
+];
 
 export const getUserMessageId = (state: StateReader, task: string): string =>
   chatMessageOf(state, task).message ?? `message-${task}`;

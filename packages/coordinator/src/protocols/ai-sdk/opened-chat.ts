@@ -18,6 +18,7 @@ import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
+  listLaterAnswers,
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
@@ -186,7 +187,7 @@ function takePartsUntil(
     ({ type, ...part }) =>
       type === "waits" ||
       type === "end" ||
-      (type === "answer" && "id" in part && part.id === next.question),
+      (type === "answer" && "id" in part && listLaterAnswers(next).includes(part.id)),
   );
   return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
 }

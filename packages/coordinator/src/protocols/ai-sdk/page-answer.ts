@@ -101,7 +101,7 @@ export class PageAnswers {
       const value = isPageCall(state, question)
         ? { error: "The page has not answered this call." }
         : "no";
-      await session.answer(question, value, session.digest(question.id), user);
+      await session.answer(question, value, session.digest(question.id), user, true);
     }
   }
 
@@ -124,7 +124,8 @@ export class PageAnswers {
   private pass({ question, given }: Match): Promise<string | undefined> {
     const { session, user } = this;
     const value = toAnswerValue(session.ports.state, question, given);
-    return session.answer(question, value, session.digest(question.id), user);
+    const expectsMessage = this.asked.continued === undefined;
+    return session.answer(question, value, session.digest(question.id), user, expectsMessage);
   }
 }
 

@@ -40,6 +40,8 @@ export class StepLayout {
     switch (part.type) {
       case "call":
       case "question":
+        // The question of an undo is a part of its own step, and of the last one.
+        if (this.asked.has(part.id) || this.held.some(({ id }) => id === part.id)) return;
         this.held = [...this.held, part];
         // Its approval is the next part.
         if (part.type === "call" && part.needsApproval === true) return;

@@ -20,6 +20,7 @@ import { digestMessage, isSameMessage } from "./message-digest.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
+  listLaterAnswers,
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
@@ -65,6 +66,7 @@ export function getPageMessage(
     mark: createMark(sha256(encodeCanonical([task, reply.message]))),
     answered: reply.question,
     complaint: reply.complaint,
+    laterAnswers: listLaterAnswers(reply),
   };
 }
 

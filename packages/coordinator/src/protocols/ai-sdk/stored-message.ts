@@ -31,6 +31,7 @@ import {
 } from "../chats/history.ts";
 import { planRegeneration } from "../chats/regenerated.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
+import { listOpenQuestions } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
 import { findBranchPoint } from "./branch-point.ts";
 import { importMessages, noteReplacedCalls } from "./imported-chat.ts";
@@ -68,6 +69,8 @@ interface Position {
 
 /** A try fails if another message of the chat was faster. */
 const TRIES_MAX = 16;
+/** Of the questions that are open when a message is typed. */
+const OPEN_KEPT = 16;
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
@@ -378,7 +381,11 @@ class StoredMessage {
       (chat.record()?.open === 0 ? [] : chat.latest()).map((one) => [one.id, this.questionOf(one)]),
     );
     // A message that has entered the branch was told of all that had ended before it.
-    const toldAt = goesOn && after.steps > 0 && after.refusal !== "input" ? after.openedAt : 0;
+    // From level 6 on, the state knows what a branch was told.
+    const toldAt =
+      state.level() < 6 && goesOn && after.steps > 0 && after.refusal !== "input"
+        ? after.openedAt
+        : 0;
     const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
       isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
       isKnown: ({ endedAt }) => endedAt !== null && endedAt <= toldAt,
@@ -417,7 +424,17 @@ class StoredMessage {
 
   private replyTo({ id: question }: AskedBefore): ChatReply {
     const { sent, said } = this;
-    return { message: sent.id, form: encodeMessageForm(sent, said, []), text: said.text, question };
+    const open =
+      this.head &&
+      listOpenQuestions(this.ports.state, this.head)
+        .slice(0, OPEN_KEPT)
+        .map(({ id }) => id);
+    return {
+      message: sent.id,
+      form: encodeMessageForm(sent, said, [], open),
+      text: said.text,
+      question,
+    };
   }
 
   /** The log has the message first. So a repetition finds it, and never opens a task. */

@@ -256,6 +256,7 @@ export class Session {
     value: Json,
     request: string,
     by?: string,
+    expectsMessage = false,
   ): Promise<string | undefined> {
     const { task, n, asked, member, questionId } = question;
     const place = {
@@ -263,6 +264,7 @@ export class Session {
       step: asked,
       member,
       questionId,
+      expectsMessage,
       ...this.describeAnswerer(by),
       ...(by === undefined ? {} : { isUser: true as const }),
     };

@@ -307,6 +307,8 @@ export interface TaskRecord extends Labels {
    * below.
    */
   readonly steers?: true;
+  /** See expected-message.ts. */
+  readonly expectsMessage?: true;
   /** See OpenTask. */
   readonly hasPage?: true;
   readonly traceparent?: string;

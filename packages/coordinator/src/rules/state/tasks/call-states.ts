@@ -126,7 +126,7 @@ const isPartOfCall = (effect: EffectRecord): boolean =>
 const getName = (effect: EffectRecord): string =>
   (effect.inTool ?? approvedCall(effect))?.name ?? calledName(effect);
 
-const isDenied = ({ outcome }: EffectRecord): boolean =>
+export const isDenied = ({ outcome }: EffectRecord): boolean =>
   outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
 
 /** A tool that asks a person ends its record with the question, and goes on in a later one. */

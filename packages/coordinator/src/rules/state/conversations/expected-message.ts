@@ -1,0 +1,44 @@
+/**
+ * A page may send a click together with a new message. If the answered step went on at once, its
+ * model would write an answer that nobody reads, without knowing the message. So the step waits
+ * until that message can steer it. From level 6 on.
+ */
+import type { CommandResult, EffectResolved } from "@triad/protocol";
+import type { TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { isUnchecked } from "../store/check-state.ts";
+import { applyEffectResolved } from "../tasks/effects.ts";
+
+/** The message may be refused, or its sender may die. */
+const WAIT_MS = 10_000;
+
+export function resolveBeforeMessage(app: Application, command: EffectResolved): CommandResult {
+  if (command.expectsMessage !== true || app.tx.task(command.task)?.parent !== undefined)
+    return applyEffectResolved(app, command);
+  const result = applyEffectResolved(app, { ...command, assign: [] });
+  const task = app.tx.task(command.task);
+  if (result.outcome === "ok" && task !== undefined)
+    delayStep(app, { ...task, expectsMessage: true }, app.at + WAIT_MS);
+  return result;
+}
+
+/** Call this when a task has opened, and when its check has ended. */
+export function noteMessage(app: Application, id: string): void {
+  const { tx } = app;
+  const message = tx.task(id);
+  if (message === undefined || (isUnchecked(message) && message.phase !== "ended")) return;
+  const busy = tx.conversation(message.conversation)?.busy ?? id;
+  const task = busy === id ? undefined : tx.task(busy);
+  if (task?.expectsMessage !== true) return;
+  const { expectsMessage: _, ...rest } = task;
+  delayStep(app, rest, 0);
+}
+
+function delayStep(app: Application, task: TaskRecord, retryAt: number): void {
+  if (task.step === null) return;
+  const members = task.step.members.map((member) =>
+    member.state === "waiting" && member.because === "lost" ? { ...member, retryAt } : member,
+  );
+  app.putTask({ ...task, step: { ...task.step, members } });
+  app.emit({ kind: "waiting", task: task.id });
+}
