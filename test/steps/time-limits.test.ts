@@ -62,3 +62,19 @@ test.each(["nothing else happens", "the worker is lost", "the cluster ends the s
     expect(await cluster.replay("t")).toBe("late");
   },
 );
+
+test("members of an ensemble that sleep until the same time all wake", async () => {
+  const team = teamOf(
+    ["alice", "bob"],
+    async (turn) => {
+      await turn.sleep("1h");
+      return turn.finish({ output: "awake" });
+    },
+    { capabilities: { vote: 1 } },
+  );
+  const strategy = { kind: "ensemble", agents: 2, aggregate: "majority" } as const;
+  const cluster = new SmallCluster(team);
+  const task = cluster.say("chat", "Sleep.", { requires: { vote: 1 }, strategy });
+  expect(await cluster.settle(task)).toBe(true);
+  expect(cluster.task(task).output).toBe("awake");
+});

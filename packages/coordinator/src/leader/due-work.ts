@@ -46,7 +46,7 @@ export function dueCommands(
               n,
               member,
               verdict: { kind: "late" },
-              request: `late ${step.n} ${n} ${until}`,
+              request: `late ${step.n} ${member} ${n} ${until}`,
               assign: [],
             },
           ],
