@@ -82,7 +82,7 @@ export class Histories {
    * @throws TriadError if pages are missing or do not link
    */
   async load(
-    { conversation, events, eventsTotal, root, user }: Dispatch,
+    { conversation, events, eventsTotal, root, user, task, ensemble }: Dispatch,
     tokensMax: number,
   ): Promise<History> {
     const cached = this.cache.get(conversation) ?? [];
@@ -92,7 +92,9 @@ export class Histories {
     let page = events;
     let summary: History["summary"];
     let [seq, id, tokens, bytes] = [eventsTotal, root, 0, 0];
-    for (; seq >= (summary?.from ?? 1) && tokens <= tokensMax; seq--) {
+    // No summary covers the results of an ensemble's members, so they alone may exceed the limit.
+    let needsOwnMessage = Boolean(ensemble);
+    for (; seq >= (summary?.from ?? 1) && (tokens <= tokensMax || needsOwnMessage); seq--) {
       let entry = findBySeq(cached, seq);
       if (entry?.id !== id) {
         if (findBySeq(page, seq)?.id !== id)
@@ -106,6 +108,7 @@ export class Histories {
       }
       entries.push(entry);
       summary ??= findNewestSummary([entry]);
+      if (entry.type === "opened" && entry.task === task) needsOwnMessage = false;
       id = entry.prev;
       tokens += entry.tokens;
       bytes += entry.bytes;
