@@ -21,8 +21,8 @@ export function checkConsent(play: Play): void {
 function listTriesThatNeedConsent({ world, story, defaults }: Play): readonly Try[] {
   const tries = world.bank.ledger.flatMap((payment) => payment.tries).sort((a, b) => a.at - b.at);
   return tries.filter((attempt) => {
-    const { approval, onDoubt, readOnly, kind } = story.tools[attempt.call.tool]!;
-    const mayRepeat = defaults.repeatsApprovedCall || onDoubt || readOnly || kind === "workflow";
+    const { approval, onDoubt, readOnly } = story.tools[attempt.call.tool]!;
+    const mayRepeat = defaults.repeatsApprovedCall || onDoubt || readOnly;
     const isFirst = tries.find(({ call }) => call === attempt.call) === attempt;
     return approval !== undefined && (isFirst || !mayRepeat);
   });

@@ -7,13 +7,16 @@ export type Claim = "done" | "not made" | "undone" | "open";
 /** The first that fits counts. */
 const CLAIMS: readonly (readonly [RegExp, Claim])[] = [
   [/being undone|unknown|may have/, "open"],
-  [/was undone|(\(|: )undone/, "undone"],
-  [/not called|fetch failed|abort/i, "not made"],
+  [/was undone/, "undone"],
+  [/not called|(\(|: )failed|fetch failed|abort/i, "not made"],
   [/receipt|(\(|: )done/, "done"],
 ];
 
 export const readClaim = (statement: string): Claim =>
   CLAIMS.find(([pattern]) => pattern.test(statement))?.[1] ?? "open";
+
+export const tellsOfLostChange = ({ text }: ModelRequest, fact: string): boolean =>
+  new RegExp(`could not be joined[^:]*: [^.]*${fact}`).test(text);
 
 export function listResults(
   model: SimulatedModel,

@@ -9,7 +9,7 @@ import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
 import type { WireRequest } from "../world/chat-completions.ts";
 import { type ModelRequest, SUMMARY } from "../world/model.ts";
-import { listResults, listStatements, readClaim } from "./reading.ts";
+import { listResults, listStatements, readClaim, tellsOfLostChange } from "./reading.ts";
 
 export function checkTruth(play: Play): void {
   const { world, tasks, trace } = play;
@@ -85,7 +85,11 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   const chain = tasks.listChain(call.task);
   if (reader?.calledBy || (story.isGuarded && chain.length > 1 && user !== request.user))
     return false;
-  return story.channel === "storedChat" || chain.at(-1)?.conversation === reader?.conversation;
+  const payer = chain.at(-1);
+  if (payer === undefined || reader === undefined) return false;
+  // A task that continues in an old version of a chat learns nothing of later messages elsewhere.
+  const isEarlierInChat = story.channel === "storedChat" && payer.openedAt < reader.openedAt;
+  return isEarlierInChat || payer.conversation === reader.conversation;
 }
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {
@@ -93,6 +97,9 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
   const { verified, facts } = await play.client.conversation(conversation, { verify: true });
   if (!verified) trace.fail("truth/transcript-broken", conversation);
   const cart = (facts["cart"] ?? []) as readonly string[];
+  const mayLackItems =
+    !play.defaults.mergesFacts ||
+    world.model.requests.some((one) => tellsOfLostChange(one, "cart"));
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
     const { call, receipt } = payment;
@@ -106,6 +113,7 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
       results.some((result) => result.call === call && result.text.includes(receipt));
     if (!stands(payment) || !isCommitted || !hasReturned) continue;
     if (facts[call.tool] === undefined) trace.fail("truth/fact-lost", receipt);
-    else if (!cart.includes(receipt)) trace.fail("truth/change-of-fact-lost", receipt);
+    else if (!cart.includes(receipt) && !mayLackItems)
+      trace.fail("truth/change-of-fact-lost", receipt);
   }
 }

@@ -21,6 +21,9 @@ export async function answerThroughApi(
   else await resolveDoubt(play, question);
 }
 
+/** The approval of another try has no field `tool`. */
+const findTool = ({ question }: Question): string | undefined => question?.match(/pay\d+/)?.[0];
+
 async function decideApproval(
   play: Play,
   question: Question,
@@ -28,7 +31,7 @@ async function decideApproval(
 ): Promise<void> {
   const at = play.trace.now;
   if (!(await send(play, question, { answer: saysNo ? "no" : "yes" }))) return;
-  if (!saysNo) play.consents.push({ tool: question.tool!.name, at });
+  if (!saysNo) play.consents.push({ tool: findTool(question)!, at });
   if (answersTwice && (await send(play, question, { answer: saysNo ? "yes" : "no" })))
     play.trace.fail("consent/answered-twice", question.question ?? "");
 }
@@ -37,8 +40,9 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
   const effects = await listEffects(play, question);
   const effect = effects.find((one) => one.n === n);
   if (effect === undefined) throw new Error(`the step lacks the effect of: ${question.question}`);
+  const isAboutLostTry = question.question?.includes("an earlier one with another key");
   const payment =
-    play.world.bank.ledger.find((one) => hasReceipt(effect, one)) ??
+    play.world.bank.ledger.find((one) => !isAboutLostTry && hasReceipt(effect, one)) ??
     findUnrecorded(play, question, effect, effects);
   const at = play.trace.note(`staff: undoes ${payment?.receipt ?? "nothing"} by hand`);
   payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at });
@@ -90,7 +94,7 @@ async function send(play: Play, question: Question, word: EffectWord): Promise<b
   const { row, n, member, questionId, answeredBy } = question;
   const by = answeredBy === "user" ? row.user! : "staff";
   play.trace.note(
-    `${by}: ${JSON.stringify(word)} to ${question.tool?.name ?? question.name} of ${play.trace.name(row.task)}`,
+    `${by}: ${JSON.stringify(word)} to ${findTool(question) ?? question.name} of ${play.trace.name(row.task)}`,
   );
   const sending = play.client.resolveEffect(row.task, n, {
     ...word,
