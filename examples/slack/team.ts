@@ -8,6 +8,8 @@ const refund = defineTool({
   description: "Pays an order back.",
   inputSchema: z.object({ order: z.number() }),
   needsApproval: true,
+  // The bank pays once for each key, so a call that was cut off needs no second approval.
+  onDoubt: "sameKey",
   answeredBy: "staff",
   async execute({ order }, { key }) {
     if (BANK_URL === undefined) return `Order ${order} would be paid back, but there is no bank.`;

@@ -16,7 +16,7 @@ import { RELEASES, ReleasedPrograms } from "../../test/released/programs/release
 import { assert, Checks } from "./checks.ts";
 import { type Counts, runCommand } from "./part.ts";
 
-type Use = (folder: string, checks: Checks) => Promise<void>;
+type Use = (folder: string, checks: Checks, isToday: boolean) => Promise<void>;
 
 /** Runs `use` with today's example, and with that of each release if it is a different program. */
 export async function withExample(root: string, name: string, use: Use): Promise<Counts> {
@@ -82,7 +82,7 @@ async function withCopy(
       JSON.stringify(typeSettings(join(root, "packages/triad"))),
     );
     await run("tsc", "-b");
-    await use(folder, checks);
+    await use(folder, checks, dirname(example) === join(root, "examples"));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

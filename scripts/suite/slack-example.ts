@@ -21,7 +21,7 @@ export const slackExample: Part = {
   name: "slack",
   does: "only if named: installs the Chat SDK, and runs examples/slack against a simulated Slack, with crashes",
   onRequest: true,
-  run: (root) => withExample(root, "slack", (folder, checks) => runExample(root, folder, checks)),
+  run: (root) => withExample(root, "slack", (...copy) => runExample(root, ...copy)),
 };
 
 /** A process that can be killed and started again. */
@@ -71,7 +71,12 @@ interface World {
   readonly payments: readonly unknown[];
 }
 
-async function runExample(root: string, folder: string, checks: Checks): Promise<void> {
+async function runExample(
+  root: string,
+  folder: string,
+  checks: Checks,
+  isToday: boolean,
+): Promise<void> {
   const triadPort = await freePorts(4);
   const [botPort, slackPort, bankPort] = [triadPort + 1, triadPort + 2, triadPort + 3];
   const toUrl = (port: number): string => `http://127.0.0.1:${port}`;
@@ -114,9 +119,11 @@ async function runExample(root: string, folder: string, checks: Checks): Promise
   await checks.check("only the staff approves, and the refund is paid once", () =>
     checkRefund(world),
   );
-  await checks.check("words stay as they are, and a long answer comes once", () =>
-    checkWords(world),
-  );
+  // The example of 0.6.0 changed them.
+  if (isToday)
+    await checks.check("words stay as they are, and a long answer comes once", () =>
+      checkWords(world),
+    );
   await checks.check("requests without a signature are refused", async () => {
     for (const path of ["/slack", "/triad"])
       assert.equal((await fetch(bot.url + path, { method: "POST", body: "{}" })).status, 401);
@@ -171,7 +178,6 @@ async function checkRefund(world: World): Promise<void> {
   const card = await eventually("the buttons are posted", () =>
     slack.posts.find(({ buttons }) => buttons.length > 0),
   );
-  assert.doesNotMatch(card.blocks, /mrkdwn/);
   const approve = (user: string) =>
     eventually("the click is confirmed", () => slack.click(card, "yes", user));
   await approve("UCUSTOMER");
@@ -193,6 +199,7 @@ async function checkRefund(world: World): Promise<void> {
 }
 
 async function checkWords({ slack }: World): Promise<void> {
+  assert.match(slack.posts.map(({ blocks }) => blocks).join(), /"plain_text","text":"May the tool/);
   const thread = "4.0";
   const text = "Repeat 2*3*4 &lt; _x_ at <https://shop.example/7|the shop>";
   const listPosts = () => slack.posts.filter((post) => post.thread === thread);

@@ -232,7 +232,8 @@ test("a model that refuses a PDF gets its text, at once in the next message", as
   expect(textsIn(await send({ "bill.pdf": pdf("Pay 4711 euros.") }))).toEqual([
     "# Page 1\nPay 4711 euros.\n",
   ]);
-  expect([textsIn(await send()).length, requests.length]).toEqual([1, 5]);
+  const before = requests.length;
+  expect([textsIn(await send()).length, requests.length - before]).toEqual([1, 1]);
 });
 
 test.each([[["bad-1.png"]], [["bad-1.png", "bad-2.png"]]])(
