@@ -57,10 +57,12 @@ export function* listQuestions(
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
     if (effect === undefined) continue;
     const question = toQuestion(asker, effect);
+    // The record stays `asked` if its step ends without an answer.
+    const isOpen = effect.state === "asked" && state.task(asker.task)?.step?.n === asker.step;
     // A chat has only the notice of a question for the staff, and can't answer it.
     if (question.answeredBy === "staff")
       yield [{ ...question, text: WAITS_FOR_STAFF, isOpen: false }, effect];
-    else yield [{ ...question, isOpen: effect.state === "asked" }, effect];
+    else yield [{ ...question, isOpen }, effect];
   }
 }
 
