@@ -117,7 +117,7 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
     expect(
       await finish((await ada.begin("form")).id, { ...answers, Name: () => "Decline" }),
     ).toContain("decline of Lisbon, in call 2");
-    // Without a scope, each start of the step has a new session, and calls again.
+    // With the scope `step`, each start of the step has a new session, and calls again.
     expect(await finish((await ada.begin("form", "forgets")).id, answers)).toContain(
       "Ada of Lisbon, in call 1",
     );
@@ -203,7 +203,7 @@ test("an idle session ends", async () => {
   await eventually("the command has ended", async () => !isAlive(pid));
 });
 
-test("an agent that names no scope has a new session in each round", async () => {
+test("an agent with the scope `step` has a new session in each round", async () => {
   const chat = testConversation(team, {
     facts: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` },
   });

@@ -68,7 +68,7 @@ export default defineTestTeam({
     agent("keeps", { scope: "conversation" }),
     agent("careful", { scope: "conversation" }, true),
     agent("brief", { scope: "conversation", idleMs: 500 }),
-    agent("forgets", {}),
+    agent("forgets", { scope: "step" }),
     defineAgent({
       name: "stepwise",
       async step(turn) {

@@ -186,6 +186,7 @@ export const airline = {
       tools: { count },
       contextTokens: 1_000,
       roundsMax: 2_500,
+      repeatsMax: 2_500,
     }),
     defineAgent({
       name: "asker",
