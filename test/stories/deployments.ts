@@ -19,6 +19,7 @@ import type { Disruption } from "./script/story.ts";
 export const OWNER_TOKEN = "the-owner-of-the-stories";
 const TEAM = join(import.meta.dirname, "teams/team.ts");
 const MAIN = join(REPOSITORY_ROOT, "packages/cli/src/main.ts");
+const FEWER_COLLECTIONS = "--min-semi-space-size=64";
 const START = { withinMs: 180_000 };
 
 export type Environment = Readonly<Record<string, string>>;
@@ -48,7 +49,7 @@ export async function startServer(env: Environment): Promise<Deployment> {
   }
 
   async function start(): Promise<void> {
-    child = spawn(process.execPath, [MAIN, "start", TEAM, ...flags], {
+    child = spawn(process.execPath, [FEWER_COLLECTIONS, MAIN, "start", TEAM, ...flags], {
       env: markedEnvironment(folder, {
         ...env,
         TRIAD_API_TOKEN: OWNER_TOKEN,

@@ -56,7 +56,9 @@ async function main(): Promise<number> {
   const print = (title: string, play: Play): void =>
     console.log(`\n== ${title}\n${describePlay(play, REQUESTS)}`);
   await using runner = new Runner(DEFAULTS);
+  let played = 0;
   const failures = await runner.findFailures([...names.keys()], (play) => {
+    if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
     if (names.size === 1 || play.trace.violations.size > 0) print(names.get(play.story)!, play);
   });
   for (const play of failures.slice(0, SHRINK))

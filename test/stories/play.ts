@@ -15,7 +15,7 @@ import { World } from "./world/world.ts";
 export const USER = "ada";
 export const CHAT = "chat";
 export const PATIENCE_MS = Number(process.env["PATIENCE"] ?? 120) * 1_000;
-const TRACE_LINES_MAX = 2_000;
+const TRACE_LINES_MAX = 800;
 const PAUSE_MIN_MS = 40;
 const PAUSE_MAX_MS = 1_500;
 

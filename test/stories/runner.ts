@@ -18,8 +18,8 @@ import { WorldServer } from "./world/world-server.ts";
 
 /** Stories at a time in one deployment. */
 const LANES = 24;
-/** Stories that share one disruption. */
-const WAVE_SIZE = 48;
+/** Stories that share one disruption. A new process takes seconds, and is slow at first. */
+const WAVE_SIZE = 80;
 const PATIENT = { unreachableMs: PATIENCE_MS, retryMs: PATIENCE_MS, tryMs: PATIENCE_MS };
 
 interface Site {
@@ -117,9 +117,11 @@ export class Runner implements AsyncDisposable {
     stories: readonly Story[],
     onPlayed: OnPlayed,
   ): Promise<void> {
+    // Tasks wait only for a provider that has answered before.
+    if (how === "outage") await this.play(site, { channel: "tasks", tools: {}, actions: [] });
     const arrivals = stories.map((story) => ({ story, ...Promise.withResolvers<void>() }));
     const disruption = Promise.all(arrivals.map(({ promise }) => promise)).then(() =>
-      site.deployment.disrupt(how),
+      how === "outage" ? site.worldServer.beginOutage() : site.deployment.disrupt(how),
     );
     const plays = arrivals.map(async ({ story, resolve: arrive }) => {
       const disrupt = (): Promise<void> => {

@@ -16,8 +16,17 @@ it("has each channel, kind of tool and kill within the seeds of CI", () => {
     findDisruption(story),
     ...Object.values(story.tools).map(({ kind }) => kind),
   ]);
-  const channels = ["tasks", "storedChat", "keptChat", "completions", "responses"];
-  const others = ["workflow", "mcp", "browser", "kill", "deploy", "killLeader", "killWorker"];
+  const channels = ["tasks", "storedChat", "keptChat", "ownRoute", "completions", "responses"];
+  const others = [
+    "workflow",
+    "mcp",
+    "browser",
+    "kill",
+    "deploy",
+    "outage",
+    "killLeader",
+    "killWorker",
+  ];
   expect([...new Set(seen)]).toEqual(expect.arrayContaining([...channels, ...others]));
 });
 

@@ -1,16 +1,14 @@
 /** What has happened in one story, and which rules were broken. */
 
-export const INVARIANTS = [
-  "consent",
-  "once",
-  "undo",
-  "truth",
-  "progress",
-  "page",
-  "privacy",
-  "accounts",
-] as const;
-export type Invariant = (typeof INVARIANTS)[number];
+export type Invariant =
+  | "consent"
+  | "once"
+  | "undo"
+  | "truth"
+  | "progress"
+  | "page"
+  | "privacy"
+  | "accounts";
 export type Rule = `${Invariant}/${string}`;
 
 /** The number of a line of the trace. Rules compare moments, and never read a clock. */

@@ -25,8 +25,10 @@ function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
   }
   // The key stays until one of the equal calls has a result.
   const hasResult = earlier.some((other) => other.tries.some(({ isAnswered }) => isAnswered));
+  // Of several parallel repeats, only one takes the key.
   const isRepeat = standing.some(
-    (other) => other.call.task === call.task && other.call.step < call.step,
+    (other) =>
+      other.call.task === call.task && other.tries.every((one) => one.call.step < call.step),
   );
   if (isRepeat && !hasResult) trace.fail("once/repeat-has-new-key", receipt);
 }

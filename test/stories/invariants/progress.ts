@@ -6,8 +6,7 @@ import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 
 /** The errors that a story's faults cause. */
-const PLANNED =
-  /fault: fatal|BUDGET|bank refuses|outcome is unknown|fetch failed|did not end within/;
+const PLANNED = /filter|BUDGET|bank refuses|outcome is unknown|fetch failed|did not end within/;
 
 /** @param last the task of the last message, which meets no fault */
 export function checkOutcomes({ tasks, trace, cancelled }: Play, last: TaskRow | undefined): void {

@@ -4,6 +4,7 @@
  */
 import { refusalOf } from "../../../packages/testkit/src/provider-rules.ts";
 import type { Play } from "../play.ts";
+import { hasVersions } from "../script/story.ts";
 import { keepsWork } from "../task-list.ts";
 import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
@@ -17,7 +18,8 @@ export function checkTruth(play: Play): void {
     const problem = findInvalidPart(request.body);
     if (problem) trace.fail("truth/invalid-request", `line ${request.at}: ${problem}`);
     const row = tasks.known.get(request.task);
-    if (row === undefined || request.move.content.startsWith(SUMMARY)) continue;
+    if (row === undefined || request.move.mayBeReduced || request.move.content.startsWith(SUMMARY))
+      continue;
     if (!request.text.includes(row.input))
       trace.fail("truth/own-message-missing", `line ${request.at}`);
     const steered = [...tasks.known.values()].find(({ steeredBy }) => steeredBy === row.task);
@@ -88,7 +90,7 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
   // A task that continues in an old version of a chat learns nothing of later messages elsewhere.
-  const isEarlierInChat = story.channel === "storedChat" && payer.openedAt < reader.openedAt;
+  const isEarlierInChat = hasVersions(story.channel) && payer.openedAt < reader.openedAt;
   return isEarlierInChat || payer.conversation === reader.conversation;
 }
 

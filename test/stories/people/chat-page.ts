@@ -22,6 +22,7 @@ import { CHAT, type Play, USER } from "../play.ts";
 import type { Question } from "../task-list.ts";
 import { Stuck } from "../trace.ts";
 import type { Channel } from "./channel.ts";
+import { createOwnRoute } from "./own-route.ts";
 import { choose, createCheckedFetch } from "./requests.ts";
 
 /** Only a name. Requests go straight to the handler. */
@@ -56,6 +57,7 @@ export class ChatPage implements Channel {
   private readonly fetch: typeof fetch;
   private chat: Chat;
   private responses = 0;
+  private responsesBeforeClick = 0;
   /** The user has clicked, and the page has not sent that yet. */
   private hasUnsentClick = false;
   private hasSwitchedVersion = false;
@@ -71,7 +73,8 @@ export class ChatPage implements Channel {
       ...(this.isStored && { history: "stored" }),
       ...(play.story.isHandWritten && { agents: ["scribe"] }),
     });
-    this.fetch = createCheckedFetch(play.trace, handler);
+    const route = play.story.channel === "ownRoute" ? createOwnRoute(play) : handler;
+    this.fetch = createCheckedFetch(play.trace, route);
     this.chat = this.createChat([]);
   }
 
@@ -131,12 +134,12 @@ export class ChatPage implements Channel {
     const buttons = this.listButtons();
     if (buttons.length === 0)
       throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
-    const { responses } = this;
-    this.hasUnsentClick = true;
     for (const [n, button] of buttons.entries()) await this.click(button, isYes || n > 0);
-    if (this.hasUnsentClick)
-      throw new Stuck("page/click-not-sent", describeMessage(this.chat.lastMessage));
-    await this.play.waitUntil("page/click-not-taken", () => this.responses > responses);
+    // The SDK sends a tool's output at once. Further clicks follow when that stream has ended.
+    await this.play.waitUntil(
+      "page/click-not-sent",
+      () => !this.hasUnsentClick && this.responses > this.responsesBeforeClick,
+    );
     return true;
   }
 
@@ -171,6 +174,7 @@ export class ChatPage implements Channel {
     if (!sends) return false;
     if (this.hasUnsentClick) {
       this.hasUnsentClick = false;
+      this.responsesBeforeClick = this.responses;
       return true;
     }
     this.play.trace.fail("page/sends-while-idle", describeMessage(state.messages.at(-1)));
@@ -203,6 +207,7 @@ export class ChatPage implements Channel {
   }
 
   private async click(button: Button, approved: boolean): Promise<void> {
+    this.hasUnsentClick = true;
     const tool = getToolName(button);
     const at = this.play.trace.note(`page: ${approved ? "yes" : "no"} to ${tool}`);
     // The approval of another try comes as a question.

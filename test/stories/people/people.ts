@@ -1,7 +1,13 @@
 /** What the user and the staff do. An action that does not fit its moment does nothing. */
 import { checkApproval } from "../invariants/consent.ts";
 import { CHAT, type Play, USER } from "../play.ts";
-import { type Action, type ActionOptions, isPage, type Message } from "../script/story.ts";
+import {
+  type Action,
+  type ActionOptions,
+  hasVersions,
+  isPage,
+  type Message,
+} from "../script/story.ts";
 import { FORBIDDEN } from "../world/contract.ts";
 import { answerThroughApi } from "./answers.ts";
 import type { Channel } from "./channel.ts";
@@ -163,7 +169,7 @@ export class People {
 
   private async deleteAll(): Promise<void> {
     const { tasks, client, story } = this.play;
-    if (story.channel === "storedChat") return this.deleteChat();
+    if (hasVersions(story.channel)) return this.deleteChat();
     for (const row of tasks.open) if (!row.calledBy) await client.cancel(row.task);
     if (tasks.open.length > 0) await this.finish();
     const roots = tasks.rows.filter((row) => !row.calledBy);

@@ -55,8 +55,15 @@ const FEATURES = {
 } as const;
 type Feature = keyof typeof FEATURES;
 
-const CHANNEL_WEIGHTS = { tasks: 9, storedChat: 6, keptChat: 3, completions: 1, responses: 1 };
-const DISRUPTION_WEIGHTS = { kill: 5, deploy: 2, killLeader: 1, killWorker: 1 };
+const CHANNEL_WEIGHTS = {
+  tasks: 9,
+  storedChat: 5,
+  keptChat: 2,
+  ownRoute: 2,
+  completions: 1,
+  responses: 1,
+};
+const DISRUPTION_WEIGHTS = { kill: 4, deploy: 1, outage: 1, killLeader: 1, killWorker: 1 };
 const SIDES: readonly Side[] = ["anybody", "user", "staff"];
 const PASSING_FAULTS = ["overloaded", "rateLimited", "unavailable", "cut", "empty"] as const;
 const CALL_DEPTH_MAX = 2;
@@ -130,7 +137,7 @@ class Generator {
       tools.some((tool) => tool.failsStep) ||
       messages.some((message) => message.budget);
     const callsAgent = jobs.flatMap(listCalls).some((call) => typeof call !== "string");
-    const hasVersions = channel === "storedChat" && actions.some((one) => one.do === "edit");
+    const maySwitch = channel === "storedChat" && actions.some((one) => one.do === "edit");
     return {
       say: 3,
       cancel: 1,
@@ -144,7 +151,7 @@ class Generator {
       edit: isPage(channel) ? 2 : 0,
       regenerate: isPage(channel) ? 1 : 0,
       reload: isPage(channel) ? 1 : 0,
-      switchVersion: hasVersions ? 1 : 0,
+      switchVersion: maySwitch ? 1 : 0,
     };
   }
 

@@ -32,7 +32,7 @@ export type Traits = Options<{
   isPrivate: true;
 }>;
 
-/** `fatal` lasts until somebody retries a task. The others pass. */
+/** `fatal` is the provider's filter, and lasts until somebody retries a task. The others pass. */
 export type ModelFault = "overloaded" | "rateLimited" | "unavailable" | "cut" | "empty" | "fatal";
 
 /** The name of a tool, or the job of a called agent. */
@@ -64,7 +64,7 @@ export interface Message
 }
 
 /** These hit all stories of a server. The last two need a cluster. */
-export const DISRUPTIONS = ["kill", "deploy", "killLeader", "killWorker"] as const;
+export const DISRUPTIONS = ["kill", "deploy", "outage", "killLeader", "killWorker"] as const;
 export type Disruption = (typeof DISRUPTIONS)[number];
 
 export type PlainAction =
@@ -100,7 +100,13 @@ export type Action = ActionOptions &
   (({ readonly do: "say" | "edit" } & Message) | { readonly do: PlainAction | Disruption });
 
 /** How the user reaches the team. A `keptChat` is one that the page keeps. */
-export type ChannelName = "tasks" | "storedChat" | "keptChat" | "completions" | "responses";
+export type ChannelName =
+  | "tasks"
+  | "storedChat"
+  | "keptChat"
+  | "ownRoute"
+  | "completions"
+  | "responses";
 
 export interface Story
   extends Options<{
@@ -115,7 +121,11 @@ export interface Story
 }
 
 export const isPage = (channel: ChannelName): boolean =>
-  channel === "storedChat" || channel === "keptChat";
+  channel === "storedChat" || channel === "keptChat" || channel === "ownRoute";
+
+/** Triad has all versions of such a chat, and deletes them together. */
+export const hasVersions = (channel: ChannelName): boolean =>
+  channel === "storedChat" || channel === "ownRoute";
 
 export const findDisruption = ({ actions }: Story): Disruption | undefined =>
   DISRUPTIONS.find((kind) => actions.some((action) => action.do === kind));

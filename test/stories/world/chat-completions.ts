@@ -26,6 +26,7 @@ interface Completion {
   readonly content: string;
   readonly calls?: readonly WireCall[];
   readonly tokens: number;
+  readonly finishReason?: string;
 }
 
 const STREAM = { "content-type": "text/event-stream" };
@@ -38,7 +39,7 @@ export const readText = ({ content }: WireMessage): string =>
 export function sendCompletion(
   request: WireRequest,
   response: ServerResponse,
-  { content, calls = [], tokens }: Completion,
+  { content, calls = [], tokens, finishReason = "stop" }: Completion,
 ): void {
   const toolCalls = calls.map((call, index) => ({ index, type: "function", ...call }));
   const message = {
@@ -49,7 +50,7 @@ export function sendCompletion(
   const choice = {
     index: 0,
     [request.stream ? "delta" : "message"]: message,
-    finish_reason: calls.length > 0 ? "tool_calls" : "stop",
+    finish_reason: calls.length > 0 ? "tool_calls" : finishReason,
   };
   const tokensIn = Math.ceil(JSON.stringify(request.messages).length / 4);
   const body = { choices: [choice], usage: { prompt_tokens: tokensIn, completion_tokens: tokens } };

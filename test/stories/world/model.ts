@@ -18,13 +18,16 @@ import type { Gate } from "./gate.ts";
 
 export const SUMMARY = "SUMMARY";
 const KEPT_IN_SUMMARY = /\[job[^\]]+\]|receipt\d+|pay\d+|secret-of-\w+/g;
-const FAULT_STATUS = { overloaded: 529, rateLimited: 429, unavailable: 503, fatal: 401 };
+const FAULT_STATUS = { overloaded: 529, rateLimited: 429, unavailable: 503 };
+const FILTERED = { content: "", tokens: 1, finishReason: "content_filter" };
 /** More than the attempts of a step. */
 const UNAVAILABLE_REQUESTS = 4;
 
 interface Move {
   readonly content: string;
   readonly calls?: readonly WireCall[];
+  /** The request follows a fatal fault. */
+  readonly mayBeReduced?: true;
   readonly fault?: ModelFault | undefined;
 }
 
@@ -74,6 +77,7 @@ export class SimulatedModel {
     await this.gate.pass();
     if (response.destroyed) return;
     if (fault === "cut") return sendHalfCompletion(response);
+    if (fault === "fatal") return sendCompletion(body, response, FILTERED);
     if (fault !== undefined && fault !== "empty")
       return sendError(response, FAULT_STATUS[fault], `simulated fault: ${fault}`);
     request.answeredAt = this.trace.now;
@@ -84,6 +88,11 @@ export class SimulatedModel {
   }
 
   private decide(sender: Sender, body: WireRequest, text: string): Move {
+    // Triad asks again with less of the history, which may lack the marks.
+    const last = this.requests.findLast(
+      ({ task, agent }) => task === sender.task && agent === sender.agent,
+    );
+    if (last?.move.fault === "fatal" && !this.isMended) return { ...last.move, mayBeReduced: true };
     if (readText(body.messages.at(-1)!).includes("Sum up the conversation"))
       return { content: [SUMMARY, ...new Set(text.match(KEPT_IN_SUMMARY))].join(" ") };
     // After a hand-off, the step has another input.

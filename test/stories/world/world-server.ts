@@ -6,9 +6,15 @@ import { sendCompletion, sendError, type WireRequest } from "./chat-completions.
 import { SENDER_TOOL, type Sender } from "./contract.ts";
 import type { World } from "./world.ts";
 
+/** A provider that is down may send any of these. */
+const OUTAGE_STATUSES = [520, 400, 502, 404, 401, 418, 500, 403, 422];
+const OUTAGE_MS = 2_000;
+
 export class WorldServer {
   /** By the space of their story. */
   readonly worlds = new Map<string, World>();
+  private outages = 0;
+  private outageStatus: number | undefined;
   // A connection that the server closes just as it is used again would be an unplanned fault.
   private readonly server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     let body = "";
@@ -20,6 +26,12 @@ export class WorldServer {
   async start(): Promise<string> {
     await once(this.server.listen(0, "127.0.0.1"), "listening");
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+  }
+
+  /** For a moment, the provider fails all requests. Each outage has another status. */
+  beginOutage(): void {
+    this.outageStatus = OUTAGE_STATUSES[this.outages++ % OUTAGE_STATUSES.length];
+    setTimeout(() => (this.outageStatus = undefined), OUTAGE_MS).unref();
   }
 
   stop(): void {
@@ -37,6 +49,7 @@ export class WorldServer {
   }
 
   private async routeToModel(request: WireRequest, response: ServerResponse): Promise<void> {
+    if (this.outageStatus) return sendError(response, this.outageStatus, "simulated outage");
     const tool = request.tools?.find((one) => one.function.name === SENDER_TOOL);
     const sender: Sender | undefined = tool && JSON.parse(tool.function.description);
     const world = sender && this.worlds.get(sender.space);

@@ -1,0 +1,26 @@
+/** A route of an application that keeps its chats itself, and gets answers from `streamChat`. */
+import { createUIMessageStream, createUIMessageStreamResponse, type UIMessage } from "ai";
+import { CHAT, type Play, USER } from "../play.ts";
+
+export function createOwnRoute({ client, story }: Play): (request: Request) => Promise<Response> {
+  let originalMessages: UIMessage[] = [];
+
+  async function openAnswer(request: Request): Promise<ReadableStream | undefined> {
+    const options = { user: USER, signal: request.signal, onError: String };
+    if (request.method === "GET") return client.chats.resume(CHAT, options);
+    if (request.url.endsWith("/stop")) return void (await client.chats.stop(CHAT, { user: USER }));
+    originalMessages = (await request.json()).messages;
+    const agent = story.isHandWritten && "scribe";
+    return client.streamChat({ id: CHAT, messages: originalMessages, agent, ...options });
+  }
+
+  return async (request) => {
+    const answer = await openAnswer(request);
+    if (answer === undefined) return new Response(null, { status: 204 });
+    const stream = createUIMessageStream({
+      originalMessages,
+      execute: ({ writer }) => writer.merge(answer),
+    });
+    return createUIMessageStreamResponse({ stream });
+  };
+}
