@@ -9,7 +9,7 @@ beforeAll(async () => {
     team: join(import.meta.dirname, "teams", "pools.ts"),
     coordinators: 1,
     workers: 1,
-    args: ["--pools", "gpu=1"],
+    args: ["--pools", "gpu=1", "--queue-wait", "1s"],
   });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
@@ -49,4 +49,18 @@ test("a task waits while its pool is empty, and other pools go on", async () => 
   const { status, steps } = await cluster.outcome(task);
   expect(status).toBe("completed");
   expect(steps?.[0]?.worker).not.toBe("w1");
+});
+
+test("an empty pool refuses only its own tasks", async () => {
+  await runCommand("scale", "workers", "0", "--pool", "gpu");
+  const submitTo = async (to: string): Promise<number> => {
+    const { status } = await fetch(`${cluster.info.http[0]}/v1/tasks`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ to, input: "0" }),
+    });
+    return status;
+  };
+  await expect.poll(() => submitTo("render"), { interval: 500, timeout: 60_000 }).toBe(429);
+  expect(await submitTo("lead")).toBe(202);
 });

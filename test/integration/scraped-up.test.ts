@@ -2,6 +2,7 @@
  * A real Prometheus with deploy/prometheus/prometheus.yml, against `triad up`. Only the ports and
  * the times differ.
  */
+import { text } from "node:stream/consumers";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -17,10 +18,28 @@ const shipped = (name: string): string =>
 /** A busy machine may cause these. Other tests write to the same disk. */
 const OF_MACHINE = /^Triad(EventLoopLag|CommitSlow|FsyncSlow|LeaderBehind|DiskFillsUp)$/;
 const TEAM = join(import.meta.dirname, "teams", "limited.ts");
+const MANUAL = readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8");
+const KEDA_QUERIES = MANUAL.match(/(?<=query: ).*/g) ?? [];
 const WITHIN = { withinMs: 60_000 };
 
-/** A simulated model that never answers. */
-const model = createServer();
+let isModelAway = false;
+/** A simulated model. It makes the clerk call its tool once, and never answers anybody else. */
+const model = createServer(async (request, response) => {
+  if (!request.url?.startsWith("/clerk")) return;
+  if (isModelAway) return void response.writeHead(503).end();
+  const hasResult = (await text(request)).includes('"role":"tool"');
+  const call = {
+    index: 0,
+    id: "1",
+    type: "function",
+    function: { name: "lookUp", arguments: "{}" },
+  };
+  const choice = hasResult
+    ? { delta: { content: "Sorry." }, finish_reason: "stop" }
+    : { delta: { tool_calls: [call] }, finish_reason: "tool_calls" };
+  response.writeHead(200, { "content-type": "text/event-stream" });
+  response.end(`data: ${JSON.stringify({ choices: [choice] })}\n\ndata: [DONE]\n\n`);
+});
 const modelUrl = (): string => `http://127.0.0.1:${(model.address() as AddressInfo).port}`;
 let cluster: TestCluster;
 let prometheus: ChildProcess;
@@ -105,10 +124,7 @@ it("finds the workers after each `triad scale`, and fires no alert", {
 it("says that more workers would help while a step computes", { timeout: 180_000 }, async () => {
   const { task } = await cluster.submit({ input: "Compute.", to: "computer" });
   await until(firing, ["TriadWorkersBusy"]);
-  const [, ofKeda] =
-    /query: (.*)/.exec(readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8")) ??
-    [];
-  expect(await labelsOf(`${ofKeda} > 0`, "none")).toHaveLength(1);
+  expect(await labelsOf(`${KEDA_QUERIES[0]} > 0`, "none")).toHaveLength(1);
   await cluster.ask("DELETE", `/v1/tasks/${task}`);
   await until(firing, []);
 });
@@ -123,5 +139,26 @@ it("says that more workers would not help while calls wait for a model, and that
 
   await cluster.down();
   await cluster.up({ TRIAD_DISK_RESERVE_BYTES: String(2 ** 48) });
-  await until(firing, ["TriadDiskFull"]);
+  await until(firing, ["TriadDiskFull", "TriadFault"]);
+  await cluster.down();
+  await cluster.up();
+});
+
+it("alerts on an empty pool, a tool whose first calls fail, and a model that is away", {
+  timeout: 240_000,
+}, async () => {
+  const readFaults = (kind: string) => () =>
+    labelsOf(`ALERTS{alertstate="firing",alertname="TriadFault",kind="${kind}"}`, "name");
+
+  await cluster.submit({ input: "Paint.", to: "painter" });
+  await until(readFaults("pool"), ["gpu"]);
+  // KEDA would ask for more than the one worker.
+  await until(() => labelsOf(`(${KEDA_QUERIES[1]}) > 1`, "none"), [""]);
+
+  await Promise.all(Array.from({ length: 10 }, () => cluster.submit({ input: "7", to: "clerk" })));
+  await until(readFaults("tool"), ["lookUp"]);
+
+  isModelAway = true;
+  await cluster.submit({ input: "8", to: "clerk" });
+  await until(readFaults("outage"), [expect.stringContaining("caller")]);
 });

@@ -3,6 +3,7 @@
  * loaded before the cluster is searched, so that a broken team file is reported even if nothing
  * else is up.
  */
+
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
 import {
@@ -21,6 +22,7 @@ import {
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
+import type { WorkerHealth } from "./adapters/http/worker-http.ts";
 import { serveWorkerHttp, type WorkerHttp } from "./adapters/http/worker-http.ts";
 import { PrometheusMetrics } from "./adapters/http/worker-metrics.ts";
 import { type LoopLag, watchLoopLag } from "./adapters/loop-lag.ts";
@@ -204,12 +206,12 @@ async function start(
   });
   closers.push(() => line.close());
   wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), line);
-  const http = await httpOf(
-    options,
-    metrics,
-    directory,
-    () => session.isRegistered && bus.connected,
-  );
+  const http = await httpOf(options, metrics, directory, () => ({
+    // A worker that waits for its cluster is healthy. Only a restart brings new credentials.
+    ok: !bus.refusal.isLasting,
+    registered: session.isRegistered && bus.connected,
+    ...(session.isVersionFailing && { versionFails: true }),
+  }));
   if (http !== undefined) closers.push(() => http.close());
   const session = sessionOf(options, {
     http: http?.url ?? "",
@@ -429,13 +431,11 @@ async function httpOf(
   options: WorkerOptions,
   metrics: PrometheusMetrics,
   directory: CoordinatorDirectory,
-  registered: () => boolean,
+  readHealth: () => WorkerHealth,
 ): Promise<WorkerHttp | undefined> {
   if (options.http === undefined) return undefined;
   const { cluster } = directory;
-  // This reports only that the process is alive. A worker that waits for its cluster is healthy,
-  // but not registered.
-  const health = () => ({ ok: true, worker: options.id, cluster, registered: registered() });
+  const health = () => ({ worker: options.id, cluster, ...readHealth() });
   return serveWorkerHttp({ ...options.http, registry: metrics.registry, health });
 }
 

@@ -177,23 +177,35 @@ async function importConfig(file: string): Promise<{ default?: unknown }> {
 export function apiToken(
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): string | undefined {
-  if (env.TRIAD_API_TOKEN) return checkedToken("TRIAD_API_TOKEN", env.TRIAD_API_TOKEN);
-  const file = env.TRIAD_API_TOKEN_FILE;
+  const token = readToken(env, "TRIAD_API_TOKEN");
+  if (token === "")
+    throw new TriadError("TRIAD_CONFIG_INVALID", "the file in TRIAD_API_TOKEN_FILE is empty");
+  return token;
+}
+
+/** Coordinators accept this token too. TRIAD_API_TOKEN_NEXT_FILE may name an empty file. */
+export function readNextToken(
+  env: Readonly<Record<string, string | undefined>>,
+): string | undefined {
+  return readToken(env, "TRIAD_API_TOKEN_NEXT") || undefined;
+}
+
+/** From the variable, or from the file that `NAME_FILE` names. An empty file gives "". */
+function readToken(
+  env: Readonly<Record<string, string | undefined>>,
+  name: string,
+): string | undefined {
+  const { [name]: given, [`${name}_FILE`]: file } = env;
+  if (given) return checkedToken(name, given);
   if (!file) return undefined;
   let token: string;
   try {
     token = readFileSync(file, "utf8").trim();
   } catch (cause) {
-    throw new TriadError(
-      "TRIAD_CONFIG_INVALID",
-      `TRIAD_API_TOKEN_FILE can't be read: ${messageOf(cause)}`,
-      undefined,
-      { cause },
-    );
+    const message = `${name}_FILE can't be read: ${messageOf(cause)}`;
+    throw new TriadError("TRIAD_CONFIG_INVALID", message, undefined, { cause });
   }
-  if (token === "")
-    throw new TriadError("TRIAD_CONFIG_INVALID", `the file in TRIAD_API_TOKEN_FILE is empty`);
-  return checkedToken("TRIAD_API_TOKEN_FILE", token);
+  return token === "" ? "" : checkedToken(`${name}_FILE`, token);
 }
 
 function checkedToken(where: string, token: string): string {

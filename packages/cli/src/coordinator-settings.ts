@@ -1,7 +1,8 @@
 /** The settings that a coordinator takes in a cluster and in one process alike. */
+
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { chatRules } from "./chat-settings.ts";
-import { type Layers, resolveSettings, type Setting } from "./configuration.ts";
+import { type Layers, readNextToken, resolveSettings, type Setting } from "./configuration.ts";
 import { mcpModelApproves, mcpStrict } from "./mcp-settings.ts";
 import { diskReserveBytes, queueWait } from "./settings.ts";
 import { parseWhole } from "./values.ts";
@@ -35,6 +36,8 @@ export const electionTimeoutMs: Setting<number, undefined> = onlyEnv(
   60_000,
 );
 
+const workerSilenceMs = onlyEnv("TRIAD_WORKER_SILENCE_MS", "workerSilenceMs", 2_000, 600_000);
+
 const GIB = 1024 ** 3;
 /**
  * The size of a log segment on disk, and how much of the log is kept beyond what is needed
@@ -59,6 +62,7 @@ export function readCoordinatorSettings(layers: Layers): Partial<CoordinatorOpti
       mcpStrict,
       chunkGraceMs,
       electionTimeoutMs,
+      workerSilenceMs,
       diskReserveBytes,
       logSegmentBytes,
       tailEntries: logTailEntries,
@@ -68,7 +72,7 @@ export function readCoordinatorSettings(layers: Layers): Partial<CoordinatorOpti
     layers,
   );
   return {
-    ...omitUnset({ ...others, queueWaitMs }),
+    ...omitUnset({ ...others, queueWaitMs, nextToken: readNextToken(layers.env) }),
     logRetention: omitUnset({ tailEntries, tailBytes, logBytesMax: bytesMax }),
     chat: chatRules(layers.env),
   };

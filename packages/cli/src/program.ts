@@ -319,6 +319,14 @@ function addChangeCommands(program: Command, done: Done): void {
       "processes to restart, such as c2 or w1 (default: all coordinators, then all workers)",
     )
     .option(
+      "--from-here",
+      "from now on, run this installation of Triad, with this project's team and this command's variables",
+    )
+    .option(
+      "--team <file>",
+      "with --from-here: the team's file (default: that of triad.config.ts, or team.ts)",
+    )
+    .option(
       "--drain <time>",
       "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)",
     )
@@ -627,6 +635,7 @@ function addProcessCommands(program: Command, done: Done): void {
     );
   program
     .command("supervise", { hidden: true })
+    .option("--adopt", "take over the processes of a supervisor that has ended")
     .requiredOption("--data-dir <dir>", "the cluster's data directory")
     .action(async (options) =>
       done(await (await import("./commands/supervise.ts")).runSupervise(options)),

@@ -5,7 +5,10 @@
 
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export { listFaults } from "./display/cluster-words.ts";
+export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
+export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";

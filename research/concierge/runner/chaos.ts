@@ -24,7 +24,8 @@ export interface ChaosOptions {
 }
 
 const KILLS_WANTED = 3;
-const PAUSE_MS = 4_000;
+/** Longer than a silent worker keeps its steps, so that its late results meet a fence. */
+const PAUSE_MS = 17_000;
 /**
  * Pause between faults, long enough for work to resume, so that each fault hits a working cluster.
  */

@@ -3,9 +3,11 @@
  * and workers. Values are scraped like Prometheus does, before and after. All tests share one
  * cluster, so each checks only differences.
  */
+
 import { decodeMessage, encodeMessage, subjectsOf } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
+import { SILENCE_MS_DEFAULT } from "../../../packages/coordinator/src/leader/live/worker-watch.ts";
 import { DOCUMENTED_METRICS } from "../support/documented-metrics.ts";
 import { Gate } from "../support/gate.ts";
 import { Ledger } from "../support/ledger.ts";
@@ -242,7 +244,7 @@ export function metricsSuite(shared: () => TestCluster): void {
       await eventually("the step runs", () => ledger.count("start") === 1);
       const paused = await orders.busyWorker();
       const before = await scrape(paused.http);
-      const pausing = cluster.pause(paused.pid, 4_000);
+      const pausing = cluster.pause(paused.pid, SILENCE_MS_DEFAULT + 3_000);
       // The worker is stopped by now. Its step ends as soon as it continues.
       gate.open();
       await pausing;

@@ -1,5 +1,6 @@
-/** One agent computes until it is cancelled. The other one may ask its model once at a time. */
-import { defineAgent } from "triad";
+/** Each agent causes another alert. */
+import { defineAgent, defineTool } from "triad";
+import { z } from "zod";
 import { defineTestTeam } from "../../test-team.ts";
 
 const prompt = { template: "{{input:text}}" };
@@ -7,6 +8,24 @@ const prompt = { template: "{{input:text}}" };
 export default defineTestTeam({
   name: "limited",
   agents: [
+    defineAgent({
+      name: "painter",
+      pool: "gpu",
+      prompt,
+      step: (turn) => turn.finish({ output: "" }),
+    }),
+    defineAgent({
+      name: "clerk",
+      instructions: "Look it up.",
+      model: `openai-compatible:${process.env["MODEL_URL"]}/clerk#caller`,
+      tools: {
+        lookUp: defineTool({
+          description: "Always fails.",
+          inputSchema: z.object({}),
+          execute: () => Promise.reject(new Error("The database is gone.")),
+        }),
+      },
+    }),
     defineAgent({
       name: "asker",
       instructions: "Answer.",

@@ -110,6 +110,8 @@ export class WorkerSession {
   private closed = false;
   private draining = false;
   private isServed = false;
+  /** The leader says that this version fails beside a good one. A rollout must then stand still. */
+  isVersionFailing = false;
 
   constructor(options: WorkerSessionOptions) {
     this.options = options;
@@ -266,6 +268,7 @@ export class WorkerSession {
       case "abort":
       case "reregister":
       case "replaced":
+      case "versionVerdict":
       case "drain":
         this.options.directory.heard(message.leader, message.term);
         this.obey(message);
@@ -295,6 +298,13 @@ export class WorkerSession {
         return;
       case "abort":
         pool.abort(message.fences);
+        return;
+      case "versionVerdict":
+        if (message.isFailing && !this.isVersionFailing)
+          this.options.log.warn(
+            "the steps of this version fail, so this worker is not ready; `triad status` has the reason",
+          );
+        this.isVersionFailing = message.isFailing;
         return;
       case "reregister":
         this.reregister(message.token);
@@ -386,6 +396,7 @@ export class WorkerSession {
         fences: pool.fences,
         threads,
         level: FEATURE_LEVEL,
+        isVersionFailing: this.isVersionFailing,
         inFlight: pool.inFlight,
         lagMs: Math.max(0, this.options.lagMs()),
         ...(stepsMax && { stepsMax: stepsMax() }),

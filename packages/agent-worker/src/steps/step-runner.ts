@@ -117,6 +117,11 @@ export class StepRunner {
     this.running.set(fence, { dispatch, turn, startedAtMs, timeoutAtMs, ending: undefined });
     this.tickBy(timeoutAtMs);
     this.events.started(fence);
+    const outage = turn.findKeyOutage();
+    if (outage !== undefined) {
+      this.halt(fence, "waits", undefined, outage);
+      return;
+    }
     let returned: unknown;
     try {
       const gathered = turn.gather();

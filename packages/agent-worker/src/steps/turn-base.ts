@@ -1,3 +1,4 @@
+import type { Outage } from "@triad/protocol";
 import {
   type Dispatch,
   encodeCanonical,
@@ -19,7 +20,7 @@ import { EffectJournal } from "../effects/effect-journal.ts";
 import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { drawnSoFar } from "../effects/guesses/randomness.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
-import { OutageWaits } from "../effects/outages.ts";
+import { markOutage, OutageWaits } from "../effects/outages.ts";
 import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
@@ -211,6 +212,22 @@ export abstract class TurnBase {
     // Without its model, the routing agent still has a choice.
     const mayWait = definition.routing === undefined && surroundings.waitsForServices !== false;
     return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
+  }
+
+  /** Set if this worker lacks the key of the task's `runtimeContext`. Another one may have it. */
+  findKeyOutage(): Outage | undefined {
+    const { runtimeContext: sealed } = this.dispatch;
+    if (sealed === undefined || !getDefaults(this.definition).waitsForContextKey) return undefined;
+    try {
+      this.surroundings.openContext?.(sealed);
+      return undefined;
+    } catch (error) {
+      // Released clients know three kinds of services. The key is usually a file.
+      const services = ["context key"];
+      return this.outages.findOutage(
+        markOutage(error as Error, { kind: "files", services, reached: services }),
+      );
+    }
   }
 
   private newJournal(): EffectJournal {

@@ -106,14 +106,24 @@ export async function launch(
 }
 
 /** Detached and without our streams, so that neither Ctrl-C nor closing the terminal ends it. */
-function startSupervisor(plan: ClusterPlan, files: ClusterFiles): ChildProcess {
+export function startSupervisor(
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  flags: readonly string[] = [],
+): ChildProcess {
   const log = openLog(files.logFile("supervisor"));
   try {
-    const child = spawn(process.execPath, [ENTRY_FILE, "supervise", "--data-dir", files.dataDir], {
-      detached: true,
-      stdio: ["ignore", log, log],
-      env: markedEnvironment(plan.identity.cluster, "supervisor", { [FOLDER_MARK]: files.dataDir }),
-    });
+    const child = spawn(
+      process.execPath,
+      [ENTRY_FILE, "supervise", "--data-dir", files.dataDir, ...flags],
+      {
+        detached: true,
+        stdio: ["ignore", log, log],
+        env: markedEnvironment(plan.identity.cluster, "supervisor", {
+          [FOLDER_MARK]: files.dataDir,
+        }),
+      },
+    );
     child.unref();
     return child;
   } finally {

@@ -2,6 +2,7 @@
  * `triad generate`: writes the files that deploy this project's team, and their secrets. It never
  * overwrites a file, and says which ones differ from what it would write.
  */
+
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
@@ -12,7 +13,7 @@ import { renderFiles, type Target } from "../deployment/render-files.ts";
 import { prepareCompose, prepareKubernetes, prepareOneProcess } from "../deployment/secrets.ts";
 import { EXIT } from "../exit-code.ts";
 import { makeFolder } from "../make-folder.ts";
-import { data } from "../output.ts";
+import { data, note } from "../output.ts";
 import * as settings from "../settings.ts";
 
 export async function runGenerate(
@@ -39,9 +40,22 @@ export async function runGenerate(
       cause,
     });
   }
+  if (target === "systemd") warnOfUnit();
   data(`\nPut your team's variables into ${secrets}/team.env. Then:`);
   for (const command of listNextCommands(target, plan, secrets)) data(`  ${command}`);
   return EXIT.done;
+}
+
+/** The unit has the user and the Node of this command. */
+function warnOfUnit(): void {
+  if (process.getuid?.() === 0)
+    note(
+      "warning: the unit runs your agents' code as root; generate it as another user, or change `User=`",
+    );
+  if (process.execPath.includes("/.cache/"))
+    note(
+      `warning: the unit's Node is ${process.execPath}, and a cache may be emptied; install Node elsewhere, and change \`ExecStart=\``,
+    );
 }
 
 function writeIfMissing(file: string, content: Buffer): void {

@@ -1,19 +1,21 @@
 /**
  * `triad restart`: restarts the cluster's processes one by one and waits for each replacement,
- * while work continues. This is how you upgrade: install the new version's files first, and every
- * restarted process runs them.
+ * while work continues. With `--from-here`, they run this installation afterwards. That is how you
+ * upgrade.
  */
+import { resolve } from "node:path";
 import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
 import { clusterView, coordinatorReady } from "../cluster/readiness.ts";
+import { replaceSupervisor } from "../cluster/replace-supervisor.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json } from "../output.ts";
 import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
 import { withProgress } from "../progress.ts";
-import { dataDir, drain } from "../settings.ts";
+import { dataDir, drain, team } from "../settings.ts";
 import { type ChildState, readState } from "../supervisor/state-file.ts";
 
 /** Without the time of a drain. A start with a large state takes long. */
@@ -29,13 +31,19 @@ interface Restarted {
 
 export async function runRestart(
   names: readonly string[],
-  flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean },
+  flags: {
+    readonly dataDir?: string;
+    readonly drain?: string;
+    readonly json?: boolean;
+    readonly fromHere?: boolean;
+    readonly team?: string;
+  },
 ): Promise<number> {
-  const { json: asJson, ...given } = flags;
-  const settings = resolveSettings(
-    { dataDir, drain },
-    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
-  );
+  const { json: asJson, fromHere, ...given } = flags;
+  if (flags.team !== undefined && fromHere !== true)
+    throw new TriadError("TRIAD_USAGE", "--team goes only with --from-here");
+  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const settings = resolveSettings({ dataDir, drain }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const children = childrenOf(files);
   const unknown = names.filter((name) => !children.some((child) => child.name === name));
@@ -50,6 +58,8 @@ export async function runRestart(
     names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
   const plan = readPlan(files);
   await assertServed(plan);
+  if (fromHere === true)
+    await replaceSupervisor(files, resolveSettings({ team }, layers).team ?? resolve("team.ts"));
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
   const restarted = await withProgress(
     `restarting ${chosen.length} processes, one at a time`,

@@ -29,6 +29,7 @@ import { data } from "../output.ts";
 import { isAlive } from "../processes/process-identity.ts";
 import { outliveReaders } from "../readers.ts";
 import { LOG_LOOK_MS, rotateLog } from "../supervisor/log-file.ts";
+import type { ChildState } from "../supervisor/state-file.ts";
 import { readState } from "../supervisor/state-file.ts";
 import { Supervisor } from "../supervisor/supervisor.ts";
 
@@ -41,7 +42,10 @@ const FOLLOW_MS = 1_000;
  */
 const REPLACE_MS = 1_000;
 
-export async function runSupervise(flags: { readonly dataDir: string }): Promise<number> {
+export async function runSupervise(flags: {
+  readonly dataDir: string;
+  readonly adopt?: boolean;
+}): Promise<number> {
   const files = new ClusterFiles(flags.dataDir);
   const plan = readPlan(files);
   const before = readState(files.stateFile);
@@ -92,9 +96,11 @@ export async function runSupervise(flags: { readonly dataDir: string }): Promise
     log,
   );
   const ending = new AbortController();
-  const running = startAll(supervisor, plan, files, log, ending.signal).catch((error: unknown) =>
-    log(errorLine(error)),
-  );
+  const adopted = flags.adopt === true ? before?.children : undefined;
+  if (adopted !== undefined) adoptAll(supervisor, plan, files, adopted);
+  const starting =
+    adopted === undefined ? startAll(supervisor, plan, files, log, ending.signal) : undefined;
+  const running = starting?.catch((error: unknown) => log(errorLine(error)));
   await stopping.promise;
   log("stopping");
   ending.abort();
@@ -161,6 +167,24 @@ async function startAll(
       await Promise.all(plan.identity.coordinators.map(({ http }) => coordinatorReady(http, token)))
     ).every(Boolean);
   await markWhenReady(files, { ready, log, signal });
+}
+
+/** Takes over the processes of an earlier supervisor. Their next starts run this installation. */
+function adoptAll(
+  supervisor: Supervisor,
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  children: readonly ChildState[],
+): void {
+  const others = [natsChild(plan, files), ...coordinatorChildren(plan, files)];
+  const team = { team: plan.team, version: plan.teamVersion, workers: 1 };
+  for (const { name, kind, pool, process: running } of children) {
+    const spec =
+      kind === "worker"
+        ? workerChild(plan, files, name, { ...team, ...(pool && { pool }) })
+        : others.find((one) => one?.name === name);
+    if (spec !== undefined) supervisor.add(spec, running);
+  }
 }
 
 function reloadPlan(

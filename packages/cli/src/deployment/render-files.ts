@@ -105,7 +105,7 @@ function listEdits(path: string, plan: DeploymentPlan): readonly Edit[] {
         [/(?<=Grafana: |127\.0\.0\.1:)3000/g, "3001"],
       ];
     case "kubernetes/cluster/kustomization.yaml":
-      return [["newName: triad", `newName: ${name}`]];
+      return [[/newName: triad/g, `newName: ${name}`]];
     case "kubernetes/cluster/namespace.yaml":
       return [["name: triad", `name: ${name}`]];
     case "kubernetes/cluster/workers.yaml":

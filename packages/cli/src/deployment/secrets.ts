@@ -96,6 +96,7 @@ export function prepareKubernetes(folder: string, namespace: string): void {
     `http://triad-coordinator-${i}.triad-coordinators.${namespace}.svc:${FIRST_PORT}`;
   writeOnce(folder, "cluster.json", () => identity(numbers.map(pod)));
   writeOnce(folder, "api-token", secret);
+  writeOnce(folder, "api-token-next", () => "");
   writeOnce(folder, "context-key", secret);
   writeTeamVariables(folder);
   completeVariables(folder, "nats.env", (known) => {
@@ -109,6 +110,8 @@ export function prepareKubernetes(folder: string, namespace: string): void {
       "worker-password": workerPassword,
       "worker-url": url("worker", workerPassword),
       "route-password": secret(),
+      "second-password": secret(),
+      "second-worker-password": secret(),
     };
   });
 }

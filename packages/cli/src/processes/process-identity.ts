@@ -82,6 +82,18 @@ export function signal(target: ProcessIdentity, name: NodeJS.Signals): boolean {
 export const variableOf = (pid: number, name: string): string | undefined =>
   valueIn(readProc(`/proc/${pid}/environ`)?.split("\0") ?? [], name);
 
+/** The variables that the process was started with. Empty outside Linux. */
+export function readEnvironment(pid: number): ReadonlyMap<string, string> {
+  const pairs = readProc(`/proc/${pid}/environ`)?.matchAll(/([^=\0]+)=([^\0]*)/g) ?? [];
+  return new Map(Array.from(pairs, ([, name = "", value = ""]) => [name, value]));
+}
+
+/** The command line of the process's parent. Empty outside Linux. */
+export function readParentCommand(pid: number): readonly string[] {
+  const [, parent] = /^PPid:\s+(\d+)/m.exec(readProc(`/proc/${pid}/status`) ?? "") ?? [];
+  return readProc(`/proc/${parent}/cmdline`)?.split("\0") ?? [];
+}
+
 const valueIn = (environment: readonly string[], name: string): string | undefined =>
   environment.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1);
 

@@ -12,19 +12,27 @@
  * C5: after `letGo()`, the child runs until it ends by itself, in whatever way, and is not started
  * again.
  */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
-import { identityOf, type ProcessIdentity, signal } from "../processes/process-identity.ts";
+import {
+  identityOf,
+  isAlive,
+  type ProcessIdentity,
+  signal,
+} from "../processes/process-identity.ts";
 import { type BackOffTiming, deathsInARow, restartDelayMs } from "./back-off.ts";
 import type { ChildSpec, Death } from "./child-spec.ts";
 import { deathOf } from "./death.ts";
 import { openLog } from "./log-file.ts";
 import type { ChildState } from "./state-file.ts";
 
+const ADOPTED_POLL_MS = 200;
+
 type Phase =
   | {
       readonly kind: "running";
-      readonly process: ChildProcess;
+      readonly process: { kill(name: NodeJS.Signals): unknown };
       readonly identity: ProcessIdentity | undefined;
       readonly startedAt: number;
     }
@@ -107,6 +115,23 @@ export class SupervisedChild {
     const identity = process.pid === undefined ? undefined : identityOf(process.pid);
     this.#phase = { kind: "running", process, identity, startedAt };
     this.#log(`${this.spec.name} started as ${process.pid ?? "nothing"}`);
+    this.#changed();
+  }
+
+  /** Takes over the process of an earlier supervisor. Nobody reports its end, so it is polled. */
+  adopt(identity: ProcessIdentity): void {
+    const startedAt = performance.now();
+    const process = { kill: (name: NodeJS.Signals) => signal(identity, name) };
+    this.#starts++;
+    this.#phase = { kind: "running", process, identity, startedAt };
+    const polling = setInterval(() => {
+      if (isAlive(identity)) return;
+      clearInterval(polling);
+      if (this.spec.mayFinish && !this.#stopping) this.#finish();
+      else
+        this.#died({ how: "exit code unknown", kind: "mendable" }, performance.now() - startedAt);
+    }, ADOPTED_POLL_MS);
+    this.#log(`${this.spec.name} was taken over as ${identity.pid}`);
     this.#changed();
   }
 

@@ -8,7 +8,9 @@
  * child that was stopped is not started again. A coordinator
  *     that dies while workers still drain is restarted, because they need it.
  */
+
 import { messageOf } from "@triad/protocol/words";
+import type { ProcessIdentity } from "../processes/process-identity.ts";
 import { identityOf } from "../processes/process-identity.ts";
 import { BACK_OFF_DEFAULT, type BackOffTiming } from "./back-off.ts";
 import { type ChildSpec, STOP_ORDER } from "./child-spec.ts";
@@ -39,8 +41,11 @@ export class Supervisor {
     writeState(options.stateFile, this.state);
   }
 
-  /** Starts a child; its name must be free. */
-  add(spec: ChildSpec): void {
+  /**
+   * Starts a child; its name must be free.
+   * @param running its process, if an earlier supervisor has started it
+   */
+  add(spec: ChildSpec, running?: ProcessIdentity): void {
     if (this.#stopped !== undefined) return; // S2
     if (this.#children.has(spec.name)) throw new Error(`a child named ${spec.name} already exists`);
     const child = new SupervisedChild(spec, this.#options.timing ?? BACK_OFF_DEFAULT, {
@@ -49,7 +54,8 @@ export class Supervisor {
       log: this.#options.log,
     });
     this.#children.set(spec.name, child);
-    child.start();
+    if (running === undefined) child.start();
+    else child.adopt(running);
   }
 
   /** Lets a child finish its work and does not replace it. */

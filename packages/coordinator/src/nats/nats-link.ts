@@ -3,17 +3,21 @@
  * because the NATS client would buffer the messages and send a burst of stale votes and appends
  * after the reconnect.
  */
-import type { NatsConnection } from "@nats-io/transport-node";
-import { maxPayloadError, parseNatsAddress, type TriadError, takesFrames } from "@triad/protocol";
+
+import type { NatsConnection, Status } from "@nats-io/transport-node";
+import { maxPayloadError, parseNatsAddress, TriadError, takesFrames } from "@triad/protocol";
+import { REFUSAL_MESSAGE, RefusalWatch } from "@triad/protocol/internal";
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 
 export interface NatsLink {
   readonly connection: NatsConnection;
   readonly connected: boolean;
+  /** Absent for a connection within this process. */
+  readonly refusal?: RefusalWatch;
   close(): Promise<void>;
 }
 
-/** `unfit`: why the connected server can't be used. */
+/** `unfit`: why the server can't be used. */
 type OnStatus = (connected: boolean, unfit?: TriadError) => void;
 
 /** Short, because the supervisor restarts a coordinator that found no server. */
@@ -43,12 +47,18 @@ export async function openLink(
       ? undefined
       : maxPayloadError(parseNatsAddress(address).servers.join(", "), connection.info?.max_payload);
   const state = { connected: true };
-  void watch(connection, (connected) => {
+  const refusal = new RefusalWatch(() => performance.now());
+  void watch(connection, (status) => {
+    if (refusal.note(status))
+      onStatus(false, new TriadError("TRIAD_NATS_UNAUTHORIZED", REFUSAL_MESSAGE));
+    const connected = CONNECTED[status.type] ?? state.connected;
+    if (connected === state.connected && status.type !== "reconnect") return;
     state.connected = connected;
     onStatus(connected, connected ? tooSmall() : undefined);
   });
   return {
     connection,
+    refusal,
     get connected() {
       // A server that came back with a smaller max_payload can't be used, because publishing would
       // throw.
@@ -58,17 +68,13 @@ export async function openLink(
   };
 }
 
-async function watch(
-  connection: NatsConnection,
-  note: (connected: boolean) => void,
-): Promise<void> {
-  for await (const status of connection.status()) {
-    if (
-      status.type === "disconnect" ||
-      status.type === "staleConnection" ||
-      status.type === "close"
-    )
-      note(false);
-    else if (status.type === "reconnect") note(true);
-  }
+const CONNECTED: Readonly<Partial<Record<Status["type"], boolean>>> = {
+  reconnect: true,
+  disconnect: false,
+  staleConnection: false,
+  close: false,
+};
+
+async function watch(connection: NatsConnection, note: (status: Status) => void): Promise<void> {
+  for await (const status of connection.status()) note(status);
 }

@@ -13,8 +13,8 @@ export interface AdapterPorts extends PartPorts {
   readonly reads: Pick<Reads, "current" | "found">;
   readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel" | "forget">;
   readonly sha256: Sha256;
-  /** A signature that all coordinators can check. Undefined if they have no TRIAD_CONTEXT_KEY. */
-  readonly sign: (text: string) => string | undefined;
+  /** Signatures that all coordinators can check: one for each key of TRIAD_CONTEXT_KEY. */
+  readonly sign: (text: string) => readonly string[];
   /** For routes that need no key, but show more with one. */
   readonly guard: Pick<Guard, "callerOf">;
   /** Whether every request must show the token or a key. */

@@ -536,6 +536,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return Promise.resolve({ level: ++this.level });
   }
 
+  isLockedOut(): boolean {
+    return false;
+  }
+
   ready(): boolean {
     return this.isReady;
   }

@@ -1,4 +1,5 @@
 /** The propose path and the leader's duties, step by step. */
+
 import {
   type DispatchItem,
   decodeDispatchBody,
@@ -8,6 +9,7 @@ import {
   limits,
 } from "@triad/protocol";
 import { describe, expect, it, vi } from "vitest";
+import { SILENCE_MS_DEFAULT } from "../../src/leader/live/worker-watch.ts";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
@@ -582,6 +584,26 @@ describe("timeouts", () => {
       attempt: 1,
       start: 2,
     });
+  });
+
+  it("leave a silent worker its steps for 15 s while it is connected, and give it no new ones", async () => {
+    const one = await led();
+    one.areWorkersConnected = true;
+    await propose(one, openTask("old"));
+    const getMember = (task: string) => one.state.tx.task(task)?.step?.members[0];
+    const holder = getMember("old")?.worker ?? "";
+    const pass = (ms: number): void => {
+      one.clock.advance(ms);
+      one.release();
+    };
+    pass(SILENCE_MS_DEFAULT - 1_000);
+    await propose(one, openTask("new"));
+    expect([getMember("old")?.state, getMember("new")?.state]).toEqual(["assigned", "waiting"]);
+    one.replica.heartbeat(heartbeat(one, holder));
+    pass(100);
+    expect(getMember("new")).toMatchObject({ state: "assigned", worker: holder });
+    pass(SILENCE_MS_DEFAULT + 1_000);
+    expect(one.state.tx.worker(holder)?.state).toBe("down");
   });
 
   it("do not count a worker's silence while the leader hears no quorum", async () => {

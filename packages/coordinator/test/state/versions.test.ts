@@ -3,6 +3,7 @@
  * that has no workers or fails.
  */
 
+import { isVersionFailing } from "../../src/rules/state/team/version-trial.ts";
 import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
@@ -340,4 +341,32 @@ it("a worker that registered without a version can add it later, and keeps its t
   });
   expect(takes("t")).toEqual(["w1"]);
   expect(state.one({ ...worker, version: "other-code" }, at).outcome).toBe("duplicate");
+});
+
+describe("under an orchestrator", () => {
+  it("a version is not ready from its first failure on, and none of its failures ends a task", () => {
+    join("w2", "two");
+    const tasks = ["a", "b", "c", "d", "e"];
+    for (const task of tasks)
+      state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w2")] }), at);
+    expect(isVersionFailing(state.tx, "two")).toBe(false);
+    for (const task of tasks) {
+      fails(task, true);
+      expect(state.tx.task(task)?.status).toBe("running");
+      expect(isVersionFailing(state.tx, "two")).toBe(true);
+    }
+    expect(isVersionFailing(state.tx, "one")).toBe(false);
+  });
+
+  it.each([
+    { share: 1, current: "one" },
+    { share: 0.1, current: "two" },
+  ])("with a share of $share, $current is current when a rollback begins", ({ share, current }) => {
+    join("w2", "two", manifest(), { share });
+    join("w3", "two", manifest(), { share });
+    join("w4", "one");
+    expect(state.tx.rollout()?.current).toBe("two");
+    state.one({ type: "DrainWorker", worker: "w2" }, at);
+    expect(state.tx.rollout()?.current).toBe(current);
+  });
 });

@@ -176,8 +176,11 @@ function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined
 }
 
 /** A pool may be scaled to zero, so it is a fault only while tasks wait for it. */
+const listEmptyPools = ({ pools = [] }: ClusterView): NonNullable<ClusterView["pools"]> =>
+  pools.filter(({ workers, waiting }) => workers === 0 && waiting > 0);
+
 function findEmptyPools(view: ClusterView): ClusterFault | undefined {
-  const empty = (view.pools ?? []).filter(({ workers, waiting }) => workers === 0 && waiting > 0);
+  const empty = listEmptyPools(view);
   const [first] = empty;
   if (first === undefined) return undefined;
   const tasks = empty.reduce((sum, { waiting }) => sum + waiting, 0);
@@ -249,17 +252,41 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
   return faults.filter((fault) => fault !== undefined);
 }
 
+export interface Fault {
+  readonly kind: ClusterFault["key"] | "pool" | "outage" | "tool" | "model" | "language";
+  /** The pool, service, tool, model or process. Empty if the fault is the whole cluster's. */
+  readonly name: string;
+}
+
+/** All that is wrong. The dashboard's verdict and the metric `triad_fault` both come from here. */
+export function listFaults(view: ClusterView, now: number): readonly Fault[] {
+  const nameEach = (kind: Fault["kind"], all: readonly string[] = [""]): readonly Fault[] =>
+    all.map((name) => ({ kind, name }));
+  const emptyPools = listEmptyPools(view).map(({ pool }) => pool);
+  const ofCluster = clusterFaults(view, now).flatMap(({ key, logs }) => {
+    if (key === "workers" && emptyPools.length > 0) return nameEach("pool", emptyPools);
+    return key === "workers" || key === "leader" ? nameEach(key) : nameEach(key, logs);
+  });
+  const { outages = [], callFailures = [], unreadTexts } = view;
+  return [
+    ...ofCluster,
+    ...outages.flatMap(({ services }) => nameEach("outage", services)),
+    ...callFailures.flatMap(({ kind, name, isFailing }) => (isFailing ? [{ kind, name }] : [])),
+    ...(unreadTexts === undefined ? [] : nameEach("language")),
+  ];
+}
+
 /** The state of the cluster in a word. */
 export function clusterHealth(view: ClusterView): {
   readonly state: HealthState;
   readonly word: string;
 } {
-  const keys = new Set(clusterFaults(view, 0).map(({ key }) => key));
-  if (keys.has("majority") || keys.has("leader")) return { state: "bad", word: "Stopped" };
-  if (keys.has("workers")) return { state: "bad", word: "Not healthy" };
-  const callsFail =
-    view.outages !== undefined || view.callFailures?.some(({ isFailing }) => isFailing);
-  return keys.has("down") || keys.has("copy") || callsFail
+  const faults = listFaults(view, 0);
+  const hasAny = (...kinds: readonly Fault["kind"][]): boolean =>
+    faults.some(({ kind }) => kinds.includes(kind));
+  if (hasAny("majority", "leader")) return { state: "bad", word: "Stopped" };
+  if (hasAny("workers", "pool")) return { state: "bad", word: "Not healthy" };
+  return hasAny("down", "copy", "outage", "tool", "model")
     ? { state: "warn", word: "Degraded" }
     : { state: "ok", word: "Healthy" };
 }

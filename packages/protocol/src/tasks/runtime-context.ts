@@ -39,3 +39,16 @@ export function contextSecret(
   const advice = `give all coordinators and workers the same ${SECRET_LENGTH_MIN} or more random characters in TRIAD_CONTEXT_KEY or TRIAD_CONTEXT_KEY_FILE`;
   throw new TriadError("TRIAD_CONTEXT_KEY", `\`runtimeContext\` needs a key; ${advice}`);
 }
+
+/**
+ * A secret may have one key in each line. The first encrypts, and all decrypt. Until 0.6.0, the
+ * whole text was the key. So that still decrypts, and it stays the only key if a line is too short.
+ */
+export function splitContextKeys(secret: string): readonly string[] {
+  const lines = secret
+    .split("\n")
+    .map((line) => line.trim())
+    .filter((line) => line !== "");
+  const isList = lines.length > 1 && lines.every(({ length }) => length >= SECRET_LENGTH_MIN);
+  return isList ? [...lines, secret] : [secret];
+}

@@ -190,6 +190,13 @@ const ROWS = {
     ],
     without: [false, "the first start gets the original error, so `instanceof` works only there"],
   }),
+  waitsForContextKey: defineRow({
+    "0.7": [
+      true,
+      "a task waits if its worker lacks the [key of its `runtimeContext`](secrets.md#the-context-key), and nothing is undone",
+    ],
+    without: [false, "it fails, and its work is undone"],
+  }),
   mergesFacts: defineRow({
     "0.7": [
       true,

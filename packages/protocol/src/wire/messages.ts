@@ -253,6 +253,12 @@ const dispatch = z.object({
 const abort = z.object({ kind: z.literal("abort"), ...inbox, fences });
 const reregister = z.object({ kind: z.literal("reregister"), ...inbox, token: whole });
 const replaced = z.object({ kind: z.literal("replaced"), ...inbox, bootId: token });
+/** The version of the worker's team fails beside a good one, or does so no longer. */
+const versionVerdict = z.object({
+  kind: z.literal("versionVerdict"),
+  ...inbox,
+  isFailing: z.boolean(),
+});
 const drain = z.object({ kind: z.literal("drain"), ...inbox });
 /**
  * Somebody follows a running step from now on, and lacks what its agent has emitted so far. Sent by
@@ -273,6 +279,7 @@ export type InboxMessage =
   | Shape<typeof abort>
   | Shape<typeof reregister>
   | Shape<typeof replaced>
+  | Shape<typeof versionVerdict>
   | Shape<typeof drain>;
 
 const heartbeat = z.object({
@@ -293,6 +300,8 @@ const heartbeat = z.object({
   stepsMax: optional(whole),
   /** Version of the team that it runs. Absent in the first release. */
   version: optional(token),
+  /** The last `versionVerdict` that it has got. Absent before 0.7.0. */
+  isVersionFailing: optional(z.boolean()),
   /** The highest feature level that it supports. Absent in the first two releases. */
   level: optional(whole),
   /** As in RegisterWorker. */
@@ -564,6 +573,7 @@ export const messageSchema = z.discriminatedUnion("kind", [
   abort,
   reregister,
   replaced,
+  versionVerdict,
   drain,
   retell,
   heartbeat,

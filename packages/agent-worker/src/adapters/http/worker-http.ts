@@ -11,13 +11,15 @@ export interface WorkerHttpOptions {
   /** 0 chooses a free port. */
   readonly port: number;
   readonly registry: Registry;
-  /**
-   * Body of `/healthz` and `/readyz`. `ok` decides the status of the first, `registered` that of
-   * the second.
-   */
-  health(): { readonly ok: boolean; readonly registered: boolean } & Readonly<
-    Record<string, unknown>
-  >;
+  /** The body of `/healthz` and `/readyz`. */
+  health(): WorkerHealth;
+}
+
+export interface WorkerHealth {
+  /** It decides the status of `/healthz`. The other two decide that of `/readyz`. */
+  readonly ok: boolean;
+  readonly registered: boolean;
+  readonly versionFails?: boolean;
 }
 
 export interface WorkerHttp {
@@ -33,11 +35,8 @@ export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<Worke
       return refuse(response, "TRIAD_METHOD_NOT_ALLOWED");
     if (path === "/healthz" || path === "/readyz") {
       const health = options.health();
-      return json(
-        response,
-        (path === "/healthz" ? health.ok : health.registered) ? 200 : 503,
-        health,
-      );
+      const isReady = health.registered && health.versionFails !== true;
+      return json(response, (path === "/healthz" ? health.ok : isReady) ? 200 : 503, health);
     }
     if (path === "/metrics") return void metrics(options.registry, response);
     refuse(response, "TRIAD_ROUTE_NOT_FOUND");

@@ -3,6 +3,7 @@
  * logged and dropped. While disconnected, nothing is passed to the NATS client, because it would
  * queue old messages and deliver them after the reconnect.
  */
+
 import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
 import {
   decodeMessage,
@@ -13,6 +14,7 @@ import {
   maxPayloadError,
   takesFrames,
 } from "@triad/protocol";
+import { REFUSAL_MESSAGE, RefusalWatch } from "@triad/protocol/internal";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
 import type { Bus, Reply } from "../../ports.ts";
@@ -28,6 +30,7 @@ export interface NatsBusOptions {
 export class NatsBus implements Bus {
   private readonly connection: NatsConnection;
   private readonly options: NatsBusOptions;
+  readonly refusal: RefusalWatch = new RefusalWatch(() => performance.now());
   private up = true;
   /** Where the server reports that nobody listens to the heartbeats. */
   private readonly unheardInbox: string;
@@ -173,11 +176,18 @@ export class NatsBus implements Bus {
   }
 
   private async watch(): Promise<void> {
+    let lastChange = "";
     for await (const status of this.connection.status()) {
+      if (this.refusal.note(status))
+        this.options.log.error({ code: "TRIAD_NATS_UNAUTHORIZED" }, REFUSAL_MESSAGE);
+      // Each refused try ends with another disconnect.
+      const isNews = status.type !== lastChange;
       if (status.type === "disconnect" || status.type === "staleConnection") this.up = false;
       else if (status.type === "reconnect") this.up = true;
-      if (status.type === "disconnect" || status.type === "reconnect")
+      if (isNews && (status.type === "disconnect" || status.type === "reconnect")) {
+        lastChange = status.type;
         this.options.log.warn({ server: status.server }, `NATS: ${status.type}`);
+      }
       if (status.type === "reconnect" && !takesFrames(this.connection.info))
         this.options.log.error(
           maxPayloadError(status.server, this.connection.info?.max_payload).message,

@@ -80,6 +80,8 @@ export const digestOfSecret = (secret: string): string =>
 export interface GuardOptions {
   /** TRIAD_API_TOKEN */
   readonly token?: string | undefined;
+  /** TRIAD_API_TOKEN_NEXT. It counts only beside `token`. */
+  readonly nextToken?: string | undefined;
   readonly state: Pick<StateReader, "accessKey" | "level">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly hasLeader: () => boolean;
@@ -92,16 +94,18 @@ export interface GuardOptions {
 
 export class Guard {
   private readonly options: GuardOptions;
-  private readonly token: string | undefined;
+  private readonly tokenDigests: readonly Buffer[];
 
   constructor(options: GuardOptions) {
     this.options = options;
-    this.token = options.token === undefined ? undefined : digestOfSecret(options.token);
+    const tokens =
+      options.token === undefined ? [] : [options.token, options.nextToken ?? []].flat();
+    this.tokenDigests = tokens.map((token) => Buffer.from(digestOfSecret(token)));
   }
 
   /** Whether every request must show the token or a key. */
   get needsKey(): boolean {
-    return this.token !== undefined;
+    return this.tokenDigests.length > 0;
   }
 
   /**
@@ -114,9 +118,8 @@ export class Guard {
     // Digests have a fixed length, so the time of the comparison reveals neither the token nor its
     // length.
     if (
-      this.token !== undefined &&
       digest !== undefined &&
-      timingSafeEqual(Buffer.from(digest), Buffer.from(this.token))
+      this.tokenDigests.some((known) => timingSafeEqual(Buffer.from(digest), known))
     )
       return THE_OWNER;
     if (secret?.startsWith(KEY_PREFIX) === true && digest !== undefined)
@@ -124,7 +127,7 @@ export class Guard {
     const { signIn } = this.options;
     if (signIn !== undefined && secret !== undefined && SIGNED.test(secret))
       return signIn.callerOf(secret, local);
-    if (this.token === undefined) return ANYBODY; // Follows G2.
+    if (!this.needsKey) return ANYBODY; // Follows G2.
     throw new TriadError("TRIAD_UNAUTHORIZED");
   }
 

@@ -18,6 +18,7 @@ import {
   limits,
   REFUSALS,
 } from "@triad/protocol";
+import { listFaults } from "@triad/protocol/internal";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
@@ -150,6 +151,12 @@ export class Metrics {
     name: "triad_model_calls_waiting",
     help: "Calls that wait for the limits of a model, for the longest lines. More workers don't help them. Every coordinator shows the leader's figures: take the maximum.",
     labelNames: ["model"],
+    registers: [this.registry],
+  });
+  readonly faults: Gauge<"kind" | "name"> = new Gauge({
+    name: "triad_fault",
+    help: "1 for each fault that the dashboard shows, such as an empty `pool`, a failing `tool` or `model`, or the `outage` of a service. Take the maximum over the coordinators.",
+    labelNames: ["kind", "name"],
     registers: [this.registry],
   });
   readonly poolTasksWaiting: Gauge<"pool"> = new Gauge({
@@ -325,6 +332,11 @@ export class Metrics {
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
 
     this.#stopMeasuring = measureProcess(this.registry, clock);
+  }
+
+  setFaults(cluster: ClusterView, now: number): void {
+    this.faults.reset();
+    for (const fault of listFaults(cluster, now)) this.faults.set(fault, 1);
   }
 
   setPools(pools: ClusterView["pools"] = []): void {

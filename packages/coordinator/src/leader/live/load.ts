@@ -2,9 +2,11 @@
  * The load that the router sees: assignments in the state, picks that this leader has appended but
  * not yet applied, and tasks waiting for a place.
  */
+
 import { type Assignment, spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
 import { NOBODY, partyOf } from "./turns.ts";
@@ -101,6 +103,14 @@ export class Load {
       agent,
       placeFree,
       task === undefined ? NOBODY : partyOf(task),
+    );
+  }
+
+  /** Whether the worker has a step that may kill it (suspects.ts). */
+  hasSuspect(tx: StateReader, worker: string, extra: readonly Assignment[]): boolean {
+    const picks = [...this.picked.values(), extra].flat().filter((pick) => pick.worker === worker);
+    return [...this.index.heldBy(worker).values(), ...picks].some(({ task, member }) =>
+      isSuspect(tx.task(task)?.step?.members[member] ?? {}),
     );
   }
 

@@ -5,7 +5,7 @@
  * - N1: While commands of running work wait for too long, no task begins. New ones wait in the
  *   queue for places, which costs no commands.
  * - N2: If the operator has set a limit for waiting, and a space's oldest new task has exceeded it,
- *   further tasks of that space are refused.
+ *   further tasks of that space are refused. If it waits for a pool, only the tasks for that pool are.
  */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
@@ -13,6 +13,9 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 
 /** N1 */
 const BEHIND_MS = 250;
+
+/** For tasks that wait for the leader, and for those of a team without pools. */
+const ANY_POOL = "";
 
 export interface NewTaskPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -31,8 +34,8 @@ function isNew({ steps, step, parent, steers, check, undoing }: TaskRecord): boo
 
 export class NewTasks {
   private readonly ports: NewTaskPorts;
-  /** Space → task → since when it waits, oldest first. */
-  private readonly waiting = new Map<string, Map<string, number>>();
+  /** Space → pool → task → since when it waits, oldest first. */
+  private readonly waiting = new Map<string, Map<string, Map<string, number>>>();
   private hasHeldBack = false;
 
   constructor(ports: NewTaskPorts) {
@@ -56,31 +59,68 @@ export class NewTasks {
   /** @param task undefined if it waits for no place */
   changed(id: string, task: TaskRecord | undefined): void {
     if (this.ports.waitMsMax === undefined) return;
-    const space = spaceOf(id);
-    const own = this.waiting.get(space) ?? new Map<string, number>();
-    if (task === undefined || task.scores !== undefined || !isNew(task)) own.delete(id);
-    else if (!own.has(id)) own.set(id, this.ports.clock.monotonicMs());
-    if (own.size === 0) this.waiting.delete(space);
-    else this.waiting.set(space, own);
+    if (task === undefined || task.scores !== undefined || !isNew(task)) this.remove(id);
+    else if (this.findWait(id) === undefined)
+      this.add(id, ANY_POOL, this.ports.clock.monotonicMs());
+  }
+
+  /** The task has found no place in this pool. */
+  notePool(id: string, pool: string): void {
+    const wait = this.findWait(id);
+    if (wait === undefined || wait.pool === pool) return;
+    this.remove(id);
+    this.add(id, pool, wait.sinceMs);
+  }
+
+  private findWait(id: string): { readonly pool: string; readonly sinceMs: number } | undefined {
+    for (const [pool, line] of this.waiting.get(spaceOf(id)) ?? []) {
+      const sinceMs = line.get(id);
+      if (sinceMs !== undefined) return { pool, sinceMs };
+    }
+    return undefined;
+  }
+
+  private add(id: string, pool: string, sinceMs: number): void {
+    const lines = this.waiting.get(spaceOf(id)) ?? new Map<string, Map<string, number>>();
+    lines.set(pool, (lines.get(pool) ?? new Map<string, number>()).set(id, sinceMs));
+    this.waiting.set(spaceOf(id), lines);
+  }
+
+  private remove(id: string): void {
+    const lines = this.waiting.get(spaceOf(id));
+    for (const [pool, line] of lines ?? [])
+      if (line.delete(id) && line.size === 0) lines?.delete(pool);
+    if (lines?.size === 0) this.waiting.delete(spaceOf(id));
   }
 
   clear(): void {
     this.waiting.clear();
   }
 
-  /** Follows N2. A task for a later time does not wait now. */
-  refusal({ task, startAt = 0 }: OpenTask, nowMs: number): CommandResult | undefined {
+  /**
+   * Follows N2. A task for a later time does not wait now.
+   * @param findPool the pool that would get the new task
+   */
+  refusal(
+    { task, startAt = 0 }: OpenTask,
+    nowMs: number,
+    findPool: () => string,
+  ): CommandResult | undefined {
     const { clock, waitMsMax } = this.ports;
-    const [sinceMs] = this.waiting.get(spaceOf(task))?.values() ?? [];
-    if (waitMsMax === undefined || sinceMs === undefined || startAt > nowMs) return undefined;
-    const waitedMs = Math.round(clock.monotonicMs() - sinceMs);
-    if (waitedMs <= waitMsMax) return undefined;
-    const message = `the oldest new task has waited for ${Math.round(waitedMs / 1_000)} s, and the limit is ${waitMsMax / 1_000} s (--queue-wait)`;
-    return {
-      outcome: "refused",
-      code: "TRIAD_OVERLOADED",
-      message,
-      details: { waitedMs, queueWaitMs: waitMsMax },
-    };
+    if (waitMsMax === undefined || startAt > nowMs) return undefined;
+    for (const [pool, line] of this.waiting.get(spaceOf(task)) ?? []) {
+      const [sinceMs = 0] = line.values();
+      const waitedMs = Math.round(clock.monotonicMs() - sinceMs);
+      if (waitedMs <= waitMsMax || (pool !== ANY_POOL && pool !== findPool())) continue;
+      const oldest =
+        pool === ANY_POOL ? "the oldest new task" : `the oldest new task of the pool ${pool}`;
+      return {
+        outcome: "refused",
+        code: "TRIAD_OVERLOADED",
+        message: `${oldest} has waited for ${Math.round(waitedMs / 1_000)} s, and the limit is ${waitMsMax / 1_000} s (--queue-wait)`,
+        details: { waitedMs, queueWaitMs: waitMsMax, ...(pool !== ANY_POOL && { pool }) },
+      };
+    }
+    return undefined;
   }
 }

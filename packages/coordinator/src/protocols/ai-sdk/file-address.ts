@@ -27,7 +27,7 @@ export function addressFiles(
   return (file) => {
     const address = `${base}/files/${nameIn(file)}`;
     const claim = `${chat.key}.${Math.floor(clock.wallMs()) + GRANT_MS}`;
-    const signature = needsGrant ? sign(`${claim} ${nameIn(file)}`) : undefined;
+    const signature = needsGrant ? sign(`${claim} ${nameIn(file)}`)[0] : undefined;
     return signature === undefined ? address : `${address}?grant=${claim}.${signature}`;
   };
 }
@@ -38,8 +38,7 @@ export function verifyGrant({ sign, clock }: Ports, grant: string, file: string)
   const wanted = sign(`${key}.${untilMs} ${file}`);
   const isSigned =
     given !== undefined &&
-    wanted !== undefined &&
-    timingSafeEqual(Buffer.from(given), Buffer.from(wanted));
+    wanted.some((one) => timingSafeEqual(Buffer.from(given), Buffer.from(one)));
   if (isSigned && clock.wallMs() < Number(untilMs)) return key;
   throw new TriadError(
     "TRIAD_UNAUTHORIZED",

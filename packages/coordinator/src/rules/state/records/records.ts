@@ -169,6 +169,8 @@ export interface Member {
    * a failed attempt or a question to a person.
    */
   readonly losses?: number;
+  /** Workers that died while this code ran, since it last made progress. See tasks/suspects.ts. */
+  readonly deaths?: number;
   /** Attempts before the task was retried on request, which do not count. Absent if none. */
   readonly forgiven?: number;
   /** Not assigned before this log time. 0: immediately. */

@@ -11,6 +11,7 @@ import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInCheck } from "../store/check-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { checkDeaths } from "./suspects.ts";
 
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   const step = task.step;
@@ -142,6 +143,8 @@ export type Released = { readonly member: Member } | { readonly unstable: TaskEr
  */
 export function releaseLost(app: Application, member: Member, alone: boolean): Released {
   app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "lost", serviceMs: 0 });
+  const unstable = checkDeaths(member);
+  if (unstable !== undefined) return { unstable };
   const losses = (member.losses ?? 0) + 1;
   if (losses >= limits.STARTS_MAX) {
     return {

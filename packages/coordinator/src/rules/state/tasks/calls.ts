@@ -10,6 +10,7 @@
  * C3: When a step or its task ends, the calls that it did not wait for are cancelled
  * (cancel-calls.ts).
  */
+
 import {
   type Assignment,
   type CallOrder,
@@ -51,6 +52,7 @@ import { reopen, revived } from "./retry.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import { searchSteps } from "./step-search.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
+import { clearDeaths } from "./suspects.ts";
 import { freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 import { stepToUndo } from "./undoable.ts";
@@ -323,7 +325,7 @@ export function parkStep(
   }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
-  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = withoutWaits(member);
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(withoutWaits(member));
   const asked = keepReachedQuestions(app, place, member.fence, asks);
   const signalWaits = asked.filter(({ signal }) => signal !== undefined);
   for (const effect of signalWaits) awaitSignal(app, place, effect);

@@ -9,6 +9,7 @@
  * J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is called
  * again only as the rule recorded with it allows.
  */
+
 import {
   type CallOrder,
   type CommandResult,
@@ -46,6 +47,7 @@ import { setWaiter } from "../store/signal-store.ts";
 import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
+import { replaceMember } from "./assignment.ts";
 import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls, compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
@@ -60,6 +62,7 @@ import {
 } from "./results.ts";
 import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
+import { clearDeaths } from "./suspects.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
 
@@ -418,7 +421,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (error !== undefined) return error;
   // A step may make a new note at each start, which is no progress.
   if (command.reached !== undefined || effectKind(before).work !== "note")
-    noteCallEnded(app, found, command);
+    noteCallEnded(app, noteProgress(app, found), command);
   addUsageOfCall(app, found.member, before, command);
   // A call that `once` has prevented has not failed.
   const isPrevented =
@@ -442,6 +445,15 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     outcome: command.outcome.kind === "returned" ? "done" : "failed",
   });
   return { ...ok, task: command.task };
+}
+
+/** A step that gets further has not killed its workers. */
+function noteProgress(app: Application, owned: Owned): Owned {
+  if (owned.member.deaths === undefined) return owned;
+  const member = clearDeaths(owned.member);
+  const task = replaceMember(owned.task, member) as Owned["task"];
+  app.putTask(task);
+  return { task, member };
 }
 
 /**

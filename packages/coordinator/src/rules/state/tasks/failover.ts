@@ -13,6 +13,7 @@ import {
   type AgentManifest,
   CHECK_STEP,
   effectKind,
+  limits,
   ROUTING_AGENT,
   type RoutingDecision,
   type TaskError,
@@ -20,6 +21,7 @@ import {
 } from "@triad/protocol";
 import { ableAgents, neededSkills } from "../learning/candidates.ts";
 import { countReplaced } from "../learning/count-scores.ts";
+import { firstAgent } from "../learning/first-agent.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -68,8 +70,43 @@ export function withReplacement(
   if (step === null || error.code === "TRIAD_BUDGET_EXCEEDED") return undefined;
   const replacement = findReplacement(tx, task, failed);
   if (replacement === undefined) return undefined;
-  const { agent, routing } = replacement;
   countReplaced(app, task, failed.agent ?? "");
+  return replaceAgent(app, { ...task, step }, failed, replacement);
+}
+
+/**
+ * A new message went to an agent that only a rejected version has. Returns the task as the current
+ * version would have begun it, or undefined if R1 or R2 forbids that.
+ */
+export function routeAgain(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  failed: Member,
+): TaskRecord | undefined {
+  const { tx } = app;
+  const conversation = tx.conversation(task.conversation);
+  const isNew = task.steps === 0 && task.to === undefined && task.strategy.kind === "single";
+  const isGone = tx.team()?.extras?.includes(failed.agent ?? "") === true;
+  if (conversation === undefined || !isNew || !isGone || failed.attempt > limits.STARTS_MAX)
+    return undefined;
+  if (!hasOnlyRead(tx, task, task.step.n)) return undefined;
+  const agent = firstAgent(tx, { ...task, step: null }, conversation);
+  return replaceAgent(app, task, failed, { agent, routing: null });
+}
+
+function hasOnlyRead(tx: StateReader, task: TaskRecord, step: number): boolean {
+  return tx
+    .effects(task.id, step, 0)
+    .every((effect) => isLookUp(effect) || effectKind(effect).work === "note");
+}
+
+function replaceAgent(
+  { tx }: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  failed: Member,
+  { agent, routing }: Pick<Member, "agent" | "routing">,
+): TaskRecord {
+  const { step } = task;
   // The other agent must not get this one's answers. Its tool of the same name may read something
   // else.
   for (const effect of tx.effects(task.id, step.n, 0))
@@ -134,12 +171,7 @@ function choiceOf(
 ): RoutingDecision | undefined {
   let { routing } = failed;
   for (let n = open.n; n >= CHECK_STEP; n--) {
-    if (
-      !tx
-        .effects(task.id, n, 0)
-        .every((effect) => isLookUp(effect) || effectKind(effect).work === "note")
-    )
-      return undefined;
+    if (!hasOnlyRead(tx, task, n)) return undefined;
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const before = tx.step(task.id, n - 1);
     if (before?.outcome === "continue") routing = before.routing;

@@ -21,6 +21,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
 import { withoutWaits } from "./assignment.ts";
 import { unscore } from "./scoring.ts";
+import { clearDeaths } from "./suspects.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
 import { rewound } from "./undo.ts";
@@ -114,6 +115,7 @@ function onceMore(step: OpenStep): OpenStep {
     ...step,
     members: step.members
       .map(withoutWaits)
+      .map(clearDeaths)
       .map((member) => (member.state === "failed" ? again(member) : goingOn(member))),
   };
 }

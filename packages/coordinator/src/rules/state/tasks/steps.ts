@@ -6,6 +6,7 @@
 import {
   type Assign,
   type CommandResult,
+  getDefaults,
   limits,
   type StepFailed,
   type StepFinished,
@@ -26,8 +27,8 @@ import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInCheck } from "../store/check-state.ts";
 import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
-import { versionOfWorker } from "../store/version-choice.ts";
-import { blame } from "../team/version-trial.ts";
+import { sidesFor, versionOf, versionOfWorker } from "../store/version-choice.ts";
+import { blame, isRejected } from "../team/version-trial.ts";
 import {
   assignPicks,
   hasLostWorker,
@@ -38,7 +39,7 @@ import {
 } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
-import { withReplacement } from "./failover.ts";
+import { routeAgain, withReplacement } from "./failover.ts";
 import { joinedAnswer } from "./joined-answer.ts";
 import { finishCheck } from "./message-check.ts";
 import { endTask, undoGoesOn } from "./task-lifecycle.ts";
@@ -203,7 +204,20 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   learnFailed(app, name, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
-  const isVersions = task.scores === undefined && blame(app, version, command.error);
+  const isBlamed = task.scores === undefined && blame(app, version, command.error);
+  // Only the rejected version has this agent, so no other can repeat the step.
+  const isStranded =
+    isBlamed &&
+    isRejected(app.tx, version) &&
+    sidesFor(app.tx, name, task, member).own.every(
+      (worker) => versionOf(app.tx, worker) === version,
+    );
+  const rerouted = isStranded ? routeAgain(app, task, member) : undefined;
+  if (rerouted !== undefined) {
+    app.putTask(assignPicks(app, rerouted, command.assign));
+    return { ...ok, task: task.id };
+  }
+  const isVersions = isBlamed && !isStranded;
   // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls
   // may be found.
   const mayRetry = !command.terminal && task.undoing === undefined;
@@ -293,10 +307,14 @@ function failMember(
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failedStep = replaceMember(task, failed).step;
+  // That is the operator's fault, and a retry goes on when the key is back.
+  const lacksKey =
+    error.code === "TRIAD_CONTEXT_KEY" && getDefaults(app.tx.team()).waitsForContextKey;
   endTask(app, task, conversation, "failed", {
     error,
     picks,
     ...(failedStep === null ? {} : { failedStep }),
+    ...(lacksKey && { keepsWork: true }),
   });
 }
 

@@ -19,7 +19,7 @@ export function stepToUndo(
   for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
       if (!hasWorkToUndo(tx, task, n, k)) continue;
-      const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
+      const { agent = null, attempt = 1, start = 1, deaths } = memberOf(tx, task, n, k) ?? {};
       const others = Array.from(
         { length: k },
         (_, i): Member => ({ ...createMember(i, null), state: "finished" }),
@@ -28,7 +28,11 @@ export function stepToUndo(
         n,
         requires: null,
         named: agent,
-        members: [...others, { ...createMember(k, agent), attempt, start }],
+        // The undo may make the call again that has killed the workers.
+        members: [
+          ...others,
+          { ...createMember(k, agent), attempt, start, ...(deaths && { deaths }) },
+        ],
       };
     }
   }
@@ -62,7 +66,7 @@ export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): vo
     noteSettled(tx, task.id, n, false);
 }
 
-type Known = Pick<Member, "agent" | "attempt" | "start">;
+type Known = Pick<Member, "agent" | "attempt" | "start" | "deaths">;
 
 export function memberOf(
   tx: StateReader,

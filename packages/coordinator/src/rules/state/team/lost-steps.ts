@@ -3,11 +3,13 @@
  * that voids a token reads only the first piece of the open tasks, and each tick the next. Until
  * then, `hasLostWorker` fences these steps.
  */
+
 import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
-import { hasLostWorker } from "../tasks/assignment.ts";
+import { hasLostWorker, replaceMember } from "../tasks/assignment.ts";
 import { loseAssignment } from "../tasks/steps.ts";
+import { countDeath } from "../tasks/suspects.ts";
 import { failIfUnchecked } from "./gone-agents.ts";
 
 /** What the release of a step counts in a piece. */
@@ -38,7 +40,8 @@ function releaseTask(app: Application, id: string): number {
     const task = app.tx.task(id);
     const member = task?.step?.members[k];
     if (task === undefined || member === undefined || !hasLostWorker(app.tx, member)) continue;
-    loseAssignment(app, task, member, false, []);
+    const counted = countDeath(app.tx, task, member);
+    loseAssignment(app, replaceMember(task, counted), counted, false, []);
     records += RECORDS_OF_RELEASE;
   }
   return records;

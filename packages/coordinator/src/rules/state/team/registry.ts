@@ -2,6 +2,7 @@
  * Registers teams and workers. Each registration of a worker gets a token. When the token becomes
  * void, so do all assignments made under it.
  */
+
 import {
   type CommandResult,
   type DrainWorker,
@@ -31,6 +32,7 @@ import {
   comeBack,
   declaredOf,
   direct,
+  followRollback,
   followWorkers,
   replacedBy,
 } from "./versions.ts";
@@ -191,6 +193,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     noteHistory(app, { kind: "workerLost", of: id });
   noteHistory(app, { kind: "workerUp", of: id });
   if (replaced !== undefined) replacedBy(app, replaced, version);
+  followRollback(app);
   followWorkers(app);
   app.emit({ kind: "worker", worker: id });
   if (before !== undefined && before.state !== "down") releaseLostSteps(app);
@@ -202,6 +205,7 @@ export function drainWorker(app: Application, command: DrainWorker): CommandResu
   if (worker === undefined) return refused("TRIAD_WORKER_NOT_FOUND", `no worker ${command.worker}`);
   if (worker.state !== "up") return { outcome: "duplicate", status: worker.state };
   app.tx.put(keys.worker(worker.id), { ...worker, state: "draining" });
+  followRollback(app);
   app.emit({ kind: "worker", worker: worker.id });
   return { ...ok, status: "draining" };
 }

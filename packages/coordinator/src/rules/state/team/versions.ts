@@ -3,7 +3,7 @@
  * dropped, and when a failing one is replaced by its predecessor.
  *
  * V1: A version never seen before takes over as soon as a worker brings it. A known one takes over
- * by itself only if the current version has no worker left.
+ * by itself only if the current version has no worker left, or if its worker replaces one of these.
  * V2: Agents of other versions stay in the team while those versions have workers, and for
  * VERSION_EMPTY_MS after that.
  * V3: The agents of the current version are stored under `agent/`, those of the others under
@@ -189,6 +189,27 @@ export function replacedBy(app: Application, replaced: string, version: string):
   const current = app.tx.rollout()?.current;
   if (replaced === current && version !== current && !versionsWithWorkers(app.tx).has(replaced))
     direct(app, version, 1);
+}
+
+/**
+ * Follows V1: a worker of the current version drains, and a known version has come after all of its
+ * workers. That is how an orchestrator rolls back. During a canary, the operator decides.
+ */
+export function followRollback(app: Application): void {
+  const { tx } = app;
+  const { current, share, takenBack } = tx.rollout() ?? {};
+  const running = tx.workers().filter(({ state }) => state !== "down");
+  const ofCurrent = running.filter((worker) => versionOf(tx, worker) === current);
+  const successor = running.find(
+    (worker) =>
+      worker.state === "up" &&
+      versionOf(tx, worker) !== takenBack?.version &&
+      ofCurrent.every(({ token }) => token < worker.token) &&
+      ofCurrent.some(
+        ({ state, pools }) => state === "draining" && String(pools) === String(worker.pools),
+      ),
+  );
+  if (share === 1 && successor !== undefined) direct(app, versionOf(tx, successor), 1);
 }
 
 function takeOver(app: Application, version: NewVersion, share: number): void {

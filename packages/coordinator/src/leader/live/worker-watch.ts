@@ -1,0 +1,84 @@
+/**
+ * Tells a dead worker from a silent one. The steps of a lost worker run again elsewhere, so a wrong
+ * verdict may repeat a payment.
+ *
+ * If the nats-server knows that a silent worker is no longer connected, it is lost after 2 s. Any
+ * other may only be paused, or on its way to another nats-server. It gets no new steps, and keeps
+ * its own for much longer.
+ */
+import { limits } from "@triad/protocol";
+import type { Messenger } from "../../ports.ts";
+import type { WorkerRecord } from "../../rules/state/records/records.ts";
+
+/** Longer than a worker needs to leave a nats-server that hangs. */
+export const SILENCE_MS_DEFAULT = 15_000;
+/** The nats-server is asked early, so that its answer is there when it is needed. */
+const PROBE_AFTER_MS = limits.WORKER_LOST_MS / 2;
+/** After an outage all processes connect again at once, on busy machines. */
+const RECONNECT_MS = 3 * limits.WORKER_LOST_MS;
+
+interface WatchPorts {
+  readonly messenger: Pick<Messenger, "probeWorker">;
+  /** The workers that get no new steps. This class fills it. */
+  readonly silent: Set<string>;
+  readonly silenceMs?: number | undefined;
+}
+
+interface Watched {
+  /** The monotonic time of its last sign of life. */
+  readonly heardMs: number;
+  isProbing?: boolean;
+  isDisconnected?: boolean;
+}
+
+export class WorkerWatch {
+  private readonly ports: WatchPorts;
+  private readonly watched = new Map<string, Watched>();
+  /** Silence before this time does not count. */
+  private countFromMs = 0;
+
+  constructor(ports: WatchPorts) {
+    this.ports = ports;
+  }
+
+  /** Call this when the coordinator starts to lead, reconnects, or was cut off or suspended. */
+  restartCount(nowMs: number): void {
+    this.countFromMs = nowMs;
+  }
+
+  /** Returns true if the worker was silent, and may get steps again. */
+  hear(worker: string, nowMs: number): boolean {
+    this.watched.set(worker, { heardMs: nowMs });
+    return this.ports.silent.delete(worker);
+  }
+
+  /** Call this several times a second. */
+  findLost(workers: readonly WorkerRecord[], nowMs: number): readonly WorkerRecord[] {
+    return workers.filter(({ id, state }) => {
+      if (state !== "down") return this.isLost(id, nowMs);
+      this.watched.delete(id);
+      this.ports.silent.delete(id);
+      return false;
+    });
+  }
+
+  private isLost(worker: string, nowMs: number): boolean {
+    const { silent, silenceMs = SILENCE_MS_DEFAULT } = this.ports;
+    const watched = this.watched.get(worker) ?? { heardMs: Number.NEGATIVE_INFINITY };
+    this.watched.set(worker, watched);
+    const silentMs = nowMs - Math.max(watched.heardMs, this.countFromMs);
+    if (silentMs > PROBE_AFTER_MS) this.probe(worker, watched);
+    if (silentMs > limits.WORKER_LOST_MS) silent.add(worker);
+    const leastMs = watched.heardMs >= this.countFromMs ? limits.WORKER_LOST_MS : RECONNECT_MS;
+    return silentMs > leastMs && (watched.isDisconnected === true || silentMs > silenceMs);
+  }
+
+  private probe(worker: string, watched: Watched): void {
+    if (watched.isProbing) return;
+    watched.isProbing = true;
+    this.ports.messenger.probeWorker(worker, (isDisconnected) => {
+      watched.isProbing = false;
+      watched.isDisconnected = isDisconnected;
+    });
+  }
+}

@@ -1,0 +1,32 @@
+/** One agent reads secrets after a question. The other one may kill its worker. */
+import { existsSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { defineAgent } from "triad";
+import { defineTestTeam } from "../../test-team.ts";
+
+const prompt = { template: "{{input:text}}" };
+
+export default defineTestTeam({
+  name: "operated",
+  agents: [
+    defineAgent({
+      name: "reader",
+      prompt,
+      async step(turn) {
+        await turn.ask("Now?");
+        const output = `${turn.runtimeContext["account"]}, ${process.env["PROVIDER_KEY"]}`;
+        return turn.finish({ output });
+      },
+    }),
+    defineAgent({
+      name: "importer",
+      prompt,
+      async step(turn) {
+        if (turn.input === "poison") process.kill(process.pid, "SIGKILL");
+        // The input names a file. The step runs until the test has written it.
+        while (!existsSync(turn.input)) await pause(50);
+        return turn.finish({ output: "Imported." });
+      },
+    }),
+  ],
+});
