@@ -118,6 +118,8 @@ describe("the NATS configuration", () => {
         TRIAD_NATS_PASSWORD: "k1",
         TRIAD_NATS_WORKER_PASSWORD: "k2",
         TRIAD_NATS_ROUTE_PASSWORD: "k3",
+        TRIAD_NATS_SECOND_PASSWORD: "k4",
+        TRIAD_NATS_SECOND_WORKER_PASSWORD: "k5",
       };
       const routes = [0, 1, 2].map((i) => [
         `TRIAD_NATS_ROUTE_${i}`,

@@ -5,6 +5,7 @@
 #   TRIAD_BOOTSTRAP=1 docker compose up --build --detach --wait                  # only for the first start, when the stores are empty
 #   docker compose up --detach --wait                                            # afterwards: an empty store then means lost data
 #   docker compose up --detach --scale worker=6
+#   docker compose build && docker compose up --detach --no-deps worker          # a new version of the team
 #
 # To replace a coordinator that lost its volume:
 #   docker compose exec c1 triad coordinators remove c2 --url http://127.0.0.1:7070 && docker compose up --detach c2
@@ -25,7 +26,6 @@ x-triad: &triad
 
 x-coordinator: &coordinator
   <<: *triad
-  build: { context: ../.., dockerfile: deploy/docker/Dockerfile }
   command: [coordinator]
   # Time to hand over leadership and to answer running requests.
   stop_grace_period: 10s
@@ -35,6 +35,7 @@ x-coordinator: &coordinator
 x-coordinator-environment: &coordinator-environment
   TRIAD_NATS_URL: nats://triad:${TRIAD_NATS_PASSWORD:?run deploy/prepare.ts compose first}@nats:4222
   TRIAD_API_TOKEN_FILE: /run/secrets/api-token
+  TRIAD_API_TOKEN_NEXT: ${TRIAD_API_TOKEN_NEXT:-}
   TRIAD_CONTEXT_KEY_FILE: /run/secrets/context-key
   # Uploads. All coordinators mount this volume.
   TRIAD_FILES: /var/lib/triad-files
@@ -61,6 +62,8 @@ services:
 
   c1:
     <<: *coordinator
+    # All services of Triad use this image.
+    build: { context: ../.., dockerfile: deploy/docker/Dockerfile }
     environment: { <<: *coordinator-environment, TRIAD_COORDINATOR_ID: c1, TRIAD_HTTP_PORT: "7070" }
     ports: ["127.0.0.1:7070:7070"]
     volumes: ["c1:/var/lib/triad", "files:/var/lib/triad-files"]

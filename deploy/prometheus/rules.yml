@@ -20,6 +20,14 @@ groups:
         annotations:
           summary: Coordinator {{ $labels.instance }} does not answer
           description: A cluster of three keeps working with two coordinators, and stops if a second one fails. The log says whether it refuses to start.
+      - alert: TriadFault
+        # The kinds that are left out have alerts of their own, which also fire if no coordinator answers.
+        expr: max by (cluster, kind, name) (triad_fault{job="triad-coordinator",kind!~"majority|leader|down"}) > 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "The dashboard shows a fault: {{ $labels.kind }} {{ $labels.name }}"
+          description: The dashboard's first page and `triad status` say what is wrong, and what to do.
       - alert: TriadStateDiffers
         expr: increase(triad_state_differences_total{job="triad-coordinator"}[10m]) > 0
         labels: { severity: critical }

@@ -78,6 +78,7 @@ spec:
               }
             - { name: TRIAD_NATS_URL, valueFrom: { secretKeyRef: { name: triad-nats, key: url } } }
             - { name: TRIAD_API_TOKEN_FILE, value: /run/secrets/triad/token }
+            - { name: TRIAD_API_TOKEN_NEXT_FILE, value: /run/secrets/triad/next-token }
             - { name: TRIAD_CONTEXT_KEY_FILE, value: /run/secrets/triad-context/key }
             - { name: TRIAD_HTTP_PORT, value: "7070" }
           ports: [{ name: http, containerPort: 7070 }]

@@ -11,13 +11,21 @@ resources: [namespace.yaml, nats.yaml, coordinators.yaml, workers.yaml, network.
 # A shared volume for uploads. With a bucket, remove this line and give the coordinators TRIAD_FILES=s3://BUCKET.
 components: [../files]
 images:
+  # The coordinators. Change this only to upgrade Triad.
   - { name: triad, newName: triad, newTag: local }
-generatorOptions: { disableNameSuffixHash: true }
+  # The workers. To deploy a new version of the team, change this tag and apply.
+  - { name: triad-worker, newName: triad, newTag: local }
 configMapGenerator:
-  - { name: triad-nats, files: [nats.conf] }
-  - { name: triad-cluster, files: [secrets/cluster.json] }
+  - { name: triad-nats, files: [nats.conf], options: { disableNameSuffixHash: true } }
+  - { name: triad-cluster, files: [secrets/cluster.json], options: { disableNameSuffixHash: true } }
 secretGenerator:
-  - { name: triad-api, files: [token=secrets/api-token] }
-  - { name: triad-nats, envs: [secrets/nats.env] }
-  - { name: triad-context, files: [key=secrets/context-key] }
+  # A change of these three restarts nothing, because the order matters (docs/secrets.md).
+  - name: triad-api
+    files: [token=secrets/api-token, next-token=secrets/api-token-next]
+    options: { disableNameSuffixHash: true }
+  - { name: triad-nats, envs: [secrets/nats.env], options: { disableNameSuffixHash: true } }
+  - name: triad-context
+    files: [key=secrets/context-key]
+    options: { disableNameSuffixHash: true }
+  # Its name has a hash of its content. So a change replaces the workers, one at a time.
   - { name: triad-team, envs: [secrets/team.env] }

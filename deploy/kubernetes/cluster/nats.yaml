@@ -30,6 +30,8 @@ spec:
   serviceName: triad-nats-routes
   replicas: 3
   podManagementPolicy: Parallel
+  # A server is ready before it has its routes. The next one must not stop until then.
+  minReadySeconds: 5
   selector: { matchLabels: { app: triad-nats } }
   template:
     metadata: { labels: { app: triad-nats } }
@@ -61,6 +63,14 @@ spec:
             - {
                 name: TRIAD_NATS_WORKER_PASSWORD,
                 valueFrom: { secretKeyRef: { name: triad-nats, key: worker-password } },
+              }
+            - {
+                name: TRIAD_NATS_SECOND_PASSWORD,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: second-password } },
+              }
+            - {
+                name: TRIAD_NATS_SECOND_WORKER_PASSWORD,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: second-worker-password } },
               }
             - {
                 name: TRIAD_NATS_ROUTE_PASSWORD,

@@ -5,6 +5,8 @@ metadata: { name: triad-workers, labels: { app: triad-worker } }
 spec:
   # Nobody calls a worker. Prometheus finds the workers by this name.
   clusterIP: None
+  # A worker that crashes must be down in Prometheus, and not vanish from it.
+  publishNotReadyAddresses: true
   selector: { app: triad-worker }
   ports: [{ name: http, port: 7170, targetPort: http }]
 ---
@@ -20,6 +22,8 @@ kind: Deployment
 metadata: { name: triad-worker, labels: { app: triad-worker } }
 spec:
   replicas: 2
+  # Time for Triad to judge a new version. If its steps fail, its worker is not ready, and the old ones stay.
+  minReadySeconds: 30
   strategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }
   selector: { matchLabels: { app: triad-worker } }
   template:
@@ -43,7 +47,7 @@ spec:
           labelSelector: { matchLabels: { app: triad-worker } }
       containers:
         - name: worker
-          image: triad
+          image: triad-worker
           args: [worker]
           envFrom: [{ secretRef: { name: triad-team } }]
           env:
@@ -61,7 +65,8 @@ spec:
             # For your own team, build an image FROM this one with the team's folder inside /triad.
             - { name: TRIAD_TEAM, value: /triad/teams/concierge/team.ts }
           ports: [{ name: http, containerPort: 7170 }]
-          # The worker answers before it is registered, and also without a cluster. Live means that the process runs; ready means that it is registered.
+          # The worker answers before it is registered, and also without a cluster. It is live unless NATS refuses its password. It is ready if it is
+          # registered, and its version does not fail.
           startupProbe:
             { httpGet: { path: /healthz, port: http }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe:
@@ -74,7 +79,7 @@ spec:
           readinessProbe:
             { httpGet: { path: /readyz, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
           resources:
-            requests: { cpu: 500m, memory: 256Mi }
+            requests: { cpu: 500m, memory: 512Mi }
             limits: { memory: 1Gi }
           securityContext:
             {
