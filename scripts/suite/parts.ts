@@ -2,6 +2,7 @@
  * The parts of scripts/test. Lint and unused code come before the tests, which write files into the
  * checkout.
  */
+
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { bundle, bundlesOption } from "@triad/testkit";
@@ -12,6 +13,7 @@ import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { existingApp } from "./existing-app/part.ts";
 import { frameworks } from "./frameworks.ts";
 import { judges, providers } from "./judges.ts";
+import { kubernetes } from "./kubernetes/part.ts";
 import { mcpConformance } from "./mcp-conformance.ts";
 import { openWebUi } from "./open-webui.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
@@ -240,6 +242,7 @@ export const PARTS: readonly Part[] = [
   frameworks,
   chatExample,
   slackExample,
+  kubernetes,
   openWebUi,
   adk,
   mcpConformance,
