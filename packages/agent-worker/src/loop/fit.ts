@@ -66,10 +66,17 @@ export function fitHistory(
     room,
     omitted?.events,
   );
-  const summaryUpTo =
-    omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
-  if (summaryUpTo === undefined)
+  const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
+  if (end === undefined)
     return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
+  // An answer that stays keeps its round, by which it is measured. See `measureEvents`.
+  const isHiddenRound = (seq: number): boolean =>
+    history.entries.some(
+      (entry) => entry.seq === seq && entry.type === "round" && entry.by === reader.agent,
+    ) &&
+    history.entries.some((entry) => entry.seq === seq + 1 && entry.type === "step") &&
+    !pieces.some((piece) => piece.seq === seq);
+  const summaryUpTo = isHiddenRound(end - 1) ? end - 1 : end;
   // The summary of several users is for all of them, so it is made without anybody's private parts.
   const user = isShared(history.entries) ? undefined : selection.user;
   const summarySelection: Selection = {

@@ -61,6 +61,14 @@ test("passing faults change no answer, no payment and no request", async () => {
   });
   const numRuns = Number(process.env["RUNS"] ?? 20);
   await fc.assert(isUnchanged, { numRuns, unbiased: true, endOnFailure: true });
+  // In this case, a summary ends at an answer of the other model.
+  await fc.assert(isUnchanged, {
+    seed: 7,
+    path: "2",
+    numRuns: 1,
+    unbiased: true,
+    endOnFailure: true,
+  });
   expect(sample.deeds).toEqual(["hold", "note", "hold", "pay"]);
   expect(JSON.stringify(sample.lastRequest)).toContain("Summary");
 });
