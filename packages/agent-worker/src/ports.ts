@@ -250,6 +250,7 @@ export type StepOutcome =
       readonly serviceMs: number;
       readonly asks?: readonly number[];
       readonly outage?: Outage;
+      readonly isKept?: true;
     }
   /** The leader ended the step, or it waits for a person. There is nothing to commit. */
   | { readonly kind: "aborted"; readonly serviceMs: number };

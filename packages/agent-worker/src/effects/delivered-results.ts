@@ -40,6 +40,12 @@ export class DeliveredResults {
     return this.hasNew && this.answers > 0 && this.answers + this.toolResults > 1;
   }
 
+  /** A kept step goes on as this start. */
+  resume(start: number): void {
+    this.seq = seqOfOwn(start);
+    this.hasNew = false;
+  }
+
   /** The code gets a result. */
   deliver({ seq = 0, at = 0 }: Delivery, call: EffectCall): void {
     this.lastSeq = Math.max(this.lastSeq, seq);

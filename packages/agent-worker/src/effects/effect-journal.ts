@@ -9,7 +9,8 @@
  * - J3: A person is asked whether a call was made only when nothing else of the step is running.
  *   From then on, none of the agent's code runs.
  * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their
- *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes.
+ *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes,
+ *   or the same code does if its thread has kept it (steps/kept-steps.ts).
  * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the
  *   order.
  * - J6: If a call's service is away, the code does not get that failure. The step is suspended as
@@ -18,6 +19,7 @@
  *   Before it is made again, a person must approve again.
  */
 
+import { OpenWaits } from "./open-waits.ts";
 import {
   type CommandResult,
   type Dispatch,
@@ -54,7 +56,7 @@ import {
   toRefusalError,
   wasMade,
 } from "./effect-outcome.ts";
-import { noteDoubtInTool } from "./enclosing-tool.ts";
+import { enclosingTool, noteDoubtInTool } from "./enclosing-tool.ts";
 import { checkWords } from "./garbled-words.ts";
 import { HeldFailures } from "./held-failures.ts";
 import { type Ended, invokeCall, type Returned, type Threw } from "./invocation.ts";
@@ -81,6 +83,11 @@ export class EffectJournal implements StepJournal {
   private readonly queue: ResultQueue;
   private readonly activity: StepActivity;
   private readonly held: HeldFailures;
+  private readonly waits: OpenWaits;
+  /** Set while the step is suspended, and its code stands where a replay would come to stand. */
+  private isAtRest = false;
+  /** A tool with a time limit has called an agent. Its clock would run on in a kept step. */
+  private hasTimedWait = false;
   /** The highest effect number of earlier starts. */
   private readonly recorded: number;
   private last: number;
@@ -118,6 +125,30 @@ export class EffectJournal implements StepJournal {
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(effects));
     this.held = new HeldFailures(this.log);
+    this.waits = new OpenWaits(this.activity, () => void this.giveWorkerBack());
+  }
+
+  /** Whether the suspended step is worth keeping. After a single call, one replay is cheaper. */
+  get canBeKept(): boolean {
+    const hasReplayedAll = this.undoing !== undefined || this.matcher.left.length === 0;
+    const isWide = this.waits.hasCalls && this.agentCalls.size > 1;
+    return this.isAtRest && isWide && hasReplayedAll && !this.hasTimedWait && !this.broken;
+  }
+
+  /** Gives a kept step the new answers. Returns false if it must be replayed instead. */
+  resume(next: Dispatch): boolean {
+    if (!this.isAtRest || this.phase.is !== "suspended" || !this.waits.canDeliver(next))
+      return false;
+    this.isAtRest = false;
+    this.phase.resume();
+    this.delivered.resume(next.start);
+    this.waits.deliver(next.effects ?? []);
+    return true;
+  }
+
+  /** The code has moved. If the step is suspended, it was woken by something that no log has. */
+  noteMove(): void {
+    this.isAtRest = false;
   }
 
   get broken(): TriadError | undefined {
@@ -159,6 +190,7 @@ export class EffectJournal implements StepJournal {
     invoke: Invoke,
     undoing: UndoWork | null = this.undoing ?? null,
   ): Promise<unknown> {
+    this.noteMove();
     checkCall(this, call);
     const input = readInput(call, this.ports.begin);
     if (this.phase.isOver) return never();
@@ -205,6 +237,7 @@ export class EffectJournal implements StepJournal {
   }
 
   endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
+    this.noteMove();
     if (this.undoing === undefined && !this.phase.isOver)
       this.log.recordToolEnd(toolCall, readOutcome);
   }
@@ -228,6 +261,7 @@ export class EffectJournal implements StepJournal {
     make: (after: number) => T,
     about: Pick<EffectCall, "kind" | "id"> = { kind: "note" },
   ): T {
+    this.noteMove();
     const call = { ...about, name, input: null, onDoubt: "sameKey" } as const;
     const input = readInput(call, this.ports.begin);
     const found = this.matcher.find(input.sought);
@@ -500,19 +534,23 @@ export class EffectJournal implements StepJournal {
         this.activity.leave();
       }
     }
-    if (!isTask) this.asks.push(place.n);
-    const idle = this.activity.wait(isTask ? "await" : "ask");
-    const first = await Promise.race([idle, endOfSleep(call, found?.until)]);
-    if (first === "over") {
-      await this.queue.wait(place.n, true);
-      return this.succeeded(place.n, { value: undefined, serviceMs: 0 }, call);
+    if (isTask) {
+      this.hasTimedWait ||= enclosingTool.getStore()?.hasTimeLimit === true;
+      const answer = await this.waits.awaitAnswer(place.n);
+      return this.replay(answer, answer.outcome, call);
     }
-    return this.giveWorkerBack();
+    this.asks.push(place.n);
+    await this.waits.awaitQuestion(place.n, endOfSleep(call, found?.until));
+    this.noteMove();
+    if (this.phase.isOver) return never();
+    await this.queue.wait(place.n, true);
+    return this.succeeded(place.n, { value: undefined, serviceMs: 0 }, call);
   }
 
   private async giveWorkerBack(outage?: Outage): Promise<never> {
     if (this.phase.isOver) return never();
     this.phase.end("suspended");
+    this.isAtRest = outage === undefined;
     this.held.record();
     await Promise.all(this.log.unrecorded);
     this.ports.halt("waits", this.asks, outage);

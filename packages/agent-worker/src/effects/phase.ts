@@ -5,6 +5,8 @@
  *        ↓         ↓
  *     suspended, returned, threw
  *
+ * A suspended step that its thread has kept runs again, as the next start.
+ *
  * An abort can come in any phase, and changes none: the code of an aborted step runs on, and gets
  * errors from its calls.
  */
@@ -52,6 +54,11 @@ export class Phase {
     const { gate } = this;
     this.state = gate === undefined ? { is: how } : { is: how, gate };
     this.ending?.abort();
+  }
+
+  resume(): void {
+    this.state = { is: "running" };
+    this.ending = undefined;
   }
 
   /**

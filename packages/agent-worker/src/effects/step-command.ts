@@ -34,6 +34,7 @@ export function createOutcomeCommand(
           ...id,
           ...(outcome.asks === undefined ? {} : { asks: outcome.asks }),
           ...(outcome.outage && { outage: outcome.outage }),
+          ...(outcome.isKept && { isKept: true }),
           assign: [],
         },
         bytes: outcome.outage === undefined ? COMMAND_BYTES : FAILED_BYTES,

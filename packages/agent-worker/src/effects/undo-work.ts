@@ -95,7 +95,8 @@ export class UndoWork {
   async undoAll(run: StepJournal["run"], timeoutMs: number): Promise<void> {
     this.hasBegun = true;
     const questions: EffectCall[] = [];
-    for (const record of this.records) {
+    const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
+    for (const record of this.records.filter(({ n }) => !withoutUndo.has(n))) {
       const why = await this.undo(record, run, timeoutMs);
       if (why === undefined) continue;
       const { n, name } = record;

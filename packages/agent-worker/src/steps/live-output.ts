@@ -37,6 +37,7 @@ const TAKEN = ["file", "agent"];
 export class LiveOutput {
   private readonly ports: Ports;
   private readonly emitted: Partial<Record<LiveChannel, EmittedText | EmittedParts>> = {};
+  private text = "";
 
   constructor(ports: Ports) {
     this.ports = ports;
@@ -47,7 +48,13 @@ export class LiveOutput {
     if (isOver() || (event !== "parts" && holdsText(definition, dispatch))) return;
     this.emitted[event] ??= event === "parts" ? new EmittedParts() : new EmittedText();
     const text = this.emitted[event].take(delta, log);
+    if (event === "delta") this.text += text;
     if (text !== "") send(text, event);
+  }
+
+  /** Readers begin anew with each start. So a kept step repeats its text, as a replay does. */
+  repeatText(): void {
+    if (this.text !== "") this.ports.send(this.text, "delta");
   }
 
   part(part: LivePart): void {

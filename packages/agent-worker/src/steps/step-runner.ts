@@ -9,6 +9,7 @@
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt
  *   knows their results. The time limit still applies.
  */
+import type { KeptSteps } from "./kept-steps.ts";
 import { type Dispatch, limits, type Outage, quantiseScaled, TriadError } from "@triad/protocol";
 import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
@@ -51,6 +52,8 @@ interface Running {
   readonly turn: StepTurn;
   readonly startedAtMs: number;
   readonly timeoutAtMs: number;
+  /** How long the clock had stood still in the earlier starts of a kept step. */
+  readonly pausedBeforeMs: number;
   /** What the step's code threw while calls of it are still pending. */
   thrown?: { readonly error: unknown };
   /** Why the signal fired, and how long the step may still take to end. */
@@ -62,6 +65,8 @@ export class StepRunner {
   private readonly events: RunnerEvents;
   private readonly surroundings: TurnInTeam;
   private readonly scorer: AgentDefinition | undefined;
+  /** Without it, each start is a replay. */
+  private readonly kept: KeptSteps | undefined;
   private readonly running = new Map<number, Running>();
   private timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
@@ -70,7 +75,9 @@ export class StepRunner {
     clock: Clock,
     surroundings: TurnSurroundings,
     events: RunnerEvents,
+    kept?: KeptSteps,
   ) {
+    this.kept = kept;
     this.clock = clock;
     this.surroundings = {
       ...surroundings,
@@ -89,7 +96,19 @@ export class StepRunner {
     return this.surroundings.memory.bytes;
   }
 
+  /** Takes a dispatch with `resumes`. Returns false if the step needs a whole dispatch instead. */
+  resume(sent: Dispatch): boolean {
+    const dispatch = withCheckedMessage(sent);
+    const turn = this.kept?.take(dispatch);
+    const agent = this.agentOf(dispatch);
+    if (agent === undefined || turn?.resume(dispatch) !== true) return false;
+    this.begin(dispatch, agent, turn);
+    turn.repeatText();
+    return true;
+  }
+
   run(sent: Dispatch): void {
+    this.kept?.take(sent);
     const dispatch = withCheckedMessage(sent);
     const { fence } = dispatch;
     const agent = this.agentOf(dispatch);
@@ -108,15 +127,9 @@ export class StepRunner {
       agent,
       getTriple(agent, dispatch),
       this.surroundings,
-      (how, asks, outage) => this.halt(fence, how, asks, outage),
+      (how, asks, outage) => this.halt(dispatch.fence, how, asks, outage),
     );
-    const startedAtMs = this.clock.monotonicMs();
-    // Each call of an undo has the time limit for itself.
-    const timeoutAtMs =
-      dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
-    this.running.set(fence, { dispatch, turn, startedAtMs, timeoutAtMs, ending: undefined });
-    this.tickBy(timeoutAtMs);
-    this.events.started(fence);
+    this.begin(dispatch, agent, turn);
     const outage = turn.findKeyOutage();
     if (outage !== undefined) {
       this.halt(fence, "waits", undefined, outage);
@@ -134,10 +147,36 @@ export class StepRunner {
     }
     if (dispatch.undoes === true)
       returned = turn.effects.undo(returned, agent.timeoutMs).then(() => turn.finish());
+    // By then, a kept step has the fence of a later start.
     Promise.resolve(returned).then(
-      (result) => this.returned(fence, result),
-      (error: unknown) => this.threw(fence, error),
+      (result) => {
+        turn.effectsSoFar?.noteMove();
+        this.returned(dispatch.fence, result);
+      },
+      (error: unknown) => {
+        turn.effectsSoFar?.noteMove();
+        this.threw(dispatch.fence, error);
+      },
     );
+  }
+
+  private begin(dispatch: Dispatch, agent: AgentDefinition, turn: StepTurn): void {
+    const { fence } = dispatch;
+    const pausedBeforeMs = turn.modelsSoFar?.clock.pausedMs ?? 0;
+    const startedAtMs = this.clock.monotonicMs();
+    // Each call of an undo has the time limit for itself.
+    const timeoutAtMs =
+      dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
+    this.running.set(fence, {
+      dispatch,
+      turn,
+      startedAtMs,
+      timeoutAtMs,
+      pausedBeforeMs,
+      ending: undefined,
+    });
+    this.tickBy(timeoutAtMs);
+    this.events.started(fence);
   }
 
   /** The agent as the step's variant changes it. */
@@ -207,6 +246,7 @@ export class StepRunner {
         serviceMs,
         ...(asks === undefined ? {} : { asks }),
         ...(outage && { outage }),
+        ...(this.kept?.keep(held.dispatch, held.turn) && { isKept: true }),
       });
     else this.close(fence, { kind: how === "parked" ? "aborted" : how, serviceMs });
   }
@@ -339,8 +379,8 @@ export class StepRunner {
 }
 
 /** It only moves to a later time, unless the step is ended. */
-const computeDeadline = ({ ending, timeoutAtMs, turn }: Running): number =>
-  ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0);
+const computeDeadline = ({ ending, timeoutAtMs, pausedBeforeMs, turn }: Running): number =>
+  ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0) - pausedBeforeMs;
 
 /**
  * Each step changes the conversation, and with it the context. So a triple is not kept for the next

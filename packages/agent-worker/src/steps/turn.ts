@@ -72,6 +72,16 @@ import { getContextTokens, TurnView } from "./turn-view.ts";
 import { createStepWorkspace } from "./turn-workspace.ts";
 import { needsToRemember } from "./user-recall.ts";
 
+/** The code may have read these, so another value needs a replay. */
+const UNCHANGED_IN_KEPT_STEP = [
+  "attempt",
+  "undoes",
+  "variant",
+  "root",
+  "runtimeContext",
+  "hasOthersAnswer",
+] as const;
+
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
   private callCount: CallPorts["callCount"] | undefined;
   private modelsMade: TurnModels | undefined;
@@ -230,6 +240,30 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       warn: (text) => this.log.warn(text),
     });
     return this.serversMade;
+  }
+
+  /** A waiting step holds no connection to an MCP server, and no thread of its own. */
+  get canBeKept(): boolean {
+    const { alone, level = 0 } = this.dispatch;
+    const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
+    return level >= 6 && holdsNothing && this.effectsSoFar?.canBeKept === true;
+  }
+
+  /** The kept step goes on as the next start. Returns false if it must be replayed instead. */
+  resume(next: Dispatch): boolean {
+    const { dispatch } = this;
+    const isNext =
+      next.start === dispatch.start + 1 &&
+      UNCHANGED_IN_KEPT_STEP.every((field) => next[field] === dispatch[field]);
+    if (!isNext || !this.effects.resume(next)) return false;
+    // All parts of the turn share this object. Its facts and events are pinned by the first effect.
+    const { fence, start, budgetLeftUsd, pastWaits, newer, sessions } = next;
+    Object.assign(dispatch, { fence, start, budgetLeftUsd, pastWaits, newer, sessions });
+    return true;
+  }
+
+  repeatText(): void {
+    this.liveMade?.repeatText();
   }
 
   /** Called when the step is over. */

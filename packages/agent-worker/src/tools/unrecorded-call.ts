@@ -28,7 +28,12 @@ export async function runUnrecorded(
   { reportsDoubt, approveAgain, endsStep }: InnerRules,
 ): Promise<unknown> {
   // The effects of a nested tool count for the outermost one.
-  if (enclosingTool.getStore() !== undefined) return execute();
+  const outer = enclosingTool.getStore();
+  const hasTimeLimit = tool.timeoutMs !== undefined;
+  if (outer !== undefined) {
+    outer.hasTimeLimit ||= hasTimeLimit;
+    return execute();
+  }
   const digestEffect = (call: EffectCall): string =>
     digestCall(name, [known, call.name, call.id ?? serializeInput(call.name, call.input).value]);
   const enclosing: EnclosingTool = {
@@ -37,6 +42,7 @@ export async function runUnrecorded(
     toolCallId,
     digest: tool.needsApproval ? digestCall(name, known) : undefined,
     isInDoubt: false,
+    hasTimeLimit,
     applyRules(call, hasPolicy) {
       if (!reportsDoubt || call.readOnly === true || call.onDoubt !== "sameKey") return call;
       const consent = approveAgain && !hasPolicy ? { approveAgain, isSingleTry: true } : {};

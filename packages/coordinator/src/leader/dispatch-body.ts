@@ -1,5 +1,8 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
+import type { JournalEntry } from "@triad/protocol";
+import { stepToUndo } from "../rules/state/tasks/undoable.ts";
+import { isResumed } from "../rules/state/tasks/kept-steps.ts";
 import {
   type DispatchBody,
   type DispatchHead,
@@ -14,7 +17,7 @@ import { hasOthersAnswer, userFactsAt } from "../rules/state/conversations/user-
 import { heardInput } from "../rules/state/records/input-records.ts";
 import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records/records.ts";
 import { isInCheck } from "../rules/state/store/check-state.ts";
-import { journalFor } from "../rules/state/store/journal.ts";
+import { journalFor, readJournalChanges } from "../rules/state/store/journal.ts";
 import { contextOf } from "../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 import { paidInStep } from "../rules/state/store/usage.ts";
@@ -42,6 +45,7 @@ export function readWholeTranscript(
 /**
  * Undefined if the task has no such open step any more.
  * @param transcriptOf may leave out what the worker has already
+ * @param mayResume false if the worker may have lost the step that it has kept
  */
 export function buildDispatch(
   tx: StateReader,
@@ -49,6 +53,7 @@ export function buildDispatch(
   k: number,
   transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) =>
     readWholeTranscript(tx, view),
+  mayResume = false,
 ): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
   const task = tx.task(id);
   const member = task?.step?.members[k];
@@ -58,7 +63,10 @@ export function buildDispatch(
   const [step, agent] = [task.step.n, member.agent ?? ""];
   const view = getPinnedView(tx, task, k);
   const { conversation } = view;
-  const { effects, openEffects, undos } = journalFor(tx, id, step, member);
+  const resumes = mayResume && isResumed(member);
+  const { effects, openEffects, undos } = resumes
+    ? readJournalChanges(tx, { task: id, step, member: k }, member)
+    : journalFor(tx, id, step, member);
   const userFacts = userFactsAt(tx, task, step);
   const runtimeContext = contextOf(tx, task);
   const body: DispatchBody = {
@@ -86,7 +94,8 @@ export function buildDispatch(
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
-    ...(task.undoing === undefined ? {} : { undoes: true as const }),
+    ...(task.undoing === undefined ? {} : describeUndo(tx, effects)),
+    ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),
     ...describePastWaits(member),
     ...buildJoinFields(tx, task),
@@ -107,6 +116,22 @@ export function buildDispatch(
       agent,
     },
     body,
+  };
+}
+
+function describeUndo(
+  tx: StateReader,
+  effects: readonly JournalEntry[],
+): Pick<DispatchBody, "undoes" | "callsWithoutUndo"> {
+  const callsWithoutUndo = effects.flatMap(({ n, call }) => {
+    const called = call === undefined ? undefined : tx.task(call);
+    // The search through a task without an index has no bound.
+    const isKnown = called?.status === "completed" && called.isIndexed === true;
+    return isKnown && stepToUndo(tx, called) === undefined ? [n] : [];
+  });
+  return {
+    undoes: true,
+    ...(tx.level() >= 6 && callsWithoutUndo.length > 0 && { callsWithoutUndo }),
   };
 }
 

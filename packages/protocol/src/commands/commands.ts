@@ -252,6 +252,8 @@ const stepWaits = z.object({
   ...step,
   asks,
   outage: optional(outageSchema),
+  /** Its thread keeps it in memory, so its next start needs no replay. From level 6. */
+  isKept: optional(z.literal(true)),
   assign,
 });
 /**

@@ -183,6 +183,13 @@ export const dispatchBodySchema = z.object({
    */
   openEffects: optional(list(openEffectSchema, limits.EFFECTS_SENT_MAX)),
   /**
+   * The worker has kept the previous start. `effects` has only the results since then, and
+   * `openEffects` only questions and sleeps.
+   */
+  resumes: optional(z.literal(true)),
+  /** For an undo: the numbers of calls whose tasks have completed, and have nothing to undo. */
+  callsWithoutUndo: optional(list(whole, limits.EFFECTS_SENT_MAX)),
+  /**
    * Set if the step has been undone: the number of its last effect, and how many of its effects are
    * undos. From feature level 3.
    */

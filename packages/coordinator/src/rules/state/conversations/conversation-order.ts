@@ -4,7 +4,7 @@
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { questions } from "../store/journal.ts";
+import { type Place, questions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
@@ -18,12 +18,21 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   if (unfinished.length === 0) return false;
   return unfinished.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
-    if (state !== "parked") return false;
+    if (state !== "parked" || isNewestCallRunning(tx, { task: id, step: step.n, member }))
+      return false;
     const calls = tx
       .effects(id, step.n, member)
       .filter(({ call, outcome }) => call !== undefined && outcome === null);
     return calls.length > 0 && calls.every(({ call = "" }) => waitsForPeople(tx, tx.task(call)));
   });
+}
+
+/** Saves reading all calls of a wide step, each time that it waits. */
+function isNewestCallRunning(tx: StateReader, { task, step, member }: Place): boolean {
+  const { count = 0 } = tx.journal(task, step, member) ?? {};
+  const { call, outcome } = tx.effect(task, step, member, count) ?? {};
+  const members = call !== undefined && outcome === null ? tx.task(call)?.step?.members : undefined;
+  return members?.some(({ state }) => state === "assigned" || state === "waiting") === true;
 }
 
 /**

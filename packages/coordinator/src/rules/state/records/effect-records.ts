@@ -186,6 +186,8 @@ export interface FanOutTotals {
   readonly bytes: number;
   /** No result that others have written has a higher `seq`. */
   readonly lastSeq: number;
+  /** Only these effects can have a result that the step has not got. Set once the step is kept. */
+  readonly news?: readonly number[];
   /** In ascending order. Only these effects can be open questions or sleeps. */
   readonly asked: readonly number[];
 }

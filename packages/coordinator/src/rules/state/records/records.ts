@@ -171,6 +171,8 @@ export interface Member {
   readonly losses?: number;
   /** Workers that died while this code ran, since it last made progress. See tasks/suspects.ts. */
   readonly deaths?: number;
+  /** The start that a worker keeps in memory while it waits. See tasks/kept-steps.ts. */
+  readonly kept?: { readonly start: number; readonly workerToken: number };
   /** Attempts before the task was retried on request, which do not count. Absent if none. */
   readonly forgiven?: number;
   /** Not assigned before this log time. 0: immediately. */

@@ -94,8 +94,36 @@ export interface KnownEffects {
 const NOTHING_KNOWN: KnownEffects = { effects: [], openEffects: [] };
 
 /** Whether the effect has a result that the latest start of the step was not sent. */
-export function isNews({ outcome, seq = 0 }: EffectRecord, { start }: Member): boolean {
+export function isNews(
+  { outcome, seq = 0 }: EffectRecord,
+  { start }: Pick<Member, "start">,
+): boolean {
   return outcome !== null && seq > seqOfOthers(start);
+}
+
+/** The results that this start was not sent. */
+export function readNews(
+  tx: StateReader,
+  { task, step, member }: Place,
+  start: Pick<Member, "start">,
+): readonly EffectRecord[] {
+  const candidates =
+    tx
+      .journal(task, step, member)
+      ?.fanOut?.news?.flatMap((n) => tx.effect(task, step, member, n) ?? []) ??
+    tx.effects(task, step, member);
+  return candidates.filter((effect) => isNews(effect, start));
+}
+
+/** For a start whose worker has kept the one before: the new results, and what is still asked. */
+export function readJournalChanges(tx: StateReader, place: Place, member: Member): KnownEffects {
+  const effects = readNews(tx, place, { start: member.start - 1 }).filter(
+    (effect) => !isNews(effect, member),
+  );
+  return {
+    effects: effects.sort(byOrder).map(entryOf),
+    openEffects: readAskedEffects(tx, place).map(foundIn),
+  };
 }
 
 /** The number of the next result. @param from `seqOfOwn` or `seqOfOthers` of the latest start */

@@ -129,8 +129,9 @@ function updateHistory(app: Application, task: TaskRecord): void {
 
 export const withoutOutage = ({ outage: _, ...member }: Member): Member => member;
 
-/** The member may wait for any service again, for the whole time. */
-export const withoutWaits = ({ endedWaits: _, ...member }: Member): Member => withoutOutage(member);
+/** The member may wait for any service again, for the whole time. Its next start is a replay. */
+export const withoutWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
+  withoutOutage(member);
 
 const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
 

@@ -5,12 +5,14 @@
  *
  * C1: A called task has its own conversation. It starts with the texts and facts that its caller
  * sees, and writes nothing there.
- * C2: A waiting step occupies no worker. It starts again when all calls have ended, or shortly
- * after one has, because a step that only needs the first answer must not wait for the others.
+ * C2: A waiting step occupies no worker. If a worker keeps it (kept-steps.ts), it resumes at each
+ * answer. Otherwise it is replayed when all calls have ended, or shortly after one has, because a
+ * step that only needs the first answer must not wait for the others.
  * C3: When a step or its task ends, the calls that it did not wait for are cancelled
  * (cancel-calls.ts).
  */
 
+import { isKept, keepStep } from "./kept-steps.ts";
 import {
   type Assignment,
   type CallOrder,
@@ -39,7 +41,7 @@ import { personOfTask, userOf } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { isNews, journalOf, type Place, putJournal, readAskedEffects } from "../store/journal.ts";
+import { readNews, journalOf, type Place, putJournal, readAskedEffects } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
@@ -58,7 +60,7 @@ import { beginUndo } from "./undo.ts";
 import { stepToUndo } from "./undoable.ts";
 
 /**
- * Delay before the step starts again after the first answer (C2), for each EFFECTS_MAX effects. A
+ * Delay before the step is replayed after the first answer (C2), for each EFFECTS_MAX effects. A
  * start replays all of them, so a wider step starts less often.
  */
 const SOON_MS = 1_000;
@@ -319,14 +321,11 @@ export function parkStep(
   app: Application,
   task: Owned["task"],
   member: Member,
-  {
-    asks,
-    assign = [],
-  }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
+  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept">>,
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(withoutWaits(member));
-  const asked = keepReachedQuestions(app, place, member.fence, asks);
+  const asked = keepReachedQuestions(app, place, member.fence, wait.asks);
   const signalWaits = asked.filter(({ signal }) => signal !== undefined);
   for (const effect of signalWaits) awaitSignal(app, place, effect);
   const asksNobody = asked.every(isSleep);
@@ -340,13 +339,14 @@ export function parkStep(
     fence: 0,
     workerToken: 0,
     ...why,
+    ...(wait.isKept && keepStep(app, place, member)),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   const waiting: TaskRecord = { ...parked, status: openStatus(app.tx, parked) };
   app.putTask(waiting);
   // A task that waits for a person does not block its conversation.
   freeConversation(app, waiting);
-  resumeStep(app, place, assign);
+  resumeStep(app, place, wait.assign ?? []);
 }
 
 /**
@@ -387,13 +387,18 @@ export function resumeStep(
     member.state === "assigned"
   )
     return;
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
+  const news = readNews(app.tx, { task: id, step, member: number }, member);
+  if (isKept(member)) {
+    if (news.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
+    return;
+  }
   const effects = app.tx.effects(id, step, number);
-  const news = effects.filter((effect) => isNews(effect, member));
   const isAwaiting = effects.some(
     ({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null),
   );
   if (news.length === 0 && !isReleased && isAwaiting) return;
-  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   // C2
   const isOver =
     isReleased ||
@@ -401,9 +406,7 @@ export function resumeStep(
     effects.every(({ call, outcome }) => call === undefined || outcome !== null);
   const delayMs = SOON_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
   const soon = member.state === "waiting" ? member.retryAt : app.at + delayMs;
-  const next: Member = isOver
-    ? { ...rest, state: "waiting", retryAt: 0, because: "lost" }
-    : { ...rest, awaits: true, state: "waiting", retryAt: soon, because: "lost" };
+  const next: Member = isOver ? ready : { ...ready, awaits: true, retryAt: soon };
   resumeTask(app, replaceMember(task, next), picks);
 }
 

@@ -54,9 +54,10 @@ export function writeResult(
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));
   const { fanOut, ...totals } = addOutcomeBytes(journal, effect, countOutcomeBytes(outcome));
+  const news = fanOut?.news && { news: [...new Set([...fanOut.news, effect.n])] };
   putJournal(app, place, {
     ...totals,
-    ...(fanOut && { fanOut: { ...fanOut, lastSeq: Math.max(fanOut.lastSeq, seq) } }),
+    ...(fanOut && { fanOut: { ...fanOut, ...news, lastSeq: Math.max(fanOut.lastSeq, seq) } }),
   });
   app.tx.put(keys.effect(task, step, member, effect.n), {
     ...effect,
