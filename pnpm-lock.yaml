@@ -359,9 +359,6 @@ importers:
       oxc-resolver:
         specifier: 11.24.2
         version: 11.24.2
-      pdfjs-dist:
-        specifier: 6.5.438
-        version: 6.5.438
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -477,9 +474,6 @@ importers:
       oxc-resolver:
         specifier: 'catalog:'
         version: 11.24.2
-      pdfjs-dist:
-        specifier: 'catalog:'
-        version: 6.5.438
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -526,6 +520,9 @@ importers:
       just-bash:
         specifier: 'catalog:'
         version: 3.6.0
+      pdfjs-dist:
+        specifier: 'catalog:'
+        version: 6.5.438
       sharp:
         specifier: 'catalog:'
         version: 0.35.6(@types/node@26.6.6)

@@ -1,4 +1,5 @@
 /** Reads the pages of a PDF with PDF.js. */
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { getDocumentProxy } from "unpdf";
@@ -22,11 +23,12 @@ const FIELD_FONT_SIZE = 10;
 const UNKNOWN_CHARACTER = /[\p{Cc}\p{Co}\ufffd]/gu;
 
 export async function readPdf(bytes: Uint8Array): Promise<readonly Section[]> {
-  // Chinese, Japanese and Korean fonts need its character maps.
-  const pdfjs = dirname(createRequire(import.meta.url).resolve("pdfjs-dist/package.json"));
   const skipsPictures = countPixels(bytes) > GRAPHICS.pixelsMax;
   const pdf = await getDocumentProxy(new Uint8Array(bytes), {
-    cMapUrl: join(pdfjs, "cmaps/"),
+    useSystemFonts: false,
+    standardFontDataUrl: findPdfData("standard_fonts/"),
+    // Chinese, Japanese and Korean fonts need these.
+    cMapUrl: findPdfData("cmaps/"),
     cMapPacked: true,
     // For the names of fonts.
     fontExtraProperties: true,
@@ -65,6 +67,16 @@ export async function readPdf(bytes: Uint8Array): Promise<readonly Section[]> {
     });
   }
   return sections;
+}
+
+/**
+ * A folder of pdfjs-dist. The published package has a copy beside this file,
+ * because the rest of pdfjs-dist and its canvas would add 70 MB that are never loaded.
+ */
+function findPdfData(folder: string): string {
+  const copy = join(import.meta.dirname, folder);
+  if (existsSync(copy)) return copy;
+  return join(dirname(createRequire(import.meta.url).resolve("pdfjs-dist/package.json")), folder);
 }
 
 /** An estimate. The header of a picture is never compressed. */
