@@ -1,4 +1,5 @@
 /** Joining the pieces of a stream must not change the answer. The endpoint is simulated. */
+import { fromWebStream } from "../src/adapters/models/transports.ts";
 import { ReadableStream as WebStream } from "node:stream/web";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai-sdk/provider";
@@ -79,7 +80,7 @@ test("the answer is the same, wherever the bytes are split", async () => {
     );
     const [plain, joined] = [
       await answerTo(streamOf([bytes])),
-      await answerTo(repairStream(streamOf(split).getReader())),
+      await answerTo(repairStream(fromWebStream(streamOf(split)))),
     ];
     expect([joined.answer, joined.pieces.join("")]).toEqual([plain.answer, said]);
   });
@@ -88,7 +89,7 @@ test("the answer is the same, wherever the bytes are split", async () => {
 
 test("pieces that arrive together are passed on as one", async () => {
   const { pieces } = await answerTo(
-    repairStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()),
+    repairStream(fromWebStream(streamOf([eventsOf("", "Good morning", [], "\n")]))),
   );
   expect(pieces).toEqual(["Good morning"]);
 });
@@ -157,7 +158,10 @@ test("a fast model's first words go on at once, and later ones together after a 
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
-  const [writer, reader] = [writable.getWriter(), repairStream(readable.getReader()).getReader()];
+  const [writer, reader] = [
+    writable.getWriter(),
+    repairStream(fromWebStream(readable)).getReader(),
+  ];
   const send = (content: string) =>
     writer.write(Buffer.from(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`));
   const receive = async () => Buffer.from((await reader.read()).value ?? []).toString();

@@ -197,6 +197,13 @@ const ROWS = {
     ],
     without: [false, "it fails, and its work is undone"],
   }),
+  bypassesFetch: defineRow({
+    "0.7": [
+      true,
+      "[named models](models.md) are called through the dispatcher of `fetch`, which costs less",
+    ],
+    without: [false, "they are called with `fetch`"],
+  }),
   mergesFacts: defineRow({
     "0.7": [
       true,

@@ -1,4 +1,5 @@
 /** The models of a thread. Each is loaded on first use and kept. */
+import { getDefaults } from "@triad/protocol";
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { getModelLabel } from "../../authoring/model-label.ts";
@@ -26,8 +27,8 @@ export class TeamModels {
     }
     // A step may create a new object for each call, so caching it is useless.
     if (typeof wanted !== "string" && wanted !== agent.modelObject)
-      return load(wanted, this.surroundings);
-    const known = this.loaded.get(wanted) ?? load(wanted, this.surroundings);
+      return load(wanted, this.surroundings, agent);
+    const known = this.loaded.get(wanted) ?? load(wanted, this.surroundings, agent);
     this.loaded.set(wanted, known);
     // Not cached if loading failed: by the next step, the problem may be solved.
     known.catch(() => this.loaded.delete(wanted));
@@ -38,7 +39,9 @@ export class TeamModels {
 async function load(
   model: AnyModel | AnyEmbeddingModel,
   surroundings: ModelSurroundings,
+  agent: AgentDefinition,
 ): Promise<Model> {
-  if (typeof model === "string") return createModel(model, surroundings);
+  if (typeof model === "string")
+    return createModel(model, surroundings, getDefaults(agent).bypassesFetch);
   return (await import("./ai-sdk-model.ts")).wrapModelObject(getModelLabel(model), model);
 }

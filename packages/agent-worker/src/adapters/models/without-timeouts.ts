@@ -24,6 +24,12 @@ const PLACES = [Symbol.for("undici.globalDispatcher.2"), Symbol.for("undici.glob
 const patient = new AsyncLocalStorage<object>();
 const wrapped = new WeakSet<Dispatcher>();
 
+/** The dispatcher of `fetch`, with the proxy and the certificates that the program has given it. */
+export function getDispatcher(): object | undefined {
+  void Headers;
+  return PLACES.map((place) => Reflect.get(globalThis, place)).find((one) => one !== undefined);
+}
+
 /**
  * @param isAlone each request gets a connection of its own. So a server that has closed an idle
  *   connection can't be mistaken for one that was lost in a call
