@@ -33,7 +33,8 @@ async function measure(options: AgentsOptions): Promise<number> {
     if (options.json !== undefined)
       writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
     return results.series.some(
-      ({ system, failure }) => failure !== undefined && (system === "dev" || system === "cluster"),
+      ({ system, failure }) =>
+        failure !== undefined && !["ai-sdk", "restate", "langgraph"].includes(system),
     )
       ? 1
       : 0;

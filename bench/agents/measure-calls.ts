@@ -1,4 +1,5 @@
 /** The processor time of a model call in support chats, and of a round of long tasks. */
+import { cpuUs } from "../shared/processes.ts";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { FINAL_ANSWER, LongTask, ParallelTasks, supportReply } from "./scripts.ts";
@@ -44,23 +45,37 @@ async function holdChats(system: System, count: number): Promise<number> {
   return wereStreamed.filter(Boolean).length / wereStreamed.length;
 }
 
-export async function measureChat({ system, model, size, say }: Stage): Promise<Figures> {
+export async function measureChat({
+  system,
+  model,
+  size,
+  warm = 0,
+  tokenMs = TOKEN_MS,
+  say,
+}: Stage): Promise<Figures> {
+  const measure = async () => {
+    let [calls, promptBytes, streamedShare] = [0, 0, 0];
+    model.script = (request) => {
+      calls++;
+      promptBytes += JSON.stringify(request).length;
+      return { ...supportReply(request), tokenMs };
+    };
+    const cpuMs = await cpuMsOf(system, async () => {
+      streamedShare = await holdChats(system, size);
+    });
+    return { cpuMs, calls, promptBytes, streamedShare };
+  };
   await system.start();
+  say(`${size} chats, cold`);
+  const cold = await measure();
   say("warming up");
   model.script = supportReply;
-  await holdChats(system, size);
-  say(`${size} chats`);
-  let [calls, promptBytes, streamedShare] = [0, 0, 0];
-  model.script = (request) => {
-    calls++;
-    promptBytes += JSON.stringify(request).length;
-    return { ...supportReply(request), tokenMs: TOKEN_MS };
-  };
-  const cpuMs = await cpuMsOf(system, async () => {
-    streamedShare = await holdChats(system, size);
-  });
+  for (let run = 0; run < warm; run++) await holdChats(system, size);
+  say(`${size} chats, warm`);
+  const { cpuMs, calls, promptBytes, streamedShare } = await measure();
   return {
     "processor ms a model call": cpuMs / calls,
+    "the same, cold": cold.cpuMs / cold.calls,
     "model calls": calls,
     "KB of a prompt": promptBytes / calls / 1024,
     "% of answers streamed whole": 100 * streamedShare,
@@ -99,6 +114,7 @@ export async function measureParallel({
   model,
   size,
   rounds = PARALLEL_ROUNDS,
+  warm = 0,
   say,
 }: Stage): Promise<Figures> {
   const run = async (tasks: ParallelTasks): Promise<void> => {
@@ -111,16 +127,23 @@ export async function measureParallel({
   };
   const triad = system instanceof TriadSystem ? system : undefined;
   await system.start();
+  say(`${size} tasks of ${rounds} rounds, cold`);
+  const coldMs = await cpuMsOf(system, () => run(new ParallelTasks(size, rounds)));
   say("warming up");
-  await run(new ParallelTasks(Math.min(size, WARM_TASKS), rounds));
+  for (let n = 0; n < warm; n++) await run(new ParallelTasks(Math.min(size, WARM_TASKS), rounds));
   const bytesBefore = (await triad?.readStateBytes()) ?? 0;
   say(`${size} tasks of ${rounds} rounds`);
   const tasks = new ParallelTasks(size, rounds);
+  const leader = await triad?.findLeaderPid();
+  const leaderUsBefore = leader === undefined ? 0 : cpuUs(leader);
   const cpuMs = await cpuMsOf(system, () => run(tasks));
+  const leaderMs = leader && (cpuUs(leader) - leaderUsBefore) / 1_000;
   const allRounds = size * rounds;
   const stateBytes = triad && (await triad.readStateBytes()) - bytesBefore;
   return {
     "processor ms a round": cpuMs / allRounds,
+    "the same, cold": coldMs / allRounds,
+    ...(leaderMs !== undefined && { "the leader's ms a round": leaderMs / allRounds }),
     "rounds of a task": rounds,
     "KB of prompts a round": tasks.promptBytes / allRounds / 1024,
     ...(stateBytes !== undefined && { "KB of state a round": stateBytes / allRounds / 1024 }),

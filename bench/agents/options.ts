@@ -17,32 +17,42 @@ interface Plan {
   readonly limitSeconds: number;
 }
 
-const COMPARED = ["ai-sdk", "restate", "langgraph", "dev"] as const;
+const COMPARED = ["ai-sdk", "restate", "langgraph", "start"] as const;
+const OTHERS = ["start-object", "dev", "cluster"] as const;
+const WARM_DEFAULT = 3;
 
 const PLANS: Readonly<Record<Part, Plan>> = {
   chat: {
     systems: COMPARED,
-    others: ["cluster"],
+    others: OTHERS,
     sizeOption: "chats",
     sizes: [32],
     repeats: 3,
-    limitSeconds: 90,
+    limitSeconds: 300,
   },
   task: {
-    systems: COMPARED,
-    others: ["cluster"],
+    systems: [...COMPARED, "start-whole"],
+    others: OTHERS,
     sizeOption: "rounds",
     sizes: [200, 1_000],
     repeats: 3,
     limitSeconds: 120,
   },
   parallel: {
-    systems: COMPARED,
-    others: ["cluster"],
+    systems: [...COMPARED, "start-whole"],
+    others: OTHERS,
     sizeOption: "tasks",
     sizes: [16, 256],
     repeats: 3,
     limitSeconds: 600,
+  },
+  waits: {
+    systems: COMPARED,
+    others: OTHERS,
+    sizeOption: "chats",
+    sizes: [16],
+    repeats: 3,
+    limitSeconds: 120,
   },
   // A step has at most 256 effects, and a round takes two.
   steps: {
@@ -88,6 +98,7 @@ Parts (default: chat task)
   chat      a streamed model call in support chats: 16 at once, 13 tools, a long system prompt
   task      a round of a long task, and how much of its prompt no cache can serve
   parallel  a round while 16 and 256 tasks run at once, and the state that Triad keeps of it
+  waits     what one user waits for: the request to the model, its first token, and the request after a tool
   steps     the same task as one hand-written turn.generate
   long      10,000 rounds: late rounds against early ones, memory, reading the task, going on after kill -9
   many      1,000 and 5,000 conversations that wait for a slow model, on triad dev and on a cluster
@@ -96,7 +107,9 @@ Parts (default: chat task)
 Options
   --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate and langgraph once into node_modules/.cache
   --repeats N            trials of each system; the tables have their medians (default: 3; for long, many and idle: 1)
-  --chats N,…            conversations of chat (default: 32)
+  --chats N,…            conversations of chat (default: 32) and waits (16)
+  --warm N               unmeasured runs before the warm one of chat, parallel and waits (default: ${WARM_DEFAULT})
+  --token-ms N           pause before each token of chat (default: 5)
   --rounds N,…           rounds of task (200,1000), each task of parallel (30), steps (100) and long (10000; whole hundreds, at least 200)
   --tasks N,…            tasks of parallel (default: 16,256)
   --texts FILE           cut the results of long tasks from this text, instead of a generated program
@@ -153,6 +166,8 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
       help: { type: "boolean", short: "h" },
       systems: text,
       repeats: text,
+      warm: text,
+      "token-ms": text,
       limit: text,
       port: text,
       profile: text,
@@ -163,7 +178,7 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
   });
   if (values.help === true) return undefined;
   const number = (
-    option: "repeats" | "rounds" | "limit" | "port",
+    option: "repeats" | "warm" | "token-ms" | "rounds" | "limit" | "port",
     max?: number,
   ): number | undefined =>
     values[option] === undefined ? undefined : wholeNumber(option, values[option], max);
@@ -189,8 +204,9 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
       number("limit") ?? plan.limitSeconds,
     ];
     const ofTasks = part === "parallel" && { rounds: number("rounds") };
+    const pace = { warm: number("warm") ?? WARM_DEFAULT, tokenMs: number("token-ms") };
     return sizes.flatMap((size) =>
-      systems.map((system) => ({ part, system, size, ...ofTasks, repeats, limitSeconds })),
+      systems.map((system) => ({ part, system, size, ...ofTasks, ...pace, repeats, limitSeconds })),
     );
   });
   return {

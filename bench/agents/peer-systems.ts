@@ -20,6 +20,7 @@ export class LibrarySystem extends System {
 
   async send({ to, conversation, input }: Message): Promise<Answer> {
     let streamed = "";
+    let firstTextMs: number | undefined;
     let last = { event: "", text: "" };
     do {
       const order = last.event === "waiting" ? { to, conversation } : { to, conversation, input };
@@ -27,10 +28,11 @@ export class LibrarySystem extends System {
       for await (const { event = "", data } of askEvents(this.url(), order)) {
         last = { event, text: JSON.parse(data) as string };
         if (event === "delta") streamed += last.text;
+        if (streamed !== "") firstTextMs ??= performance.now();
       }
     } while (last.event === "waiting");
     if (last.event !== "completed") throw new Error(last.text);
-    return { output: async () => last.text, streamed };
+    return { output: async () => last.text, streamed, firstTextMs };
   }
 }
 

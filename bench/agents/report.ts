@@ -10,6 +10,7 @@ const TITLES: Readonly<Record<Part, string>> = {
   chat: "support chats",
   task: "rounds of one task",
   parallel: "tasks at once",
+  waits: "support chats, one at a time",
   steps: "rounds in one hand-written step",
   long: "rounds of one task, with kills",
   many: "conversations at once",
@@ -18,6 +19,8 @@ const TITLES: Readonly<Record<Part, string>> = {
 
 /** These figures get a row of ratios. */
 const COMPARED = /^(processor ms a (model call|round)|uncached KB a round)$/;
+/** Restate does not stream, so its fair match is `start-whole`. */
+const WITH_RATIOS: readonly string[] = ["start", "start-whole", "dev"];
 
 const shown = (value: number): string =>
   value.toLocaleString(
@@ -55,12 +58,13 @@ function table(title: string, columns: readonly Series[]): string {
   const names = new Set(
     columns.flatMap(({ figures }) => figures.flatMap((one) => Object.keys(one))),
   );
-  const own = columns.length > 1 ? columns.find(({ system }) => system === "dev") : undefined;
+  const own = columns.filter(({ system }) => columns.length > 1 && WITH_RATIOS.includes(system));
   const rows = [...names].flatMap((name) => [
     [name, ...columns.map((one) => cell(one, name))],
-    ...(own !== undefined && COMPARED.test(name)
-      ? [["  triad dev ÷ this system", ...columns.map((one) => ratio(own, one, name))]]
-      : []),
+    ...(COMPARED.test(name) ? own : []).map((triad) => [
+      `  ${SYSTEM_TITLES[triad.system]} ÷ this system`,
+      ...columns.map((one) => ratio(triad, one, name)),
+    ]),
   ]);
   const head = [title, ...columns.map(({ system }) => SYSTEM_TITLES[system])];
   const trials = ["trials", ...columns.map(({ figures }) => String(figures.length))];

@@ -52,7 +52,7 @@ async function preparePeers(folder: string, signal: AbortSignal): Promise<string
 
 function obstacleOf({ part, system }: Trial): string | undefined {
   if (system !== "restate") return undefined;
-  if (part === "chat") return "does not stream";
+  if (part === "chat" || part === "waits") return "does not stream";
   return canBeOffline()
     ? undefined
     : "can't create a network namespace, which keeps Restate's server offline";
@@ -81,11 +81,11 @@ export async function runAgents(
     for (const ofPart of Map.groupBy(series, ({ part }) => part).values()) {
       for (let repeat = 1; ofPart.some(({ repeats }) => repeat <= repeats); repeat++) {
         for (const one of ofPart.filter(({ failure }) => failure === undefined)) {
-          const { part, system, size, rounds, limitSeconds, repeats } = one;
+          const { part, system, size, rounds, warm, tokenMs, limitSeconds, repeats } = one;
           const sayOfTrial = (text: string): void =>
             say(`${part}, ${system}, ${repeat} of ${repeats}: ${text}`);
           const outcome = await launch(
-            { part, system, size, rounds, limitSeconds },
+            { part, system, size, rounds, warm, tokenMs, limitSeconds },
             { ...options, peers, signal, say: sayOfTrial },
           );
           if ("figures" in outcome) one.figures.push(outcome.figures);

@@ -27,6 +27,8 @@ export interface Message {
 export interface Answer {
   /** All text that arrived while the agent worked. */
   readonly streamed: string;
+  /** When its first piece arrived, by `performance.now()`. */
+  readonly firstTextMs?: number | undefined;
   /** The final answer. Triad needs a further request for it. */
   output(): Promise<string>;
 }

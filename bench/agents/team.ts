@@ -3,6 +3,7 @@
  * the time limit of the hand-written step.
  */
 
+import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
@@ -19,11 +20,16 @@ function toolsOf({ tools }: WorkAgent): Record<string, ReturnType<typeof defineT
 }
 
 const { support, coder } = AGENTS;
+const { BENCH_MODEL_URL: baseURL = "", BENCH_SHAPE: shape } = process.env;
+const settings = shape === "start-whole" && { settings: { stream: false } };
 
 export default defineTeam({
   name: "bench-agents",
   defaults: NEWEST_DEFAULTS,
-  model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
+  model:
+    shape === "start-object"
+      ? createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated")
+      : `openai-compatible:${baseURL}#simulated`,
   agents: [
     defineAgent({ name: "support", instructions: support.instructions, tools: toolsOf(support) }),
     defineAgent({
@@ -31,6 +37,7 @@ export default defineTeam({
       instructions: coder.instructions,
       tools: toolsOf(coder),
       roundsMax: ROUNDS_MAX,
+      ...settings,
     }),
     defineAgent({
       name: "coder-by-hand",

@@ -1,5 +1,5 @@
 /**
- * Triad as `triad dev`, or as the cluster of `triad up`, with default options. A customer submits a
+ * Triad in one process, or as the cluster of `triad up`, with default options. A customer submits a
  * task and follows its events.
  */
 import { join } from "node:path";
@@ -12,7 +12,11 @@ const MAIN = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "ma
 const TEAM = join(import.meta.dirname, "team.ts");
 const CHECKPOINT_WAIT_MS = 2_000;
 
+const START = { args: ["start", TEAM], coordinators: 1, workers: 1 } as const;
 const SHAPES = {
+  start: START,
+  "start-whole": START,
+  "start-object": START,
   dev: { args: ["dev", TEAM], coordinators: 1, workers: 1 },
   cluster: { args: ["up", "--team", TEAM], coordinators: 3, workers: 2 },
 } as const;
@@ -26,23 +30,29 @@ interface TaskEvent {
 
 export class TriadSystem extends System {
   readonly #shape: (typeof SHAPES)[keyof typeof SHAPES];
+  readonly #name: string;
   #sent = 0;
 
   constructor(place: Place, shape: keyof typeof SHAPES) {
     super(place);
+    this.#name = shape;
     this.#shape = SHAPES[shape];
   }
 
   async start(): Promise<void> {
     const { args, workers } = this.#shape;
-    this.run(process.execPath, [
-      MAIN,
-      ...args,
-      "--http",
-      String(this.place.port),
-      "--data-dir",
-      join(this.place.folder, "data"),
-    ]);
+    this.run(
+      process.execPath,
+      [
+        MAIN,
+        ...args,
+        "--http",
+        String(this.place.port),
+        "--data-dir",
+        join(this.place.folder, "data"),
+      ],
+      { BENCH_SHAPE: this.#name },
+    );
     await this.ready(
       async () =>
         (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0)
@@ -52,6 +62,13 @@ export class TriadSystem extends System {
 
   view(): Promise<ClusterView> {
     return askJson(`${this.url()}/v1/cluster`);
+  }
+
+  /** Undefined without a cluster, where the leader shares its process with the worker. */
+  async findLeaderPid(): Promise<number | undefined> {
+    const { coordinators, leader } = await this.view();
+    if (coordinators.length === 1) return undefined;
+    return coordinators.find(({ id }) => id === leader)?.pid ?? undefined;
   }
 
   /** The used pages of a coordinator's state, once its last changes are on disk. */
@@ -75,16 +92,19 @@ export class TriadSystem extends System {
 
   async follow(task: string): Promise<Answer> {
     let streamed = "";
+    let firstTextMs: number | undefined;
     let last: TaskEvent & { readonly event?: string | undefined } = {};
     for await (const { event, data } of askEvents(`${task}/events`)) {
       last = { ...(JSON.parse(data) as TaskEvent), event };
       if (event === "delta") streamed += last.text;
+      if (streamed !== "") firstTextMs ??= performance.now();
       if (event === "waiting")
         await askJson(`${task}/effects/${last.n}`, { answer: "yes", step: last.step });
     }
     if (last.event === "completed")
       return {
         streamed,
+        firstTextMs,
         output: async () => (await askJson<{ readonly output: string }>(task)).output,
       };
     throw new Error(

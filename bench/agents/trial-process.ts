@@ -1,4 +1,5 @@
 /** The process of one trial. Its argument is a `TrialOrder`, and it prints `TrialLine`s. */
+import { measureWaits } from "./measure-waits.ts";
 import { join } from "node:path";
 import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureIdle } from "./measure-idle.ts";
@@ -23,6 +24,7 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
   if (part === "chat") return measureChat(stage);
   if (part === "task") return measureTask(stage, "coder");
   if (part === "parallel") return measureParallel(stage);
+  if (part === "waits") return measureWaits(stage);
   if (part === "many") return measureMany(stage);
   if (!(system instanceof TriadSystem)) throw new Error(`"${part}" measures only Triad`);
   if (part === "steps") return measureTask(stage, "coder-by-hand");
@@ -31,14 +33,7 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
 
 const print = (line: TrialLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
-const {
-  part,
-  size,
-  rounds,
-  limitSeconds,
-  place,
-  system: name,
-} = JSON.parse(process.argv[2] ?? "") as TrialOrder;
+const { part, place, system: name, ...sizes } = JSON.parse(process.argv[2] ?? "") as TrialOrder;
 const model = new SimulatedModel();
 const system = systemOf(name, {
   ...place,
@@ -50,9 +45,7 @@ try {
   const stage = {
     system,
     model,
-    size,
-    rounds,
-    limitSeconds,
+    ...sizes,
     folder: place.folder,
     say: (progress: string) => print({ progress }),
   };

@@ -5,13 +5,25 @@
 import type { SimulatedModel } from "./simulated-model.ts";
 import type { Place, System } from "./system.ts";
 
-export const PARTS = ["chat", "task", "parallel", "steps", "long", "many", "idle"] as const;
+export const PARTS = [
+  "chat",
+  "task",
+  "parallel",
+  "waits",
+  "steps",
+  "long",
+  "many",
+  "idle",
+] as const;
 export type Part = (typeof PARTS)[number];
 
 export const SYSTEM_TITLES = {
   "ai-sdk": "AI SDK alone",
   restate: "Restate",
   langgraph: "LangGraph.js, SQLite",
+  start: "triad start",
+  "start-whole": "triad start, no streaming",
+  "start-object": "triad start, a model object",
   dev: "triad dev",
   cluster: "Triad cluster",
 } as const;
@@ -24,6 +36,10 @@ export interface Trial {
   readonly size: number;
   /** For `parallel`: the rounds of each task. */
   readonly rounds?: number | undefined;
+  /** How often the work is done between its cold and its warm measurement. Default: never. */
+  readonly warm?: number | undefined;
+  /** For `chat`: the pause before each token. */
+  readonly tokenMs?: number | undefined;
   /** The trial is ended after this time. */
   readonly limitSeconds: number;
 }
@@ -46,7 +62,7 @@ export type TrialLine =
 
 /** What a measurement works with. The system is not started yet. */
 export interface Stage<S extends System = System>
-  extends Pick<Trial, "size" | "rounds" | "limitSeconds"> {
+  extends Pick<Trial, "size" | "rounds" | "warm" | "tokenMs" | "limitSeconds"> {
   readonly system: S;
   readonly model: SimulatedModel;
   readonly folder: string;
