@@ -1,4 +1,5 @@
 /** What a chat's server adds to a page's message: facts, and the chat from before Triad. */
+import type { FactChanges } from "@triad/protocol/words";
 import { parsedChat } from "./chat-uploads.ts";
 
 /** Gets a copy of the request, so it may read the body. The page has chosen the chat's `id`. */
@@ -12,7 +13,7 @@ export interface ChatAdditions {
    * Facts for each new message, such as the user's city. Instructions, `prepareStep` and tools read
    * them. The page can't set them.
    */
-  readonly facts?: ChatCallback<object>;
+  readonly facts?: ChatCallback<FactChanges<object>>;
   /**
    * Returns the `UIMessage`s of a chat that your own database has, with their tool calls. It is
    * called for a message of a chat that Triad does not have yet. Check that the chat is the user's.

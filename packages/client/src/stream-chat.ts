@@ -2,7 +2,7 @@
  * `client.streamChat`: the answer of a team as the chunks of the AI SDK, for a route that keeps its
  * chats itself. If the stream breaks, the same request is sent again, and the answer goes on.
  */
-import { TriadError } from "@triad/protocol/words";
+import { type DeclaredContext, type FactChanges, TriadError } from "@triad/protocol/words";
 import { notCoordinator } from "./answer.ts";
 import { backOffMs } from "./back-off.ts";
 import { maskPart } from "./chat-errors.ts";
@@ -40,9 +40,9 @@ export interface StreamChatOptions extends AnswerOptions {
   /** The agent that answers. Default: the team chooses. */
   readonly agent?: string | undefined;
   /** Set with a new message. Instructions, `prepareStep` and tools read them. */
-  readonly facts?: object | undefined;
+  readonly facts?: FactChanges<object> | undefined;
   /** Secrets for the tools, such as the user's token. */
-  readonly runtimeContext?: object | undefined;
+  readonly runtimeContext?: DeclaredContext<object> | undefined;
 }
 
 export interface ResumeChatOptions extends AnswerOptions {

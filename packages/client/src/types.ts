@@ -19,6 +19,7 @@ export type {
   AccessKeyView,
   AgentName,
   AgentNames,
+  ProjectTypes,
   AgentVariantsView,
   AgentView,
   AttemptView,

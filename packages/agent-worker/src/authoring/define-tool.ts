@@ -1,7 +1,8 @@
 /** A tool whose input type follows from its schema. See {@link Tool}. */
-import type { Json } from "@triad/protocol";
+import type { DeclaredFacts } from "@triad/protocol";
 import type { FlexibleSchema } from "ai";
 import type { Situation } from "./instructed-agent.ts";
+import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
 import type { AnyTool, CallLimits, Tool, ToolCallOptions, Turn } from "./turn.ts";
 
 /** What every tool gets beside its input. */
@@ -10,7 +11,7 @@ export interface ToolContext extends ToolCallOptions {
    * A copy of the facts. What the tool changes here is recorded with its result, and is set when
    * the step ends. Calls that run together don't see each other's changes.
    */
-  readonly facts: Record<string, Json>;
+  readonly facts: DeclaredFacts;
   readonly user: string | undefined;
   /** The step's turn, such as for `turn.ask` and `turn.log`. */
   readonly turn: Turn;
@@ -58,11 +59,46 @@ export interface ToolConfig<T, R = unknown> extends ToolFields<T, R> {
   ): R;
 }
 
+/** The fields whose types differ between versions of `ai`. */
+type SdkField =
+  | "description"
+  | "type"
+  | "id"
+  | "title"
+  | "strict"
+  | "deferLoading"
+  | "inputExamples"
+  | "providerOptions"
+  | "outputSchema"
+  | "needsApproval"
+  | "toModelOutput";
+
+/** A tool with the types of its input and its result. It names no type of `ai`, so it fits each version. */
+export interface DefinedTool<Input, Output>
+  extends Omit<Tool, SdkField | "inputSchema" | "execute"> {
+  readonly description?: OfSdk;
+  readonly type?: OfSdk;
+  readonly id?: OfSdk;
+  readonly title?: string;
+  readonly strict?: boolean;
+  readonly deferLoading?: boolean;
+  readonly metadata?: OfSdk;
+  readonly providerOptions?: OfSdk;
+  readonly inputSchema: OfSdk;
+  readonly inputExamples?: OfSdk;
+  readonly outputSchema?: OfSdk;
+  readonly needsApproval?: OfSdk;
+  readonly toModelOutput?: OfSdk;
+  /** Types are inferred from the last signature. The first lets different tools fit one list. */
+  execute(input: OfSdk, call: OfSdk): OfSdk;
+  execute(input: Input, call: OfSdk): Output | PromiseLike<Output> | AsyncIterable<Output>;
+}
+
 /**
  * Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call,
  * `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`.
  */
-export function defineTool<T, R = unknown>(config: WrittenTool<T, R>): AnyTool;
+export function defineTool<T, R = unknown>(config: WrittenTool<T, R>): DefinedTool<T, Settled<R>>;
 export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool;
 export function defineTool<T, R>(config: ToolFields<T, R>): AnyTool {
   return config as unknown as AnyTool;

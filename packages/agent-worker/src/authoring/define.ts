@@ -39,12 +39,12 @@ import { getModelLabel } from "./model-label.ts";
 import { FREE } from "./price.ts";
 import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
+import type { AgentWithTools } from "./sdk-agent/sdk-types.ts";
 import type {
   AgentConfig,
   AnyTeamConfig,
   DefinedAgent,
-  HandingAgentConfig,
-  InstructedAgentConfig,
+  LoopAgentConfig,
   RewritingTeamConfig,
   WrappedTeamConfig,
 } from "./team-config.ts";
@@ -79,15 +79,26 @@ export function isTeam(value: unknown): value is TeamDefinition {
  * Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other
  * agents.
  */
-export function defineAgent(config: HandingAgentConfig): InstructedAgentConfig;
 export function defineAgent<M extends Models = string>(
   config: Omit<AgentConfig<M>, "prompt"> & {
     readonly prompt?: never;
     readonly instructions?: never;
   },
 ): DefinedAgent<M>;
-export function defineAgent(config: InstructedAgentConfig): InstructedAgentConfig;
 export function defineAgent<M extends Models = string>(config: AgentConfig<M>): DefinedAgent<M>;
+export function defineAgent<Tools extends AgentTools = AgentTools>(
+  config: LoopAgentConfig<Tools>,
+): AgentWithTools<Tools>;
+/** The compiler reports a mistake by the last overload. This one picks the form that was meant. */
+export function defineAgent<
+  M extends Models = string,
+  Prompt = never,
+  Tools extends AgentTools = AgentTools,
+>(
+  config: [Prompt] extends [never]
+    ? LoopAgentConfig<Tools>
+    : AgentConfig<M> & { readonly prompt: Prompt },
+): DefinedAgent<M>;
 export function defineAgent(given: object): unknown {
   const config = inFullForm(given as Readonly<Record<string, unknown>>);
   const { prompt } = config as Partial<AgentConfig>;
@@ -265,22 +276,24 @@ export function defineTeam(config: AnyTeamConfig): TeamDefinition;
 export function defineTeam(config: RewritingTeamConfig): TeamDefinition;
 export function defineTeam(config: WrappedTeamConfig): TeamDefinition;
 export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
-  const parsed = teamSchema.safeParse(withDefaults(config));
+  const sdkProblems: string[] = [];
+  const parsed = teamSchema.safeParse(withDefaults(config, sdkProblems));
   if (!parsed.success) {
     const label =
       typeof config === "object" && config !== null && typeof config.name === "string"
         ? `"${config.name.slice(0, 64)}"`
         : "?";
-    throw teamInvalid(
-      label,
-      parsed.error.issues.map((issue) => `${placeOf(issue.path, config)}: ${messageOf(issue)}`),
-    );
+    throw teamInvalid(label, [
+      ...sdkProblems,
+      ...parsed.error.issues.map((issue) => `${placeOf(issue.path, config)}: ${messageOf(issue)}`),
+    ]);
   }
   const { team, problems } = withRouting(parsed.data);
   const skills =
     team.skills ??
     [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
   problems.push(
+    ...sdkProblems,
     ...problemsOf(team, skills),
     ...instructedProblems(parsed.data),
     ...scoreProblems(parsed.data),

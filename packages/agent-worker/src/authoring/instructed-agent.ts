@@ -2,13 +2,18 @@
  * Types of the authoring API for agents that have instructions, and for what a team says about its
  * models and guardrails. define.ts checks them.
  */
-import type { AgentName, Json, ModelLimits, Show } from "@triad/protocol";
+import type { AgentName, DeclaredFacts, Json, ModelLimits, Show } from "@triad/protocol";
 import type { Price } from "./price.ts";
 import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 export interface ModelSettings {
   readonly temperature?: number;
   readonly topP?: number;
+  readonly topK?: number;
+  readonly presencePenalty?: number;
+  readonly frequencyPenalty?: number;
+  readonly stopSequences?: string[];
+  readonly seed?: number;
   readonly outputTokensMax?: number;
   /** How much the model thinks before it answers. */
   readonly reasoning?:
@@ -57,7 +62,7 @@ export type Models = AnyModel | readonly (AnyModel | ModelChoice)[];
 
 /** What instructions may depend on. */
 export interface Situation {
-  readonly facts: Readonly<Record<string, Json>>;
+  readonly facts: Readonly<DeclaredFacts>;
   readonly user: string | undefined;
 }
 

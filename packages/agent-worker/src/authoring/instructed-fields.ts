@@ -28,6 +28,8 @@ import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-cont
 import type { LoopTurn } from "./loop-turn.ts";
 import { getModelLabel } from "./model-label.ts";
 import { FREE, type Price } from "./price.ts";
+import type { AfterRound } from "./sdk-agent/sdk-hooks.ts";
+import { translateAgent } from "./sdk-agent/translate-agent.ts";
 import { findToolProblem } from "./tool-fields.ts";
 import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
@@ -49,6 +51,9 @@ interface LoopFields
     >,
     LoopHooks,
     Guardrails {
+  /** Both come from the settings of an agent of the AI SDK. */
+  readonly afterRound?: AfterRound;
+  readonly ignoresTelemetry?: boolean;
   /** The schemas of the hand-offs that have an input, by the next agent. */
   readonly handoffInputs?: Readonly<Record<string, AnswerSchema<unknown>>>;
 }
@@ -82,6 +87,11 @@ const names = z.array(z.string()).max(limits.AGENTS_MAX);
 export const settingsSchema: z.ZodType<ModelSettings> = z.strictObject({
   temperature: z.exactOptional(z.number().min(0)),
   topP: z.exactOptional(z.number().min(0).max(1)),
+  topK: z.exactOptional(z.number()),
+  presencePenalty: z.exactOptional(z.number()),
+  frequencyPenalty: z.exactOptional(z.number()),
+  stopSequences: z.exactOptional(z.array(z.string())),
+  seed: z.exactOptional(z.number().int()),
   outputTokensMax: z.exactOptional(z.number().int().min(1)),
   reasoning: z.exactOptional(
     z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"]),
@@ -138,6 +148,8 @@ export const AGENT_FIELDS: Schemas<AgentFields> = {
       calls: z.exactOptional(z.boolean()),
     }),
   ),
+  afterRound: z.exactOptional(aFunction<AfterRound>()),
+  ignoresTelemetry: z.exactOptional(z.boolean()),
   prepareStep: z.exactOptional(aFunction<PrepareStep>()),
   stopWhen: z.exactOptional(
     z.union(
@@ -193,8 +205,9 @@ export function inFullForm(
  * Before the check: gives each agent the team's model, and one with instructions a prompt and a
  * step.
  * @param config anything
+ * @param problems gets those of the AI SDK's settings
  */
-export function withDefaults(config: unknown): unknown {
+export function withDefaults(config: unknown, problems: string[]): unknown {
   if (!isObject(config) || !Array.isArray(config["agents"])) return config;
   const { model, price, limits: modelLimits } = config;
   const shared = Object.fromEntries(
@@ -202,7 +215,8 @@ export function withDefaults(config: unknown): unknown {
   );
   const agents = config["agents"].map((declared: unknown) => {
     if (!isObject(declared)) return declared;
-    const given = inFullForm(declared);
+    const { agent: given, problems: own } = translateAgent(inFullForm(declared));
+    problems.push(...own.map((problem) => `agent ${JSON.stringify(given["name"])}: ${problem}`));
     const agent =
       given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
     if (agent["instructions"] === undefined) return agent;

@@ -20,6 +20,7 @@ import type { Handoff, LoopHooks } from "./loop-controls.ts";
 import type { Price } from "./price.ts";
 import type { RoutingConfig } from "./routing-agent.ts";
 import type { ScoreConfig } from "./score-fields.ts";
+import type { SdkOutput, SdkSettings, SystemMessage } from "./sdk-agent/sdk-types.ts";
 import type { AnyEmbeddingModel, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 import type { VariantConfig, VariantLimits } from "./variant-fields.ts";
 import type { WorkspaceConfig } from "./workspace-fields.ts";
@@ -106,6 +107,21 @@ export interface InstructedAgentConfig
 /** The same, with hand-offs that have an input. */
 export interface HandingAgentConfig extends Omit<InstructedAgentConfig, "handoffs"> {
   readonly handoffs: readonly (AgentName | Handoff)[];
+}
+
+/** All that `defineAgent` takes of an agent without a template, with the settings of the AI SDK. */
+export interface LoopAgentConfig<Tools>
+  extends Omit<InstructedAgentConfig, "instructions" | "tools" | "output" | "handoffs">,
+    SdkSettings<NoInfer<Tools>> {
+  readonly instructions?:
+    | InstructedFields["instructions"]
+    | SystemMessage
+    | readonly SystemMessage[];
+  /** A function is called in each round, for tools that depend on the user or come from `turn.mcp`. */
+  readonly tools?: Tools | ((turn: Turn) => Tools | Promise<Tools>);
+  /** Schema of the answer. The task's output is then JSON. */
+  readonly output?: NonNullable<InstructedFields["output"]> | SdkOutput;
+  readonly handoffs?: HandingAgentConfig["handoffs"];
 }
 
 export interface TeamConfig {

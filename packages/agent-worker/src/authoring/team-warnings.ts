@@ -6,19 +6,25 @@ import { FREE, isFree, type Price } from "./price.ts";
 
 const NAMES_SHOWN = 10;
 
-type Agent = Described & Partial<Pick<AgentDefinition, "price" | "changes" | "tools" | "defaults">>;
+type Agent = Described &
+  Partial<Pick<AgentDefinition, "price" | "changes" | "tools" | "defaults" | "ignoresTelemetry">>;
 
 export function teamWarnings({ agents }: { readonly agents: readonly Agent[] }): readonly string[] {
   return [
     ...textWarnings(agents),
     ...priceWarnings(agents),
     ...agents.flatMap(feeWarnings),
-    ...agents.flatMap(editWarnings),
+    ...agents.flatMap(agentWarnings),
   ];
 }
 
 /** A manifest has no tools, so a worker's thread asks for these itself. */
-export function editWarnings(agent: Agent): readonly string[] {
+export function agentWarnings(agent: Agent): readonly string[] {
+  const telemetry = `\`telemetry\` of agent "${agent.name}" has no effect. Triad makes its own traces: set OTEL_EXPORTER_OTLP_ENDPOINT`;
+  return [...editWarnings(agent), ...(agent.ignoresTelemetry ? [telemetry] : [])];
+}
+
+function editWarnings(agent: Agent): readonly string[] {
   const { name, tools = {} } = agent;
   if (!getDefaults(agent).usersEditCalls) return [];
   return Object.entries(tools)

@@ -17,6 +17,7 @@ const USED = [
   "inputSchema",
   "execute",
   "needsApproval",
+  "approvalRule",
   "toModelOutput",
   "onDoubt",
   "onError",

@@ -17,6 +17,9 @@ import type {
   OnDoubt,
   Requirements,
   TranscriptEvent,
+  DeclaredContext,
+  DeclaredFacts,
+  FactChanges,
 } from "@triad/protocol";
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
@@ -49,7 +52,7 @@ export interface ResultOptions {
   /** The text of the result. Any value but a string is written as JSON. */
   readonly output?: unknown;
   /** Facts to set. `null` removes one. */
-  readonly facts?: Readonly<Record<string, unknown>>;
+  readonly facts?: FactChanges<Readonly<Record<string, unknown>>>;
   /** The agent's own rating of the result, in [0, 1]. The router learns from it. */
   readonly quality?: number;
 }
@@ -476,7 +479,7 @@ export interface Turn extends TurnFiles {
    * The secrets of the request, also in a called agent. Keep them out of results, facts and the
    * inputs of effects, which are stored in clear.
    */
-  readonly runtimeContext: Readonly<Record<string, Json>>;
+  readonly runtimeContext: DeclaredContext;
   /**
    * For an agent with `instructions` and its own `step`: its system message. `generate` sends it by
    * itself. Otherwise empty.
@@ -488,7 +491,7 @@ export interface Turn extends TurnFiles {
    * All facts of the conversation, as they were at the step's first start. Frozen. See
    * `latestFacts`.
    */
-  readonly facts: Readonly<Record<string, Json>>;
+  readonly facts: Readonly<DeclaredFacts>;
   /**
    * The latest events before the step's first start, oldest first, and the answers that it has got
    * in the chat. `recall` finds older ones. Above 128 KiB, `text` holds only the beginning; see

@@ -21,6 +21,7 @@ import {
   leftOutWords,
   textOf,
 } from "@triad/protocol";
+import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { Turn } from "../authoring/turn.ts";
 import { assertHasText, describeCutShort } from "../models/early-end.ts";
 import { addFileReader } from "../models/file-reader.ts";
@@ -40,6 +41,7 @@ import { parseStopResult, runStopWhen } from "./hooks.ts";
 import { callRoundModel, isStreamed, type ModelCallResult } from "./model-call.ts";
 import { findOwnRounds } from "./own-rounds.ts";
 import { detectRepeats } from "./repeats.ts";
+import { reportRound } from "./report-round.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
 import {
   createAnswerMessages,
@@ -85,7 +87,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
       serverInstructions: joinServerInstructions(context.getServers()),
       tools,
       history,
-      situation: { facts: turn.facts, user: turn.user },
+      situation: { facts: turn.facts, user: turn.user, ...{ [TURN]: turn } },
       contextTokens: generation.contextTokens,
     });
   };
@@ -123,17 +125,17 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   switch (decision.kind) {
     case "answer":
       warnOfForcedAnswer(turn.log, record, isFirstRound);
-      return {
+      return reportRound(context, response, {
         messages: createAnswerMessages(agent, modelCall),
         next: { kind: "finish", output: decision.output },
-      };
+      });
     case "again":
       return {
         messages: createRetryMessages(agent, modelCall, decision.reply),
         next: { kind: "round" },
       };
     case "tools":
-      return finishWithTools(context, modelCall, tools);
+      return reportRound(context, response, await finishWithTools(context, modelCall, tools));
   }
 }
 

@@ -205,6 +205,12 @@ export class TurnModels {
     );
   }
 
+  /** For the end of the step. */
+  warnOfSkippedCalls(): void {
+    for (const warning of this.unrecorded.warnOfSkipped(this.last?.answer))
+      this.ports.log().warn(warning);
+  }
+
   /** A model for the AI SDK whose calls are recorded as effects. */
   recorded(other?: AnyModel): LanguageModelV4 {
     const { ports } = this;
@@ -267,11 +273,13 @@ export class TurnModels {
     const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
     if (foreign !== undefined) return foreign;
+    this.unrecorded.executable.add(name);
     const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
     /** By the id of the call. */
     const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
+      this.unrecorded.noteRun(toolCallId);
       const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.

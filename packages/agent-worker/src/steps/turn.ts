@@ -457,6 +457,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   /** @param handsOff what the step has returned */
   warnOfTraps(handsOff: boolean): void {
+    this.modelsMade?.warnOfSkippedCalls();
     const { warned } = this.surroundings;
     const askedModel =
       this.modelsMade?.hasAsked === true &&

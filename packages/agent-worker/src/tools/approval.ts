@@ -12,6 +12,7 @@ import {
 } from "@triad/protocol";
 import type { Checked } from "../authoring/answer-schema.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
+import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { ASK_AGAIN } from "../effects/effect-call.ts";
@@ -89,6 +90,35 @@ export async function requestApproval<T extends WantedCall>(
     (given) => readDecision(given, use, turn),
     effects,
   )) as T;
+}
+
+/**
+ * Applies the agent's `toolApproval`, and returns whether a person must be asked. The verdict is
+ * recorded, so it holds for every start, and a page shows it.
+ * @throws ToolRefused
+ */
+export async function applyApprovalRule(
+  use: WantedCall,
+  decide: () => Promise<ApprovalVerdict>,
+  effects: StepJournal,
+): Promise<boolean> {
+  const { name, input, known = input, toolCallId, id } = use;
+  const note = {
+    kind: "note",
+    name: "toolApproval",
+    input: { tool: name, input: known },
+    onDoubt: "sameKey",
+    ...(id !== undefined && { id }),
+  } as const;
+  const { type, reason } = (await effects.run(note, async () => ({
+    ...(await decide()),
+    tool: name,
+    toolCallId,
+  }))) as ApprovalVerdict;
+  if (type !== "denied") return type === "user-approval";
+  throw new ToolRefused(
+    `this call of "${name}" is not allowed${reason ? `. The reason: ${reason}` : ""}`,
+  );
 }
 
 /**

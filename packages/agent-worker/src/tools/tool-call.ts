@@ -9,13 +9,19 @@
 import { isErrorCode, messageOf, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
+import type { RuledTool } from "../authoring/sdk-agent/sdk-tools.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, createMarks } from "../effects/call-marks.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import { isServerCall } from "../effects/outages.ts";
 import { errorToRecord } from "../effects/thrown-error.ts";
-import { requestAnotherTry, requestApproval, type WantedCall } from "./approval.ts";
+import {
+  applyApprovalRule,
+  requestAnotherTry,
+  requestApproval,
+  type WantedCall,
+} from "./approval.ts";
 import { createCallLimiter, type LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import type { ModelOutput } from "./model-output.ts";
@@ -299,7 +305,11 @@ function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
  */
 async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
   const { name, tool, input, known = input, id } = use;
-  const { needsApproval: wanted } = tool;
+  const { needsApproval: wanted, approvalRule } = tool as RuledTool;
+  if (approvalRule !== undefined) {
+    const call = createToolOptions(use, { turn: ports.stepTurn });
+    return applyApprovalRule(use, () => approvalRule(input, call), ports.effects);
+  }
   if (typeof wanted !== "function") return wanted === true;
   const effect = {
     kind: "note",

@@ -8,7 +8,29 @@ import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 const HAND_OFF = /^transfer_(?:back_)?to_/;
 
 export class UnrecordedTools {
+  /** The tools of the AI SDK that `turn.tools` runs. */
+  readonly executable: Set<string> = new Set();
   private readonly known = new Set<string>();
+
+  private readonly run = new Set<string>();
+
+  noteRun(toolCallId: string): void {
+    this.run.add(toolCallId);
+  }
+
+  /**
+   * The AI SDK returns such a call to its caller, and nobody is asked.
+   * @param answer the last one of a step that has ended
+   */
+  *warnOfSkipped(answer: LanguageModelV4GenerateResult | undefined): Generator<string> {
+    for (const part of answer?.content ?? [])
+      if (
+        part.type === "tool-call" &&
+        this.executable.has(part.toolName) &&
+        !this.run.has(part.toolCallId)
+      )
+        yield `the step has ended, but the model's call of "${part.toolName}" has not run. In a step, \`toolApproval\` asks nobody: give the tool \`needsApproval\`, or pass the agent's settings to defineAgent`;
+  }
 
   exempt(name: string): void {
     this.known.add(name);

@@ -1,12 +1,13 @@
 /**
  * The same tools, hooks and schemas run in the bare AI SDK and in Triad, with a simulated model.
  */
-import { generateText, isStepCount, Output, type ToolSet, tool } from "ai";
+import { generateText, isStepCount, Output, ToolLoopAgent, type ToolSet, tool } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { defineTestTeam } from "../../../../test/test-team.ts";
+import { teamWarnings } from "../../src/authoring/team-warnings.ts";
 import { defineAgent, type LoopStep, type Turn } from "../../src/index.ts";
 import { replayTask, testConversation } from "../../src/testing.ts";
 import { EXACT, recorded } from "../support/replays.ts";
@@ -175,4 +176,123 @@ it("a model gets an `output` of zod 3", async () => {
   );
   expect(inTriad).toHaveProperty("results");
   expect(inTriad).toEqual(inSdk);
+});
+
+describe("the settings of a ToolLoopAgent", () => {
+  const pay = tool({
+    inputSchema,
+    execute: (_input, { context }) => JSON.stringify(context ?? {}),
+  });
+  const move = (settings: object) =>
+    defineTestTeam({
+      name: "shop",
+      agents: [
+        defineAgent({ name: "clerk", settings: { stream: false, cache: false }, ...settings }),
+      ],
+    });
+
+  it.each<object>([
+    {},
+    {
+      instructions: { role: "system", content: "Help." },
+      maxOutputTokens: 9,
+      topK: 3,
+      seed: 1,
+      stopSequences: ["x"],
+      reasoning: "low",
+    },
+    { providerOptions: { any: { a: 1, b: undefined } }, activeTools: ["pay"], toolChoice: "auto" },
+    { toolsContext: { pay: { account: 7 } } },
+    {
+      runtimeContext: { topP: 0.5 },
+      prepareStep: ({ runtimeContext }: { runtimeContext: object }) => runtimeContext,
+    },
+    {
+      callOptionsSchema: z.object({ city: z.string().toUpperCase() }),
+      prepareCall: ({ options, ...rest }: { options: { city: string } }) => ({
+        ...rest,
+        instructions: options.city,
+        tools: { pay },
+      }),
+    },
+  ])("make the same requests: %j", async (more) => {
+    const [bare, moved] = [simulate(["pay"]), simulate(["pay"])];
+    const settings = { tools: { pay, other: pay }, ...more };
+    const options = { city: "Rome" };
+    await new ToolLoopAgent({ ...settings, model: bare }).generate({
+      prompt,
+      options: options as never,
+    });
+    await testConversation(move({ ...settings, model: moved }), { facts: { options } }).send(
+      prompt,
+    );
+    const read = ({ doGenerateCalls }: MockLanguageModelV4): unknown =>
+      JSON.parse(
+        JSON.stringify(
+          doGenerateCalls.map(({ headers: _, abortSignal: __, tools, ...call }) => ({
+            ...call,
+            tools: tools?.map(({ name }) => name),
+          })),
+        ),
+      );
+    expect(read(moved)).toEqual(read(bare));
+  });
+
+  it("give the same output, and tell the callbacks the same", async () => {
+    const events: unknown[] = [];
+    const note = ({ text, usage, toolResults }: LoopStep): number =>
+      events.push([text, usage?.totalTokens, toolResults.map(({ output }) => output)]);
+    const output = Output.object({ schema: z.object({ results: z.array(z.unknown()) }) });
+    const settings = {
+      model: simulate(["pay"]),
+      tools: { pay },
+      output,
+      onStepEnd: (step: LoopStep) => void note(step),
+      onEnd: (step: LoopStep) => void note(step),
+    };
+    const bare = await new ToolLoopAgent(settings).generate({ prompt });
+    const expected = events.splice(0);
+    const moved = await testConversation(move(settings)).send(prompt);
+    expect([JSON.parse(moved.output), events]).toEqual([bare.output, expected]);
+    expect(settings.model.doGenerateCalls.at(-1)?.responseFormat).toMatchObject({
+      schema: { required: ["results"] },
+    });
+  });
+
+  it.each(["denied", "user-approval", "misspelt"])(
+    "run no tool whose rule says %s",
+    async (status) => {
+      const execute = vi.fn();
+      const toolApproval = vi.fn(() => status);
+      const team = move({
+        model: simulate(["pay"]),
+        tools: { pay: { ...pay, execute } },
+        toolApproval,
+      });
+      await Promise.allSettled([testConversation(team).send(prompt)]);
+      expect(toolApproval).toHaveBeenCalledWith(
+        expect.objectContaining({ toolCall: expect.objectContaining({ toolName: "pay" }) }),
+      );
+      expect(execute).not.toHaveBeenCalled();
+    },
+  );
+
+  it.each([
+    [{ toolApproval: { pey: "denied" } }, "`toolApproval.pey` names none"],
+    [{ toolApproval: { pay: true } }, "`toolApproval.pay` must be"],
+    [{ toolApproval: {}, step: () => undefined }, "needs an agent without a `step`"],
+    [{ timeout: 5 }, "use `timeoutMs`"],
+    [{ experimental_refineToolInput: {} }, "use a transform"],
+  ])("are refused with %j", (more, problem) => {
+    expect(() => move({ model: "openai/gpt-5-mini", tools: { pay }, ...more })).toThrow(problem);
+  });
+
+  it("get a warning for `telemetry`, like an older team whose users can edit calls", () => {
+    const tools = { pay: { ...pay, needsApproval: true, answeredBy: "user" } };
+    const agents = [defineAgent({ name: "clerk", model: simulate(), telemetry: {}, tools })];
+    expect(teamWarnings(defineTestTeam({ name: "shop", agents })).join()).toMatch(/^`telemetry`/);
+    expect(
+      teamWarnings(defineTestTeam({ name: "shop", agents, defaults: "0.6" })).join(),
+    ).toContain("userMayEdit");
+  });
 });

@@ -19,7 +19,7 @@ export interface ModelSurroundings {
 }
 
 export type DeclaredModel =
-  | { readonly kind: "replay" | "openai" | "local"; readonly name: string }
+  | { readonly kind: "replay" | "openai" | "local" | "gateway"; readonly name: string }
   | { readonly kind: "openai-compatible"; readonly url: string; readonly name: string };
 
 export const MODEL_KINDS =
@@ -27,6 +27,9 @@ export const MODEL_KINDS =
 
 /** Undefined if the text does not name a model. */
 export function parseModelName(text: string): DeclaredModel | undefined {
+  // As in the AI SDK, such as `openai/gpt-5-mini`.
+  if (/^[\w-]+\/[\w.:-]+$/.test(text) && !/\.(?:gguf|onnx|jsonl?)$/.test(text))
+    return { kind: "gateway", name: text };
   const colon = text.indexOf(":");
   const kind = text.slice(0, Math.max(0, colon));
   const rest = text.slice(colon + 1);
@@ -53,6 +56,13 @@ export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): s
   if (model === undefined) return `is not a model name; use ${MODEL_KINDS}`;
   if (model.kind === "openai")
     return env["OPENAI_API_KEY"] ? undefined : `has no key; ${setKey("OPENAI_API_KEY")}`;
+  if (model.kind === "gateway") {
+    const hasKey =
+      env["AI_GATEWAY_API_KEY"] ||
+      env["VERCEL_OIDC_TOKEN"] ||
+      "AI_SDK_DEFAULT_PROVIDER" in globalThis;
+    return hasKey ? undefined : `has no key; ${setKey("AI_GATEWAY_API_KEY")}`;
+  }
   if (model.kind !== "local") return undefined;
   const teamFile = fileURLToPath(teamUrl);
   const file = resolve(dirname(teamFile), model.name);

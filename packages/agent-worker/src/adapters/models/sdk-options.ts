@@ -8,16 +8,24 @@ import { toSdkMessages } from "../../models/compat/round-messages.ts";
 import { WRAPPER } from "../../tools/typed-answer.ts";
 import { toSdkToolSchema } from "./tool-schema.ts";
 
-interface CallOptions {
+const SAME_NAMES = [
+  "temperature",
+  "topP",
+  "topK",
+  "presencePenalty",
+  "frequencyPenalty",
+  "stopSequences",
+  "seed",
+  "reasoning",
+] as const;
+
+interface CallOptions extends Pick<ModelRequest, "temperature" | "topP" | "reasoning"> {
   readonly messages: ModelMessage[];
   readonly allowSystemInMessages: true;
   readonly tools?: ToolSet;
   readonly toolChoice?: ToolChoice;
   readonly output?: ReturnType<typeof Output.text>;
   readonly instructions?: string;
-  readonly temperature?: number;
-  readonly topP?: number;
-  readonly reasoning?: NonNullable<ModelRequest["reasoning"]>;
   readonly providerOptions?: Record<string, JSONObject>;
   readonly maxOutputTokens?: number;
   readonly headers?: Record<string, string>;
@@ -38,10 +46,10 @@ export function toSdkOptions(request: ModelRequest): CallOptions {
     ...(request.idempotencyKey === undefined
       ? {}
       : { headers: { "idempotency-key": request.idempotencyKey } }),
-    ...(system === undefined ? {} : { instructions: system }),
-    ...(request.temperature === undefined ? {} : { temperature: request.temperature }),
-    ...(request.topP === undefined ? {} : { topP: request.topP }),
-    ...(request.reasoning === undefined ? {} : { reasoning: request.reasoning }),
+    ...(system === undefined || system === "" ? {} : { instructions: system }),
+    ...Object.fromEntries(
+      SAME_NAMES.flatMap((name) => (request[name] === undefined ? [] : [[name, request[name]]])),
+    ),
     ...(request.providerOptions === undefined
       ? {}
       : { providerOptions: request.providerOptions as Record<string, JSONObject> }),

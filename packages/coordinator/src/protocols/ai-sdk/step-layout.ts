@@ -112,6 +112,9 @@ export class StepLayout {
     const others = this.held.filter((part) => !own.has(part));
     yield* this.show(others);
     for (const { id } of others) this.running.add(id);
+    // Follows L3: the page takes a rule's approval for an answer of its own.
+    if (others.some((part) => part.type === "call" && part.verdict?.type === "approved"))
+      this.endsBefore ??= "words";
   }
 
   private *show(parts: readonly Held[]): Generator<LaidOutPart> {

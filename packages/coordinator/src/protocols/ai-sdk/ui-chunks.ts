@@ -52,6 +52,8 @@ export class UiChunks {
   private kept: UIMessageChunk[] = [];
   /** Those that lack an answer, by their ids. */
   private readonly questions = new Map<string, QuestionPart>();
+  /** By call: why `toolApproval` asks a person. */
+  private readonly reasons = new Map<string | undefined, string | undefined>();
 
   constructor(options: ChunkOptions) {
     const { messageId, marksCalls } = options;
@@ -107,12 +109,14 @@ export class UiChunks {
         };
         return;
       case "call":
-        return yield* this.add({ ...toCallChunk(part), ...this.describeRunner(part) });
+        yield* this.add({ ...toCallChunk(part), ...this.describeRunner(part) });
+        return yield* this.showVerdict(part);
       case "result":
         return yield* this.add(this.toResultChunk(part));
       case "question":
         this.questions.set(part.id, part);
-        for (const chunk of toQuestionChunks(part)) yield* this.add(chunk);
+        for (const chunk of toQuestionChunks(part, this.reasons.get(part.call)))
+          yield* this.add(chunk);
         return;
       case "answer":
         return yield* this.answer(part);
@@ -124,6 +128,20 @@ export class UiChunks {
       case "end":
         yield* this.end(part);
     }
+  }
+
+  private *showVerdict({ id: toolCallId, verdict }: PageCall): Generator<UIMessageChunk> {
+    const { type, reason } = verdict ?? {};
+    if (type === "user-approval") this.reasons.set(toolCallId, reason);
+    if (type !== "approved" && type !== "denied") return;
+    const approvalId = `rule-${toolCallId}`;
+    yield* this.add({ type: "tool-approval-request", approvalId, toolCallId, isAutomatic: true });
+    yield* this.add({
+      type: "tool-approval-response",
+      approvalId,
+      approved: type === "approved",
+      ...(reason !== undefined && { reason }),
+    });
   }
 
   private describeRunner({ provider }: PageCall | PageResult): {
@@ -265,11 +283,21 @@ function toCallChunk({ id, tool, input, dynamic }: PageCall): UIMessageChunk {
   };
 }
 
-function toQuestionChunks(question: QuestionPart): readonly UIMessageChunk[] {
+function toQuestionChunks(
+  question: QuestionPart,
+  why: string | undefined,
+): readonly UIMessageChunk[] {
   const { id, call, text, choices, schema, tool, warning } = question;
   if (call !== undefined) {
-    const reason = warning === undefined ? {} : { reason: warning };
-    return [{ type: "tool-approval-request", approvalId: id, toolCallId: call, ...reason }];
+    const reason = [why, warning].filter((text) => text !== undefined).join("\n\n");
+    return [
+      {
+        type: "tool-approval-request",
+        approvalId: id,
+        toolCallId: call,
+        ...(reason && { reason }),
+      },
+    ];
   }
   if (tool === undefined) {
     const input = {

@@ -12,6 +12,8 @@ interface FromProvider {
 export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider {
   readonly needsApproval?: true;
   readonly dynamic?: true;
+  /** What the agent's `toolApproval` has decided. */
+  readonly verdict?: { readonly type: string; readonly reason?: string };
 }
 
 export interface PageResult extends Extract<AnyPart, { type: "result" }>, FromProvider {}

@@ -1,0 +1,131 @@
+/** Puts an agent's `toolApproval` and `toolsContext` into its tools. */
+import { TriadError } from "@triad/protocol";
+import { z } from "zod";
+import { checkBySchema, isSchema } from "../answer-schema.ts";
+import type { ToolContext } from "../define-tool.ts";
+import type { Tool } from "../turn.ts";
+import type { ApprovalVerdict, OfSdk, SdkSettings } from "./sdk-types.ts";
+
+export type Tools = Readonly<Record<string, Tool>>;
+type ApprovalCall = Pick<ToolContext, "toolCallId" | "messages" | "turn">;
+
+export interface RuledTool extends Tool {
+  /** Decides in place of `needsApproval`. */
+  readonly approvalRule?: (input: unknown, call: ApprovalCall) => Promise<ApprovalVerdict>;
+}
+
+const typeSchema = z.enum(["not-applicable", "approved", "denied", "user-approval"]);
+const statusSchema = z.union([
+  typeSchema.transform((type) => ({ type })),
+  z.object({ type: typeSchema, reason: z.string().optional() }),
+]);
+const STATUSES = typeSchema.options.map((type) => `"${type}"`).join(", ");
+
+/**
+ * A rule that is passed over would let a tool pay without asking.
+ * @param tools undefined if a function makes them
+ */
+export function listApprovalProblems(rules: unknown, tools: Tools | undefined): readonly string[] {
+  if (rules === undefined || typeof rules === "function") return [];
+  if (typeof rules !== "object" || rules === null || Array.isArray(rules))
+    return ["`toolApproval` must be a function, or an object of rules by the names of tools"];
+  return Object.entries(rules).flatMap(([name, rule]) => {
+    if (rule === undefined) return [];
+    if (typeof rule !== "function" && !statusSchema.safeParse(rule).success)
+      return `\`toolApproval.${name}\` must be a function, or one of ${STATUSES}`;
+    const isRun = tools === undefined || tools[name]?.execute !== undefined;
+    return isRun
+      ? []
+      : `\`toolApproval.${name}\` names none of the agent's \`tools\` with \`execute\``;
+  });
+}
+
+export function applyToolSettings(tools: Tools, settings: SdkSettings): Tools {
+  // The check of the tools says what is wrong with any other value.
+  if (typeof tools !== "object" || tools === null || Array.isArray(tools)) return tools;
+  const entries = Object.entries(tools).map(([name, tool]) => {
+    if (typeof tool?.execute !== "function") return [name, tool];
+    const own = addContext(name, tool, settings.toolsContext?.[name]);
+    const approvalRule = createApprovalRule(name, tools, settings);
+    return [name, approvalRule === undefined ? own : { ...own, needsApproval: true, approvalRule }];
+  });
+  return Object.fromEntries(entries);
+}
+
+function createApprovalRule(
+  toolName: string,
+  tools: Tools,
+  settings: SdkSettings,
+): RuledTool["approvalRule"] {
+  const { toolApproval: rules = {}, toolsContext = {} } = settings;
+  const own =
+    typeof rules !== "function" && Object.hasOwn(rules, toolName) ? rules[toolName] : undefined;
+  if (typeof rules !== "function" && own === undefined) return undefined;
+  const decide = (input: unknown, { toolCallId, messages, turn }: ApprovalCall): unknown => {
+    const runtimeContext = { ...settings.runtimeContext, ...turn.runtimeContext };
+    const situation = { messages, runtimeContext, facts: turn.facts, user: turn.user };
+    if (typeof rules === "function") {
+      const dynamic = tools[toolName]?.type === "dynamic";
+      return rules({
+        ...situation,
+        tools,
+        toolsContext,
+        toolCall: { type: "tool-call", toolCallId, toolName, input, dynamic },
+      });
+    }
+    return typeof own === "function"
+      ? own(input, { ...situation, toolCallId, toolContext: toolsContext[toolName] })
+      : own;
+  };
+  return async (input, call) => {
+    const status = statusSchema.safeParse((await decide(input, call)) ?? "not-applicable");
+    if (status.success) return status.data;
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `\`toolApproval\` must return one of ${STATUSES} for the tool "${toolName}"`,
+    );
+  };
+}
+
+function addContext(
+  name: string,
+  given: Tool & { readonly contextSchema?: unknown },
+  context: unknown,
+): Tool {
+  if (context === undefined) return given;
+  const { contextSchema, ...tool } = given;
+  const { description, needsApproval } = tool;
+  // The options have fields that a copy would lose.
+  const extend = async (options: object): Promise<OfSdk> =>
+    Object.assign(options, {
+      context: await checkSetting(`\`toolsContext.${name}\``, context, contextSchema),
+    });
+  return {
+    ...tool,
+    description:
+      typeof description === "function" ? description({ context } as never) : description,
+    needsApproval:
+      typeof needsApproval === "function"
+        ? async (input, options) => needsApproval(input, (await extend(options)) as never)
+        : needsApproval,
+    // The tool may yield its results.
+    async *execute(input, options) {
+      const result = given.execute(input, await extend(options));
+      yield* Symbol.asyncIterator in Object(result) ? (result as AsyncIterable<unknown>) : [result];
+    },
+  };
+}
+
+/** @throws TriadError TRIAD_STEP_INVALID */
+export async function checkSetting(
+  what: string,
+  value: unknown,
+  schema: unknown,
+): Promise<unknown> {
+  if (schema === undefined) return value;
+  const checked = isSchema(schema)
+    ? await checkBySchema(value, schema)
+    : { problem: "that is no Standard Schema" };
+  if ("value" in checked) return checked.value;
+  throw new TriadError("TRIAD_STEP_INVALID", `${what} does not fit its schema: ${checked.problem}`);
+}

@@ -1,0 +1,160 @@
+/**
+ * Translates the settings of the AI SDK's `ToolLoopAgent` to the fields of an agent. This happens
+ * once, before the team is checked, so no other code knows the SDK's names.
+ */
+import { messageOf } from "@triad/protocol";
+import type { AnswerSchema } from "../turn.ts";
+import { convertValue, MODEL_KEYS, type SdkAgent, SdkHooks } from "./sdk-hooks.ts";
+import { applyToolSettings, listApprovalProblems } from "./sdk-tools.ts";
+import type { SdkOutput } from "./sdk-types.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const END_KEYS = ["onStepEnd", "onStepFinish", "onEnd", "onFinish"];
+const FUNCTION_KEYS = [...END_KEYS, "onStepStart", "prepareCall"];
+const STEP_KEYS = [...FUNCTION_KEYS, "toolChoice", "activeTools", "runtimeContext", "toolsContext"];
+/** They need Triad's loop. */
+const LOOP_KEYS = [...STEP_KEYS, "toolApproval", "callOptionsSchema"];
+const TAKEN = [...MODEL_KEYS, ...LOOP_KEYS, "id", "maxRetries", "telemetry"];
+
+const WRAP_MODEL = "use a middleware of `wrapLanguageModel`";
+const ON_FAILURE = "use `onError` of `client.streamChat`, or a webhook";
+/** The other keys of the SDK, without `experimental_`. */
+const REPLACEMENTS: Readonly<Record<string, string>> = {
+  system: "use `instructions`",
+  allowSystemInMessages: "use `instructions`, which may be a function of the facts",
+  timeout: "use `timeoutMs` of the agent or of a tool, or `withinMs` of a model",
+  abortSignal: "use `client.chats.stop` or `client.cancel`",
+  headers: "use `headers` of the model's provider",
+  context: "use `runtimeContext`",
+  toolOrder: "use the order of `tools`",
+  toolCallConcurrency: "use `limits` of a tool",
+  toolCallers: "use `workspace`, or the SDK's own agent in a `step` with `turn.model()`",
+  toolApprovalSecret:
+    "use `toolApproval` alone: Triad stores each approval, so no page can forge one",
+  repairToolCall:
+    "use `z.preprocess` in the tool's `inputSchema`; the model also reads the error, and tries again",
+  refineToolInput: "use a transform in the tool's `inputSchema`",
+  download: "use a data URL or `client.files.upload`: Triad fetches no address",
+  include: "use `client.step`, which has the recorded request",
+  _internal: "use `messageId` of `client.streamChat`",
+  onStart: "use `onStepStart`, whose first `stepNumber` is 0",
+  onLanguageModelCallStart: WRAP_MODEL,
+  onLanguageModelCallEnd: WRAP_MODEL,
+  onToolExecutionStart: "use the tool's `execute`",
+  onToolExecutionEnd: "use `toolResults` of `onStepEnd`",
+  onStepError: ON_FAILURE,
+  onError: ON_FAILURE,
+  onAbort: "use a tool's `undo`, or a webhook",
+};
+
+const noInstructions = (): string => "";
+
+function findReplacement(key: string): string | undefined {
+  const name = key.replace(/^experimental_/, "");
+  if (name !== key && [...TAKEN, "output"].includes(name)) return `use \`${name}\``;
+  return Object.hasOwn(REPLACEMENTS, name) ? REPLACEMENTS[name] : undefined;
+}
+
+/** What is wrong with a field of Triad stays as it is, for the team's check. */
+export function translateAgent(given: Fields): {
+  readonly agent: Fields;
+  readonly problems: readonly string[];
+} {
+  const sdk = given as SdkAgent;
+  const problems = listProblems(sdk);
+  const own = Object.entries(given).filter(
+    ([key]) => !TAKEN.includes(key) && findReplacement(key) === undefined,
+  );
+  const { output, ...agent } = {
+    ...Object.fromEntries(own),
+    ...translateModelSettings(sdk),
+  } as Fields;
+  const {
+    step,
+    prompt,
+    instructions = step === undefined && prompt === undefined ? noInstructions : undefined,
+  } = given;
+  const schema = isSdkOutput(output) ? toAnswerSchema(output) : output;
+  return {
+    problems,
+    agent: {
+      ...agent,
+      ...(instructions !== undefined && {
+        instructions: convertValue("instructions", instructions),
+      }),
+      ...(schema !== undefined && { output: schema }),
+      ...(sdk.maxRetries !== undefined && {
+        retry: { attempts: sdk.maxRetries + 1, ...(given["retry"] as object) },
+      }),
+      ...(sdk.telemetry !== undefined && { ignoresTelemetry: true }),
+      ...(problems.length === 0 && translateHooks(sdk)),
+    },
+  };
+}
+
+function listProblems(agent: SdkAgent): readonly string[] {
+  const { toolApproval, tools = {}, prepareCall } = agent;
+  const problems = Object.entries(agent).flatMap(([key, value]) => {
+    const replacement = findReplacement(key);
+    if (value === undefined) return [];
+    if (replacement !== undefined)
+      return `\`${key}\` of the AI SDK is not supported; ${replacement}`;
+    if (LOOP_KEYS.includes(key) && agent["step"] !== undefined)
+      return `\`${key}\` needs an agent without a \`step\``;
+    if (MODEL_KEYS.includes(key) && Object(agent["settings"])[toSettingName(key)] !== undefined)
+      return `\`${key}\` is also in \`settings\`; remove one of them`;
+    return FUNCTION_KEYS.includes(key) && typeof value !== "function"
+      ? `\`${key}\` must be a function`
+      : [];
+  });
+  const isFixed = typeof tools !== "function" && prepareCall === undefined;
+  return [...problems, ...listApprovalProblems(toolApproval, isFixed ? Object(tools) : undefined)];
+}
+
+const toSettingName = (key: string): string =>
+  key === "maxOutputTokens" ? "outputTokensMax" : key;
+
+function translateModelSettings(agent: SdkAgent): Fields {
+  const entries = MODEL_KEYS.filter((key) => agent[key] !== undefined).map((key) => [
+    toSettingName(key),
+    convertValue(key, agent[key]),
+  ]);
+  return entries.length === 0
+    ? {}
+    : { settings: { ...(agent["settings"] as object), ...Object.fromEntries(entries) } };
+}
+
+function translateHooks(agent: SdkAgent): Fields {
+  const has = (keys: readonly string[]): boolean => keys.some((key) => agent[key] !== undefined);
+  if (!has(LOOP_KEYS)) return {};
+  const { tools = {}, prepareCall } = agent;
+  const hooks = new SdkHooks(agent);
+  return {
+    tools:
+      typeof tools === "function" || prepareCall !== undefined
+        ? hooks.loadTools
+        : applyToolSettings(tools, agent),
+    ...(has(STEP_KEYS) && { prepareStep: hooks.prepareStep }),
+    ...(has(END_KEYS) && { afterRound: hooks.afterRound }),
+  };
+}
+
+const isSdkOutput = (output: unknown): output is SdkOutput =>
+  typeof Object(output).parseCompleteOutput === "function";
+
+function toAnswerSchema(output: SdkOutput): AnswerSchema<unknown> | undefined {
+  if (output.name === "text") return undefined;
+  // The SDK has only a promise of it, which settles while the team loads.
+  let jsonSchema: Record<string, unknown> | undefined;
+  void output.responseFormat.then((format) => {
+    jsonSchema = format?.schema;
+  });
+  const validate = (value: unknown) =>
+    output.parseCompleteOutput({ text: JSON.stringify(value) }, {}).then(
+      (parsed) => ({ value: parsed }),
+      (error: unknown) => ({ issues: [{ message: messageOf(Object(error).cause ?? error) }] }),
+    );
+  const standard = { version: 1, vendor: "ai", validate, jsonSchema: { input: () => jsonSchema } };
+  return { "~standard": standard } as AnswerSchema<unknown>;
+}
