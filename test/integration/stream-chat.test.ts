@@ -50,7 +50,8 @@ const say = (id: string, text: string, role: UIMessage["role"] = "user"): UIMess
   role,
   parts: [{ type: "text", text }],
 });
-const listTasks = async (log: string) => (await house.owner.tasks({ q: log })).tasks;
+const listTasks = async (log: string) =>
+  (await house.owner.tasks({ q: log })).tasks.filter(({ input }) => input.includes(log));
 const listStatuses = async (log: string) => (await listTasks(log)).map(({ status }) => status);
 
 async function begin(route: Route, wish: string): Promise<[RoutePage, string]> {
@@ -200,7 +201,7 @@ describe("streamChat", () => {
     const page = new RoutePage(ownRoute, old);
     await page.sendMessage({ text: "FORBIDDEN" });
     await page.sendMessage({ text: "hello" });
-    expect(page.text).toBe("system Help.\nuser HIDDEN\nuser hello");
+    expect(page.text).toBe("system Help.\nuser HIDDEN\n\nhello");
   });
 
   it("runs only the call that it has asked about, in the chat in which it asked", async () => {

@@ -70,7 +70,7 @@ export async function checkChat(
       await triad.stop("SIGKILL");
       rmSync(join(machine.app, "hold"));
       triad = await start("start");
-      await eventually("the task ends", async () => (await readCluster()).tasks.completed === 4);
+      await page.locator("[data-status=ready]").getByText("Order 4 is paid back").waitFor();
     },
     async "an open approval moves to a cluster with two workers"() {
       await askRefund(page, 5);
@@ -85,6 +85,17 @@ export async function checkChat(
       await askRefund(page, 6);
       await approve(page, "Order 6 is paid back by cash.");
       await run("npx triad down");
+    },
+    async "the database has the chat, with the route's own ids"() {
+      const answers = (await postgres.readChat()).filter(({ role }) => role === "assistant");
+      assert.equal(answers.length, 6);
+      for (const { id, parts } of answers) {
+        assert.match(id, /^[0-9a-f-]{36}$/);
+        assert.deepEqual(
+          parts.map(({ type }) => type),
+          ["step-start", "tool-refund", "step-start", "text"],
+        );
+      }
     },
     async "the database has each row once"() {
       const rows = ["1|card", "2|voucher", "3|voucher", "4|voucher", "5|voucher", "6|cash"];

@@ -1,8 +1,8 @@
 /**
  * A Next.js application with Drizzle and PostgreSQL (app/) adopts Triad from the packed tarball.
- * Its new files are those of docs/existing-app.md. Its model is simulated.
+ * Its team and its new route are those of docs/existing-app.md. Its model is simulated.
  */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Checks } from "../checks.ts";
 import type { Part } from "../part.ts";
@@ -40,6 +40,5 @@ async function adopt(root: string, machine: Machine): Promise<void> {
     mkdirSync(dirname(join(machine.app, path)), { recursive: true });
     writeFileSync(join(machine.app, path), code);
   }
-  rmSync(join(machine.app, "app/api/chat/route.ts"));
   await machine.run("npm run triad:test");
 }

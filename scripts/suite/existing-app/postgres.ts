@@ -1,7 +1,8 @@
-/** A real PostgreSQL on loopback, with the application's table. */
+/** A real PostgreSQL on loopback, with the application's tables. */
 import { chmodSync, globSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { freePorts } from "@triad/testkit";
+import type { UIMessage } from "ai";
 import { assert } from "../checks.ts";
 import { findProgram } from "../debian-package.ts";
 import type { Machine } from "./machine.ts";
@@ -10,6 +11,8 @@ export interface Postgres extends AsyncDisposable {
   readonly url: string;
   /** Such as "1|card". */
   listRefunds(): Promise<readonly string[]>;
+  /** The messages of the only chat. */
+  readChat(): Promise<readonly UIMessage[]>;
 }
 
 export async function startPostgres(machine: Machine): Promise<Postgres> {
@@ -32,8 +35,10 @@ export async function startPostgres(machine: Machine): Promise<Postgres> {
   const query = (sql: string): Promise<string> =>
     machine.run(`psql -XAt ${url} -c "${sql}"`, folder);
   await query("create table refunds (order_id integer, method text)");
+  await query("create table chats (id text primary key, messages jsonb)");
   return {
     url,
+    readChat: async () => JSON.parse(await query("select messages from chats")),
     listRefunds: async () => (await query("select * from refunds order by 1")).match(/.+/g) ?? [],
     [Symbol.asyncDispose]: async () => void (await run("pg_ctl stop -D data -m immediate")),
   };

@@ -13,6 +13,8 @@ import {
 export type Route = (request: Request) => Promise<Response>;
 
 export class RoutePage extends AbstractChat<UIMessage> {
+  sendsByItself = false;
+
   constructor(route: Route, messages: UIMessage[] = []) {
     const state: ChatState<UIMessage> = {
       status: "ready",
@@ -27,7 +29,7 @@ export class RoutePage extends AbstractChat<UIMessage> {
       api: "http://127.0.0.1/api/chat",
       fetch: (url, init) => route(new Request(url, init)),
     });
-    super({ state, transport });
+    super({ state, transport, sendAutomaticallyWhen: () => this.sendsByItself && this.wouldSend });
   }
 
   /** Whether the manual's `sendAutomaticallyWhen` holds. */
@@ -54,7 +56,7 @@ export class RoutePage extends AbstractChat<UIMessage> {
     return Object.fromEntries(this.calls.map((call) => [getToolName(call), call.state]));
   }
 
-  /** Answers each open approval, and sends nothing. */
+  /** Answers each open approval. */
   async click(approved: boolean, reason?: string): Promise<void> {
     for (const { state, approval } of this.calls)
       if (state === "approval-requested")

@@ -99,12 +99,12 @@ async function play(
   else await page.sendMessage({ text, files: does === "picture" ? [picture] : [] });
 
   // The SDK refuses a chat in which a tool of the page has no result.
+  page.sendsByItself = true;
   await page.pickDay();
+  page.sendsByItself = decides !== "no, later";
   if (decides !== "nothing")
     await page.click(decides === "yes", decides === "yes" ? undefined : "COSTLY");
-  if (decides === "no, later") return page;
-  if (page.wouldSend) await page.sendMessage();
-  expect(page.wouldSend).toBe(false);
+  await expect.poll(() => page.status, { interval: 5 }).toMatch(/ready|error/);
   return page;
 }
 

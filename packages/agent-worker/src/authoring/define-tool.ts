@@ -74,18 +74,33 @@ type SdkField =
   | "toModelOutput";
 
 /** A tool with the types of its input and its result. It names no type of `ai`, so it fits each version. */
-export interface DefinedTool<Input, Output>
-  extends Omit<Tool, SdkField | "inputSchema" | "execute"> {
-  readonly description?: OfSdk;
+export type DefinedTool<Input, Output> = FunctionTool<Input, Output> | ProviderTool<Input, Output>;
+
+interface FunctionTool<Input, Output> extends TypedTool<Input, Output> {
   readonly type?: OfSdk;
-  readonly id?: OfSdk;
-  readonly title?: string;
+  readonly id?: never;
+  readonly description?: OfSdk;
   readonly strict?: boolean;
+  readonly inputExamples?: OfSdk;
+}
+
+/** With this member, a variable that has a tool of `defineTool` still takes any {@link AnyTool}. */
+interface ProviderTool<Input, Output> extends TypedTool<Input, Output> {
+  readonly type: "provider";
+  readonly id: `${string}.${string}`;
+  readonly args: OfSdk;
+  readonly isProviderExecuted: OfSdk;
+  readonly description?: never;
+  readonly strict?: never;
+  readonly inputExamples?: never;
+}
+
+interface TypedTool<Input, Output> extends Omit<Tool, SdkField | "inputSchema" | "execute"> {
+  readonly title?: string;
   readonly deferLoading?: boolean;
   readonly metadata?: OfSdk;
   readonly providerOptions?: OfSdk;
   readonly inputSchema: OfSdk;
-  readonly inputExamples?: OfSdk;
   readonly outputSchema?: OfSdk;
   readonly needsApproval?: OfSdk;
   readonly toModelOutput?: OfSdk;

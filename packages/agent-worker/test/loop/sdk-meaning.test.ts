@@ -183,6 +183,8 @@ describe("the settings of a ToolLoopAgent", () => {
     inputSchema,
     execute: (_input, { context }) => JSON.stringify(context ?? {}),
   });
+  // Triad sets this unless the agent does.
+  const openai = { store: false };
   const move = (settings: object) =>
     defineTestTeam({
       name: "shop",
@@ -201,7 +203,11 @@ describe("the settings of a ToolLoopAgent", () => {
       stopSequences: ["x"],
       reasoning: "low",
     },
-    { providerOptions: { any: { a: 1, b: undefined } }, activeTools: ["pay"], toolChoice: "auto" },
+    {
+      providerOptions: { openai, any: { a: 1, b: undefined } },
+      activeTools: ["pay"],
+      toolChoice: "auto",
+    },
     { toolsContext: { pay: { account: 7 } } },
     {
       runtimeContext: { topP: 0.5 },
@@ -217,15 +223,13 @@ describe("the settings of a ToolLoopAgent", () => {
     },
   ])("make the same requests: %j", async (more) => {
     const [bare, moved] = [simulate(["pay"]), simulate(["pay"])];
-    const settings = { tools: { pay, other: pay }, ...more };
+    const settings = { tools: { pay, other: pay }, providerOptions: { openai }, ...more };
     const options = { city: "Rome" };
     await new ToolLoopAgent({ ...settings, model: bare }).generate({
       prompt,
       options: options as never,
     });
-    await testConversation(move({ ...settings, model: moved }), { facts: { options } }).send(
-      prompt,
-    );
+    await testConversation(move({ ...settings, model: moved }), { facts: { options } }).say(prompt);
     const read = ({ doGenerateCalls }: MockLanguageModelV4): unknown =>
       JSON.parse(
         JSON.stringify(
@@ -252,7 +256,7 @@ describe("the settings of a ToolLoopAgent", () => {
     };
     const bare = await new ToolLoopAgent(settings).generate({ prompt });
     const expected = events.splice(0);
-    const moved = await testConversation(move(settings)).send(prompt);
+    const moved = await testConversation(move(settings)).say(prompt);
     expect([JSON.parse(moved.output), events]).toEqual([bare.output, expected]);
     expect(settings.model.doGenerateCalls.at(-1)?.responseFormat).toMatchObject({
       schema: { required: ["results"] },
@@ -269,7 +273,7 @@ describe("the settings of a ToolLoopAgent", () => {
         tools: { pay: { ...pay, execute } },
         toolApproval,
       });
-      await Promise.allSettled([testConversation(team).send(prompt)]);
+      await Promise.allSettled([testConversation(team).say(prompt)]);
       expect(toolApproval).toHaveBeenCalledWith(
         expect.objectContaining({ toolCall: expect.objectContaining({ toolName: "pay" }) }),
       );

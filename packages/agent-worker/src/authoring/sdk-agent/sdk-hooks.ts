@@ -113,7 +113,15 @@ export class SdkHooks {
       outputTokens: sum("outputTokens"),
       totalTokens: sum("totalTokens"),
     };
-    await notify(turn, "onEnd", onEnd, { ...event, steps, usage, totalUsage: usage });
+    await notify(turn, "onEnd", onEnd, {
+      ...event,
+      content: steps.flatMap(({ content }) => content),
+      toolCalls: steps.flatMap(({ toolCalls }) => toolCalls),
+      toolResults: steps.flatMap(({ toolResults }) => toolResults),
+      steps,
+      usage,
+      totalUsage: usage,
+    });
   };
 
   private getSettings(turn: Turn): Promise<SdkAgent> {

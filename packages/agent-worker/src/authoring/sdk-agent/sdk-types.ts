@@ -58,7 +58,7 @@ export interface RoundEvent extends LoopStep, Situation {
   readonly runtimeContext: OfSdk;
 }
 
-/** The last round. `usage` is that of all the agent's rounds in this task. */
+/** The last round. Its calls, parts and usage are those of all the agent's rounds in this task. */
 export interface AnswerEvent extends RoundEvent {
   readonly steps: readonly LoopStep[];
   readonly totalUsage: LoopStep["usage"];

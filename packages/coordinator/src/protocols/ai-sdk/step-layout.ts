@@ -82,7 +82,9 @@ export class StepLayout {
     yield* this.showOthers();
     const own = this.listOwn();
     if (own.length > 0 && this.running.size > 0) this.endsBefore = "anything";
-    yield* this.show(own);
+    const placeOf = (part: Held): number =>
+      part.type === "call" ? (part.place ?? 0) : Number.MAX_SAFE_INTEGER;
+    yield* this.show(own.toSorted((a, b) => placeOf(a) - placeOf(b)));
     for (const { type, id } of own) if (type === "question") this.asked.add(id);
   }
 

@@ -11,6 +11,8 @@ interface FromProvider {
 
 export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider {
   readonly needsApproval?: true;
+  /** Among the calls of its step, in the model's order. They may begin in another one. */
+  readonly place?: number;
   readonly dynamic?: true;
   /** What the agent's `toolApproval` has decided. */
   readonly verdict?: { readonly type: string; readonly reason?: string };

@@ -101,7 +101,7 @@ const ROUTES: readonly AdapterRoute[] = [
     right: "submit",
     forUsers: true,
     summary:
-      "The same from a page's server: `page` is the page's request, `facts` are set with its message, and `oldMessages` begin a stored chat.",
+      "The same from a page's server: `page` is the page's request, `facts` are set with its message, and `oldMessages` begin a stored chat. `client.streamChat` adds `route`.",
   },
   {
     adapter: "ai-sdk",
