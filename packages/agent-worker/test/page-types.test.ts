@@ -38,6 +38,6 @@ it("lets different tools and agents share a variable, as they did without these 
     execute: () => 1,
   });
   expectTypeOf(other).toExtend<typeof refund>();
-  expectTypeOf<AnyTool>().toExtend<typeof refund>();
+  other as AnyTool satisfies typeof refund;
   expectTypeOf(planner).toExtend<typeof clerk>();
 });

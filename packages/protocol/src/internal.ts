@@ -3,6 +3,7 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 
+export type { AnyLivePart } from "./conversation/shown.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
 export { listFaults } from "./display/cluster-words.ts";

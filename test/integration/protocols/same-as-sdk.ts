@@ -79,6 +79,7 @@ async function play(
   route: Route,
   { does, decides, at }: Act,
   text: string,
+  reason: string | undefined,
 ): Promise<RoutePage> {
   // Triad does not know the id of a copy.
   const page = does === "copy" ? new RoutePage(route, before.messages) : before;
@@ -103,7 +104,7 @@ async function play(
   await page.pickDay();
   page.sendsByItself = decides !== "no, later";
   if (decides !== "nothing")
-    await page.click(decides === "yes", decides === "yes" ? undefined : "COSTLY");
+    await page.click(decides === "yes", decides === "yes" ? undefined : reason);
   await expect.poll(() => page.status, { interval: 5 }).toMatch(/ready|error/);
   return page;
 }
@@ -135,8 +136,10 @@ export async function compareWithSdk(triadRoute: Route, createLog: () => string)
       for (const page of [sdk, triad]) await page.sendMessage({ text: "hello" });
       for (const [n, act] of acts.entries()) {
         const text = `${act.wish} ${log} ${n}`;
-        sdk = await play(sdk, sdkRoute, act, text);
-        triad = await play(triad, triadRoute, act, text);
+        // A team with guardrails imports no reason.
+        const reason = acts.slice(n + 1).some(({ does }) => does === "copy") ? undefined : "COSTLY";
+        sdk = await play(sdk, sdkRoute, act, text, reason);
+        triad = await play(triad, triadRoute, act, text, reason);
         expect([sdk.error, triad.error]).toEqual([undefined, undefined]);
         expect(triad.messages.map(describeSteps), `act ${n}`).toEqual(
           sdk.messages.map(describeSteps),

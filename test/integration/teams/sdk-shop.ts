@@ -181,7 +181,7 @@ export default defineTestTeam({
     defineAgent({
       name: "assistant",
       ...settings,
-      tools: (turn) => ({ ...createTools(turn.writer), ...ofTriad }),
+      tools: (turn): ToolSet => ({ ...createTools(turn.writer), ...ofTriad }),
     }),
   ],
 });

@@ -44,6 +44,8 @@ import type {
   AgentConfig,
   AnyTeamConfig,
   DefinedAgent,
+  HandingAgentConfig,
+  InstructedAgentConfig,
   LoopAgentConfig,
   RewritingTeamConfig,
   WrappedTeamConfig,
@@ -89,6 +91,10 @@ export function defineAgent<M extends Models = string>(config: AgentConfig<M>): 
 export function defineAgent<Tools extends AgentTools = AgentTools>(
   config: LoopAgentConfig<Tools>,
 ): AgentWithTools<Tools>;
+/** For a union of agents, whose tools have no common type. */
+export function defineAgent(
+  config: InstructedAgentConfig | HandingAgentConfig,
+): InstructedAgentConfig;
 /** The compiler reports a mistake by the last overload. This one picks the form that was meant. */
 export function defineAgent<
   M extends Models = string,

@@ -3,11 +3,11 @@ import type { LanguageModelV4StreamPart, LanguageModelV4ToolCall } from "@ai-sdk
 import {
   createToolOutput,
   type Json,
-  type LivePart,
   type MessagePart,
   parsedJson,
   type ToolCall,
 } from "@triad/protocol";
+import type { AnyLivePart } from "@triad/protocol/internal";
 import type { ToolSet } from "./round-context.ts";
 
 /** For the record of a response. */
@@ -24,7 +24,7 @@ export function noteDynamicCalls(
  * shown together with its result: a stream that breaks then leaves no call open.
  */
 export function watchProviderCalls(
-  show: (part: LivePart) => void,
+  show: (part: AnyLivePart) => void,
 ): (part: LanguageModelV4StreamPart) => void {
   const calls = new Map<string, LanguageModelV4ToolCall>();
   return (part) => {

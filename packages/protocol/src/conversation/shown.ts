@@ -23,13 +23,16 @@ export type RecordedData = ShownData & { readonly after: number };
 /** One line of the `parts` of live events. */
 export type LivePart =
   | (ShownData & { readonly type: "data" })
-  /** A provider has run a tool of its own. `toolCall` is the provider's id. */
+  | { readonly type: "progress"; readonly toolCall: string; readonly output: Json };
+
+/** Or this: a provider has run a tool of its own. `toolCall` is the provider's id. */
+export type AnyLivePart =
+  | LivePart
   | {
       readonly type: "providerCall";
       readonly toolCall: string;
       readonly parts: readonly MessagePart[];
-    }
-  | { readonly type: "progress"; readonly toolCall: string; readonly output: Json };
+    };
 
 /** Between two thoughts of one answer. */
 export const THOUGHT_GAP = "\n\n";

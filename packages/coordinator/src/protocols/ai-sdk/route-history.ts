@@ -96,15 +96,31 @@ export async function importLacking(
 ): Promise<readonly EarlierSaid[]> {
   if (lacking.length === 0) return [];
   const recorded = await readRecordedCalls(ports, chat, lacking);
+  const hasGuardrails = checksMessages(ports.state);
   const corrected = lacking.map((message) => ({
     ...message,
-    parts: message.parts.map((part) => recorded.get(removeMark(part.toolCallId ?? "")) ?? part),
+    parts: message.parts.map(
+      (part) =>
+        recorded.get(removeMark(part.toolCallId ?? "")) ?? explainDenial(part, hasGuardrails),
+    ),
   }));
-  const userMessagesMax = checksMessages(ports.state) ? limits.CHAT_IMPORT_CHECKS_MAX : undefined;
+  const userMessagesMax = hasGuardrails ? limits.CHAT_IMPORT_CHECKS_MAX : undefined;
   return importMessages(corrected, { isFromRoute: true, userMessagesMax }).map(wrapImported);
 }
 
 type Part = SentMessage["parts"][number];
+
+/** No guardrail reads an imported call. So it has what a user typed only in a team without any. */
+function explainDenial(part: Part, hasGuardrails: boolean): Part {
+  const { approval } = part;
+  if (approval?.approved !== false) return part;
+  const reason = hasGuardrails && approval["isAutomatic"] !== true ? undefined : approval.reason;
+  return {
+    ...part,
+    state: "output-denied",
+    ...(reason && { errorText: `The call was not approved: ${reason}` }),
+  };
+}
 
 /** Follows H3. Returns the calls by the ids that the route has. */
 async function readRecordedCalls(

@@ -8,7 +8,8 @@
  * - A step may send any amount of transient data. Only what the reader lacks is kept of much data,
  *   and a reader that falls far behind misses some.
  */
-import { type LiveEvent, type LivePart, parsedJson } from "@triad/protocol";
+import { type LiveEvent, parsedJson } from "@triad/protocol";
+import type { AnyLivePart } from "@triad/protocol/internal";
 
 /** In UTF-16 units. A worker repeats nothing once a step has emitted half of this. */
 const PARTS_LENGTH_KEPT = 2_000_000;
@@ -26,7 +27,7 @@ export interface Emitted {
   readonly fence: number;
   readonly text: string;
   readonly thoughts: string;
-  readonly parts: readonly LivePart[];
+  readonly parts: readonly AnyLivePart[];
   /** How many earlier parts are no longer kept. */
   readonly skipped: number;
 }
@@ -35,7 +36,7 @@ interface Joined {
   count: number;
   text: string;
   thoughts: string;
-  readonly parts: LivePart[];
+  readonly parts: AnyLivePart[];
   skipped: number;
   partsLength: number;
   /** The beginning of the next part. */
@@ -120,7 +121,7 @@ function join(joined: Joined, { of, text }: Piece): void {
     joined.line += end;
     for (const next of lines) {
       const part = parsedJson(joined.line);
-      if (typeof part === "object" && part !== null) joined.parts.push(part as LivePart);
+      if (typeof part === "object" && part !== null) joined.parts.push(part as AnyLivePart);
       joined.line = next;
     }
   }
