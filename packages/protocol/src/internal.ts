@@ -13,3 +13,4 @@ export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merg
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";
+export { nameService } from "./tasks/service-name.ts";

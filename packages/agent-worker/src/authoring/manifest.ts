@@ -7,6 +7,7 @@
  * rules expect them. The same team file gives the same bytes on every machine, so all workers of a
  * team get the same digest.
  */
+import { getDefaults } from "@triad/protocol";
 import { hash } from "node:crypto";
 import {
   AGENT_FIELDS_OF_LEVEL_3,
@@ -88,6 +89,16 @@ function toolNamesOf(
     .map(([name, { needsApproval = false }]) => ({ name, asks: needsApproval !== false }));
 }
 
+/** The router finds their limits and outages by these names. */
+function describeModels(agent: AgentDefinition): Pick<AgentManifest, "models"> {
+  const models = [agent, ...(agent.fallbacks ?? [])].flatMap(({ model, limits: own }) => {
+    if (model === undefined) return [];
+    const limit = own?.concurrency !== undefined && { concurrency: own.concurrency };
+    return [{ label: withoutLogins(model), ...limit }];
+  });
+  return models.length === 0 ? {} : { models };
+}
+
 function agentManifestOf(agent: AgentDefinition): AgentManifest {
   return {
     name: agent.name,
@@ -106,6 +117,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     ...(agent.instructed === undefined || agent.tools === undefined
       ? {}
       : { toolNames: toolNamesOf(agent.tools) }),
+    ...(getDefaults(agent).drawsAmongAgents && describeModels(agent)),
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,

@@ -23,11 +23,6 @@ const marked = new WeakMap<object, MarkedOutage>();
 const settled = new WeakSet<object>();
 const serverCalls = new WeakSet<object>();
 
-/** The name under which the cluster knows a service. */
-export function nameService(label: string): string {
-  return label.slice(-limits.SERVICE_LENGTH_MAX).toWellFormed();
-}
-
 /** Says that this error passes when a service is back. Returns the same error. */
 export function markOutage<E extends object>(error: E, outage: MarkedOutage): E {
   marked.set(error, outage);

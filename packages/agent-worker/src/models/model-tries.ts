@@ -1,4 +1,5 @@
 /** Sends the requests of one call to one model of its list, and keeps what came of them. */
+import { nameService } from "@triad/protocol/internal";
 import { messageOf, type TriadError } from "@triad/protocol";
 import type { Price } from "../authoring/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
@@ -11,7 +12,7 @@ import {
   type RequestForm,
   type Try,
 } from "../core/failures/policy.ts";
-import { markReached, nameService } from "../effects/outages.ts";
+import { markReached } from "../effects/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
 import type { ControlRoute } from "./controls.ts";

@@ -8,7 +8,7 @@
  */
 import { type GateReply, type GateRequest, limits, type ModelLineView } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
-import { ModelPlaces } from "./model-places.ts";
+import { type ModelLoad, ModelPlaces } from "./model-places.ts";
 
 /** Shorter than a worker's timeout for the reply. */
 const HOLD_MS = 1_500;
@@ -34,6 +34,11 @@ export class ModelGate {
 
   constructor(clock: Clock) {
     this.clock = clock;
+  }
+
+  readLoad(model: string): ModelLoad | undefined {
+    const places = this.gates.get(model)?.places;
+    return places?.isForgotten(this.clock.monotonicMs()) === false ? places.load : undefined;
   }
 
   /** Models with waiting calls, the longest line first. */

@@ -391,6 +391,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return options.verify ? { ...view, verified: true } : view;
   }
 
+  *matrixRows(): Generator<never> {
+    yield* [];
+  }
+
   async measureNegotiation(): Promise<void> {
     this.#called("measureNegotiation");
   }

@@ -204,6 +204,13 @@ const ROWS = {
     ],
     without: [false, "they are called with `fetch`"],
   }),
+  drawsAmongAgents: defineRow({
+    "0.7": [
+      true,
+      "among [agents with the same job](routing.md#several-agents-for-one-job), the latest results and the free places of their models decide, and a loser is tried again",
+    ],
+    without: [false, "only declared skills count, and only new agents are tried"],
+  }),
   mergesFacts: defineRow({
     "0.7": [
       true,

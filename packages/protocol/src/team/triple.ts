@@ -82,6 +82,10 @@ const agent = z.object({
   isEntry: optional(z.literal(true)),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
+  /** Its model and its fallback models, as limits and outages name them. From level 6. */
+  models: optional(
+    list(z.object({ label: text(limits.TEMPLATE_BYTES_MAX), concurrency: optional(whole) }), 64),
+  ),
   /** Guardrails check its answers. So the user may see no text of it but the task's output. */
   holdsText: optional(z.literal(true)),
   variants: optional(variantsSchema),

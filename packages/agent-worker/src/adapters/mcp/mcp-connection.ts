@@ -11,12 +11,13 @@
  *   if it fails again and again while its controls are answered.
  */
 
+import { nameService } from "@triad/protocol/internal";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
 import { withoutLogins } from "@triad/protocol";
 import { z } from "zod";
 import { isOverloadStatus } from "../../core/failures/classify.ts";
-import { markOutage, markReached, nameService, readOutage } from "../../effects/outages.ts";
+import { markOutage, markReached, readOutage } from "../../effects/outages.ts";
 import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
 import type { Sleep } from "../../ports.ts";
 import type { ServerCommand } from "./command-transport.ts";

@@ -10,6 +10,7 @@
  * listed here. All others become `other`.
  */
 
+import { MatrixMetrics } from "./matrix-metrics.ts";
 import {
   ALL_ROUTE_REASONS,
   type ClusterView,
@@ -153,6 +154,7 @@ export class Metrics {
     labelNames: ["model"],
     registers: [this.registry],
   });
+  readonly matrix: MatrixMetrics = new MatrixMetrics(this.registry);
   readonly faults: Gauge<"kind" | "name"> = new Gauge({
     name: "triad_fault",
     help: "1 for each fault that the dashboard shows, such as an empty `pool`, a failing `tool` or `model`, or the `outage` of a service. Take the maximum over the coordinators.",

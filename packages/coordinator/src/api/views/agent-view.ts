@@ -17,13 +17,12 @@ export function agentView(
   profile: Float32Array,
   workers: readonly string[],
   actors: number,
+  rows: AgentRecord["skills"],
 ): AgentView {
   let square = 0;
   for (const x of profile) square += x * x;
   const capabilities: Record<string, AgentView["triple"]["capabilities"][string]> = {};
-  for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(
-    agent.skills,
-  )) {
+  for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(rows)) {
     capabilities[skill] = { quality, done, samples, latencyMs, costUsd };
   }
   const { instructed, handoffs, calls, isEntry, internal, description, model, toolTexts } =

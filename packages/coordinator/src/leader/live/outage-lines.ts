@@ -61,6 +61,13 @@ export class OutageLines {
       .sort((a, b) => b.tasks - a.tasks);
   }
 
+  /** Whether tasks wait for the service, and it has not answered since. */
+  isUnavailable(service: string): boolean {
+    return this.lines
+      .values()
+      .some(({ latest, earned }) => earned === 0 && latest.services.includes(service));
+  }
+
   has(task: string): boolean {
     return this.lineNames.has(task);
   }

@@ -68,10 +68,10 @@ export function route(
   settings: RouterSettings = ROUTER_DEFAULTS,
 ): RoutedAgent | { readonly refused: "noCandidate" } {
   const required = skillShares(request.requires);
-  const ranked = rank(request, required, candidates, settings);
-  const choice = choose(request, ranked, required.length > 0, settings);
+  const ranked = rankCandidates(request, required, candidates, settings);
+  const choice = chooseCandidate(request, ranked, required.length > 0, settings);
   if (choice === null) return { refused: "noCandidate" };
-  return routed(choice.picked, ranked, choice.reason, required);
+  return describePick(choice.picked, ranked, choice.reason, required);
 }
 
 /**
@@ -86,9 +86,16 @@ export function routeNamed(
 ): RoutedAgent | { readonly refused: "noCandidate" } {
   // Scored by the agent's own skills, because other requirements must not exclude a named agent.
   const named = candidates.filter((candidate) => candidate.agent === agent);
-  const ranked = rank({ ...request, requires: undefined, exclude: [] }, [], named, settings);
+  const ranked = rankCandidates(
+    { ...request, requires: undefined, exclude: [] },
+    [],
+    named,
+    settings,
+  );
   const picked = ranked[0];
-  return picked === undefined ? { refused: "noCandidate" } : routed(picked, ranked, "named", []);
+  return picked === undefined
+    ? { refused: "noCandidate" }
+    : describePick(picked, ranked, "named", []);
 }
 
 /**
@@ -104,10 +111,15 @@ export function routeEnsemble(
   | { readonly picks: readonly EnsemblePick[] }
   | { readonly refused: "tooSmall"; readonly available: number } {
   const required = skillShares(request.requires);
-  const ranked = rank({ ...request, incumbent: undefined }, required, candidates, settings);
+  const ranked = rankCandidates(
+    { ...request, incumbent: undefined },
+    required,
+    candidates,
+    settings,
+  );
   if (ranked.length < n || n < 1) return { refused: "tooSmall", available: ranked.length };
   const picks = ranked.slice(0, n).map((scored) => ({
-    ...routed(scored, ranked, "ensemble", required),
+    ...describePick(scored, ranked, "ensemble", required),
     voteWeight: weightOfVote(scored.candidate, request.requires),
   }));
   return { picks };
@@ -144,7 +156,7 @@ function eligible(
 }
 
 /** The eligible candidates, best first. */
-function rank(
+export function rankCandidates(
   request: RoutingRequest,
   required: readonly SkillShare[],
   candidates: readonly RoutingCandidate[],
@@ -166,7 +178,7 @@ function rank(
     .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
 }
 
-function choose(
+export function chooseCandidate(
   request: RoutingRequest,
   ranked: readonly Scored[],
   comparable: boolean,
@@ -230,7 +242,7 @@ function newcomerToTry(
   return newest.samples < settings.newBelowSamples ? newest : undefined;
 }
 
-function routed(
+export function describePick(
   picked: Scored,
   ranked: readonly Scored[],
   reason: RouteReason,

@@ -19,8 +19,8 @@ export interface Evidence extends ScoreSums {
 
 export const NO_EVIDENCE: Evidence = { count: 0, sum: 0, squares: 0, serial: 0, recent: [] };
 
-const CUSTOMER_MAX = 5;
-const DAY_MS = 86_400_000;
+export const CUSTOMER_MAX = 5;
+export const DAY_MS = 86_400_000;
 
 /**
  * Whether another conversation of this customer may count. One customer's ratings must not decide

@@ -6,6 +6,7 @@
  * - N2: A task notes what it has added. So the same function serves a first score, a new rating and
  *   a retry.
  */
+import { hashCustomer } from "./customer-hash.ts";
 import { RATING_SCORE, spaceOf } from "@triad/protocol";
 import {
   type Evidence,
@@ -24,7 +25,6 @@ import { learnVariant, variantsOf } from "./arms.ts";
 
 /** The means that a conversation keeps. A long one meets ever new versions. */
 const MEANS_KEPT = 256;
-const CUSTOMER_HASHES = 65_535;
 
 /** The task's score of this name. The latest rating counts. */
 export function scoreOf({ ratings, scores }: OutcomeRecord, name: string): number | undefined {
@@ -125,7 +125,7 @@ function change(
       withChange(evidence, serial, Math.min(1, Math.max(0, known.sum / known.count)), mean),
     );
   } else if (mean !== undefined) {
-    const by = isOfRatings(tx, task, subject) ? customerOf(task) : 0;
+    const by = isOfRatings(tx, task, subject) ? hashCustomer(task) : 0;
     if (hasRoomFor(evidence, by, app.at)) {
       serial = evidence.serial + 1;
       target.put(withValue(evidence, mean, by, app.at));
@@ -144,15 +144,6 @@ function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: Subjec
       ? name
       : tx.outcome(task.id)?.draws.find(({ agent }) => agent === of)?.from) === RATING_SCORE
   );
-}
-
-/**
- * A key of a space can name any user, so the space is the customer. The hash is too short to tell
- * who it is. 0: nobody is named.
- */
-function customerOf({ id, user }: TaskRecord): number {
-  const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;
-  return customer === undefined ? 0 : 1 + Math.floor(placeOf(customer) * CUSTOMER_HASHES);
 }
 
 /** Undefined if the subject has begun anew, or is forgotten. */

@@ -2,6 +2,13 @@
  * Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a
  * missed deadline teach nothing.
  */
+import { PRIOR_WEIGHT } from "../../routing/statistics.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { getDefaults } from "@triad/protocol";
+import { CUSTOMER_MAX, DAY_MS, WINDOW } from "../../variants/evidence.ts";
+import { addAttempt, type RecentAttempt } from "../../routing/recent-attempts.ts";
+import { hashCustomer } from "./customer-hash.ts";
+import { hashJob, hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import {
   limits,
   type NegotiationTerms,
@@ -20,6 +27,9 @@ import type { AgentRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 
+/** After a pause of this length, the earlier ratings count half. */
+const RATINGS_FADE_MS = 7 * DAY_MS;
+
 function updateSkills(
   app: Application,
   name: string,
@@ -34,7 +44,27 @@ function updateSkills(
     const stats = Object.hasOwn(skills, skill) ? skills[skill] : undefined;
     if (stats !== undefined) skills[skill] = update(stats, share);
   }
-  app.tx.put(keys.agent(name), { ...agent, ...more, skills });
+  const ownJob = hasOwnJob(app.tx, skills) ? readMatrixRows(app.tx, agent)[OWN_JOB] : undefined;
+  app.tx.put(keys.agent(name), {
+    ...agent,
+    ...more,
+    skills,
+    ...(ownJob && { ownJob: update(ownJob, 1) }),
+  });
+}
+
+/** @param measure absent if the attempt has failed */
+function noteAttempt(
+  { tx, at }: Application,
+  task: TaskRecord,
+  name: string,
+  requires: Requirements,
+  measure?: StepMeasure,
+): Pick<AgentRecord, "attempts"> {
+  if (!getDefaults(tx.team()).drawsAmongAgents) return {};
+  const about = [at, hashCustomer(task), hashJob(requires)] as const;
+  const attempt: RecentAttempt = measure ? [...about, measure.serviceMs, measure.costUsd] : about;
+  return { attempts: addAttempt(tx.agent(name)?.attempts ?? [], attempt) };
 }
 
 /**
@@ -44,6 +74,7 @@ function updateSkills(
  */
 export function learnCommitted(
   app: Application,
+  task: TaskRecord,
   name: string,
   requires: Requirements,
   measure: StepMeasure,
@@ -65,6 +96,7 @@ export function learnCommitted(
   updateSkills(app, name, requires, update, {
     steps,
     ...latest,
+    ...noteAttempt(app, task, name, requires, measure),
     ...ofVersion(app, name, version, figures),
   });
 }
@@ -72,6 +104,7 @@ export function learnCommitted(
 /** Learns from an attempt that threw, timed out or crashed its thread. */
 export function learnFailed(
   app: Application,
+  task: TaskRecord,
   name: string,
   requires: Requirements,
   version?: string,
@@ -79,6 +112,7 @@ export function learnFailed(
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
   updateSkills(app, name, requires, observeFailed, {
     failures,
+    ...noteAttempt(app, task, name, requires),
     ...ofVersion(app, name, version, { failures: 1 }),
   });
 }
@@ -86,13 +120,40 @@ export function learnFailed(
 /** Learns from a judgement by somebody else. */
 export function learnQuality(
   app: Application,
+  task: TaskRecord,
   name: string,
   requires: Requirements,
   quality: number,
   version?: string,
 ): void {
   const more = ofVersion(app, name, version, judged(quality));
-  updateSkills(app, name, requires, (stats, share) => observeQuality(stats, share, quality), more);
+  if (!getDefaults(app.tx.team()).drawsAmongAgents) {
+    updateSkills(
+      app,
+      name,
+      requires,
+      (stats, share) => observeQuality(stats, share, quality),
+      more,
+    );
+    return;
+  }
+  const { raters = [] } = app.tx.agent(name) ?? {};
+  const customer = hashCustomer(task);
+  const own = raters.filter(([by, at]) => by === customer && at > app.at - DAY_MS);
+  if (customer !== 0 && own.length >= CUSTOMER_MAX) {
+    updateSkills(app, name, requires, (stats) => stats, more);
+    return;
+  }
+  const [, lastAt = app.at] = raters.at(-1) ?? [];
+  const fading = RATINGS_FADE_MS / (RATINGS_FADE_MS + Math.max(0, app.at - lastAt));
+  const update = (stats: SkillStatistics, share: number): SkillStatistics => {
+    const qualityWeight = Math.max(PRIOR_WEIGHT, stats.qualityWeight * fading);
+    return observeQuality({ ...stats, qualityWeight }, share, quality);
+  };
+  updateSkills(app, name, requires, update, {
+    ...more,
+    raters: [...raters.slice(1 - WINDOW), [customer, app.at]],
+  });
 }
 
 const judged = (quality: number | null): { readonly judged: number; readonly quality: number } =>

@@ -3,6 +3,7 @@
  * missing values), so that its bytes and its hash are the same on every coordinator.
  */
 
+import type { RecentAttempt } from "../../routing/recent-attempts.ts";
 import type {
   AgentManifest,
   Body,
@@ -127,6 +128,12 @@ export interface TeamRecord {
 export interface AgentRecord {
   readonly manifest: AgentManifest;
   readonly skills: Readonly<Record<string, SkillStatistics>>;
+  /** The only row of an agent without skills. This and the next two need `drawsAmongAgents`. */
+  readonly ownJob?: SkillStatistics;
+  /** The oldest first. */
+  readonly attempts?: readonly RecentAttempt[];
+  /** Who gave its latest ratings, and when. */
+  readonly raters?: readonly (readonly [customer: number, at: number])[];
   /** What it has learned about skills that only earlier versions declared. From level 4 on. */
   readonly formerSkills?: Readonly<Record<string, SkillStatistics>>;
   /** Only clusters below level 2 route by these. */

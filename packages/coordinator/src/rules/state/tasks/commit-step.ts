@@ -126,7 +126,7 @@ export function commitStep(
   };
   const isOwnEnd = goesOn === undefined && refusal !== "input";
   if (!app.rehearsal && isOwnEnd)
-    learnCommitted(app, name, member.requires, measure, partial.quality, version, [
+    learnCommitted(app, task, name, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
     ]);

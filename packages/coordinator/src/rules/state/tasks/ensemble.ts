@@ -185,7 +185,7 @@ function commitVote(
       agreeing.includes(answer) && vote.enough ? "agreed" : "differed",
     );
   });
-  const others = learnOthers(app, answers, winner);
+  const others = learnOthers(app, task, answers, winner);
   voidOthers(app, task.step, winner.member.member);
   removePartials(app, task.id);
   const closed = { picks, members, others, verdict, missing: closing ? missing : [] };
@@ -293,7 +293,7 @@ function settleJoin(
   const all =
     kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
   const { facts, contradictions } = joinFacts(all);
-  const others = learnOthers(app, answers, last);
+  const others = learnOthers(app, task, answers, last);
   removePartials(app, task.id);
   const verdict: Verdict = {
     aggregate: kind,
@@ -332,6 +332,7 @@ function failEnsemble(
  */
 function learnOthers(
   app: Application,
+  task: TaskRecord,
   answers: readonly MemberOutput[],
   winner: MemberOutput,
 ): Usage {
@@ -341,6 +342,7 @@ function learnOthers(
     const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
     learnCommitted(
       app,
+      task,
       agent,
       member.requires,
       measure,

@@ -201,7 +201,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   app.emit({ kind: "attempt", agent: name, outcome: "failed", serviceMs: 0 });
   addUsageOfFailure(app, member, task.id);
   const version = versionOfWorker(app.tx, member.worker);
-  learnFailed(app, name, member.requires, version);
+  learnFailed(app, task, name, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
   const isBlamed = task.scores === undefined && blame(app, version, command.error);

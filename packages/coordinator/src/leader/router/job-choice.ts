@@ -1,0 +1,112 @@
+/**
+ * The second half of a routing decision. The text or the skills have chosen a job. If several agents
+ * do it, their rows of the capability matrix and the places of their models choose among them. So
+ * a slow or absent model never sends a text to an agent with another job.
+ */
+import { nameService } from "@triad/protocol/internal";
+import { type AgentManifest, getDefaults } from "@triad/protocol";
+import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../rules/routing/router.ts";
+import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.ts";
+import { neededSkills } from "../../rules/state/learning/candidates.ts";
+import { hashJob, OWN_JOB, readMatrixRows } from "../../rules/state/learning/capability-matrix.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import type { ModelLoad } from "../model-places.ts";
+
+export interface ModelStates {
+  isUnavailable(service: string): boolean;
+  /** Undefined unless the model has limits, declared or learned from its refusals. */
+  readLoad(model: string): ModelLoad | undefined;
+}
+
+/** If only their names tell two agents apart, a text that fits one this much better means that one. */
+const NAME_AFFINITY_MIN = 0.05;
+
+const jobs = new WeakMap<AgentManifest, string>();
+
+/** Equal for agents that do the same job. */
+export function describeJob(manifest: AgentManifest): string {
+  const { capabilities, prompt, description = prompt.template, examples, toolTexts } = manifest;
+  const job =
+    jobs.get(manifest) ??
+    JSON.stringify([Object.keys(capabilities).sort(), description, examples, toolTexts]);
+  jobs.set(manifest, job);
+  return job;
+}
+
+export function chooseWithinJob(
+  tx: StateReader,
+  routed: RoutedAgent,
+  request: RoutingRequest,
+  candidates: readonly RoutingCandidate[],
+  models: ModelStates,
+): RoutedAgent {
+  if (candidates.length < 2 || !getDefaults(tx.team()).drawsAmongAgents) return routed;
+  const skills = neededSkills(request.requires ?? {});
+  const allowed = candidates.filter(({ agent }) => request.exclude?.includes(agent) !== true);
+  const able =
+    skills.length === 0
+      ? listSameJob(tx, routed.agent, allowed)
+      : allowed.filter((one) => skills.every((skill) => Object.hasOwn(one.skills, skill)));
+  if (able.length < 2) return routed;
+
+  const job = hashJob(routed.requires);
+  const available = able.flatMap((one) => toJobCandidate(tx, one, job, models) ?? []);
+  const requires = Object.keys(routed.requires).length > 0 ? routed.requires : { [OWN_JOB]: 1 };
+  const chosen = routeWithinJob({ ...request, requires }, available);
+  if (chosen === undefined) return routed;
+  if (skills.length > 0) return chosen;
+  // The decision keeps the scores of the text, because `failover` and learning read them.
+  if (chosen.agent === routed.agent) return routed;
+  const reason = chosen.decision.reason === "explore" ? "explore" : "nearTie";
+  return {
+    ...routed,
+    agent: chosen.agent,
+    decision: { ...routed.decision, runnerUp: routed.agent, reason },
+  };
+}
+
+function listSameJob(
+  tx: StateReader,
+  name: string,
+  candidates: readonly RoutingCandidate[],
+): readonly RoutingCandidate[] {
+  const own = tx.agent(name)?.manifest;
+  const first = candidates.find(({ agent }) => agent === name);
+  if (own === undefined || first === undefined) return [];
+  const { description, examples, capabilities, instructed } = own;
+  const isDeclared =
+    description !== undefined || examples.length + Object.keys(capabilities).length > 0;
+  // The template of a hand-written step says nothing about its code.
+  if (!isDeclared && instructed === undefined) return [];
+  return candidates.filter(({ agent, affinity }) => {
+    const other = tx.agent(agent)?.manifest;
+    const isNear = isDeclared || Math.abs(first.affinity - affinity) < NAME_AFFINITY_MIN;
+    return isNear && other !== undefined && describeJob(other) === describeJob(own);
+  });
+}
+
+/** Undefined if the agent has no places: no worker runs it, or all of its models are unavailable. */
+function toJobCandidate(
+  tx: StateReader,
+  candidate: RoutingCandidate,
+  job: number,
+  models: ModelStates,
+): JobCandidate | undefined {
+  const agent = tx.agent(candidate.agent);
+  if (agent === undefined || candidate.capacity === 0) return undefined;
+  const { manifest, attempts = [] } = agent;
+  const model = manifest.models?.find(({ label }) => !models.isUnavailable(nameService(label)));
+  if (manifest.models !== undefined && model === undefined) return undefined;
+  const load = model && models.readLoad(model.label);
+  const places = load?.places ?? model?.concurrency ?? candidate.capacity;
+  return {
+    ...candidate,
+    skills: readMatrixRows(tx, agent),
+    attempts: attempts.filter((attempt) => attempt[2] === job),
+    // Other agents may use the model too.
+    ...(places < candidate.capacity && {
+      capacity: places,
+      inFlight: Math.max(candidate.inFlight, load?.calls ?? 0),
+    }),
+  };
+}

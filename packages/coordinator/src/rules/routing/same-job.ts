@@ -1,0 +1,120 @@
+/**
+ * Chooses among agents that do the same job. Each is scored as usual, but by its latest attempts.
+ * Then one is drawn, as a variant is: by its chance of being the best, and one time in twenty the
+ * one about which least is known. So an agent that has lost can win its work back.
+ */
+import type { Requirements, SkillStatistics } from "@triad/protocol";
+import { sharesOf } from "../variants/beliefs.ts";
+import { NO_EVIDENCE } from "../variants/evidence.ts";
+import type { RoutingCandidate } from "./candidate.ts";
+import {
+  computeHalfLifeMs,
+  type RecentAttempt,
+  type RecentSummary,
+  summarizeAttempts,
+} from "./recent-attempts.ts";
+import {
+  describePick,
+  type RoutedAgent,
+  type RoutingRequest,
+  rankCandidates,
+  chooseCandidate,
+} from "./router.ts";
+import { ROUTER_DEFAULTS } from "./router-settings.ts";
+import { skillShares } from "./statistics.ts";
+import type { Scored } from "./utility.ts";
+
+export interface JobCandidate extends RoutingCandidate {
+  /** Only those at this job. */
+  readonly attempts: readonly RecentAttempt[];
+}
+
+/** `updateRows` has weighed the agents' figures against each other already. */
+const SETTINGS = { ...ROUTER_DEFAULTS, poolWeight: 0, exploreShare: 0 };
+/** A draw costs the square of this number. */
+const DRAWN_MAX = 8;
+
+export function routeWithinJob(
+  request: RoutingRequest & { readonly requires: Requirements },
+  candidates: readonly JobCandidate[],
+): RoutedAgent | undefined {
+  const now = Math.max(0, ...candidates.map(({ attempts }) => attempts.at(-1)?.[0] ?? 0));
+  const halfLifeMs = computeHalfLifeMs(
+    candidates.map(({ attempts }) => attempts),
+    now,
+  );
+  const summaries = candidates.map(({ attempts }) => summarizeAttempts(attempts, halfLifeMs, now));
+  const [bestKnown] = summaries.toSorted((a, b) => b.committed - a.committed);
+  const updated = candidates.map((candidate, i) =>
+    updateRows(candidate, summaries[i]!, bestKnown!),
+  );
+  const required = skillShares(request.requires);
+  const ranked = rankCandidates(request, required, updated, SETTINGS);
+  const choice = chooseCandidate(request, ranked, true, SETTINGS);
+  if (choice === null) return undefined;
+
+  const { explore = 1, incumbent } = request;
+  // A conversation is no experiment, and at first the declared qualities decide.
+  const isDrawn =
+    explore < 1 &&
+    candidates.every(({ agent }) => agent !== incumbent) &&
+    candidates.some(({ attempts }) => attempts.length >= SETTINGS.newBelowSamples);
+  const picked = isDrawn ? draw(choice.picked, ranked, summaries, explore) : choice.picked;
+  return describePick(
+    picked,
+    ranked,
+    picked === choice.picked ? choice.reason : "explore",
+    required,
+  );
+}
+
+/** Before its own attempts, an agent is credited with one success, as fast as the best known agent. */
+function updateRows(
+  candidate: RoutingCandidate,
+  { weight, committed, serviceMs, costUsd }: RecentSummary,
+  bestKnown: RecentSummary,
+): RoutingCandidate {
+  if (weight === 0) return candidate;
+  const usualMs = Math.max(SETTINGS.serviceMsFloor, bestKnown.serviceMs);
+  const latest: Partial<SkillStatistics> = {
+    done: (committed + 1) / (weight + 1),
+    ...(committed > 0 && {
+      latencyMs: usualMs * (serviceMs / usualMs) ** (committed / (committed + 1)),
+      costUsd,
+    }),
+  };
+  const rows = Object.entries(candidate.skills).map(([skill, row]) => [
+    skill,
+    { ...row, ...latest },
+  ]);
+  return { ...candidate, skills: Object.fromEntries(rows) };
+}
+
+/** @param random uniform in [0, 1) */
+function draw(
+  best: Scored,
+  ranked: readonly Scored[],
+  summaries: readonly RecentSummary[],
+  random: number,
+): Scored {
+  const getEvidence = ({ order }: Scored): number => summaries[order]?.evidence ?? 0;
+  const others = ranked.filter(
+    (one) => one !== best && one.candidate.inFlight < one.candidate.capacity,
+  );
+  const leastKnown = others.toSorted((a, b) => getEvidence(a) - getEvidence(b)).slice(0, 1);
+  const entrants = [...new Set([best, ...leastKnown, ...others])].slice(0, DRAWN_MAX);
+  const shares = sharesOf(
+    entrants.map((entrant) => ({
+      gain: entrant.score,
+      evidence: { ...NO_EVIDENCE, count: getEvidence(entrant) },
+      isStopped: false,
+      neighbours: [0, 0],
+    })),
+  );
+  let below = 0;
+  for (let i = entrants.length - 1; i > 0; i--) {
+    below += shares[i] ?? 0;
+    if (random < below) return entrants[i]!;
+  }
+  return best;
+}

@@ -1,0 +1,15 @@
+/** Tells customers apart, so that what one of them does can't decide for all. */
+import { spaceOf } from "@triad/protocol";
+import type { TaskRecord } from "../records/records.ts";
+import { placeOf } from "../store/version-choice.ts";
+
+const CUSTOMER_HASHES = 65_535;
+
+/**
+ * A key of a space can name any user, so the space is the customer. The hash is too short to tell
+ * who it is. 0: nobody is named.
+ */
+export function hashCustomer({ id, user }: TaskRecord): number {
+  const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;
+  return customer === undefined ? 0 : 1 + Math.floor(placeOf(customer) * CUSTOMER_HASHES);
+}
