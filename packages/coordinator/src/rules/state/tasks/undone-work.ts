@@ -8,6 +8,7 @@ import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
 import type { Budget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
+import { someNames } from "../records/some-names.ts";
 import type { Application } from "../store/application.ts";
 import { onePiece } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -23,6 +24,8 @@ interface UndoneStep {
   readonly sees: number | undefined;
   /** The facts that only tools without `undo` have set. */
   readonly lasting: readonly string[];
+  /** The facts that tools with and without `undo` have changed. They are taken back whole. */
+  readonly shared: readonly string[];
 }
 
 /**
@@ -70,7 +73,15 @@ export function withoutUndone(
     merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
   if (earlier.size === 0) return merged;
-  return appendNote(app, merged, { task: task.id, step: first.n, text: FACTS_RESTORED, facts });
+  const shared = new Set([...known.values()].flatMap((step) => step?.shared ?? []));
+  const lost = [...earlier.keys()].filter((name) => shared.has(name));
+  if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
+  return appendNote(app, merged, { task: task.id, step: first.n, text: describeUndo(lost), facts });
+}
+
+function describeUndo(lost: readonly string[]): string {
+  if (lost.length === 0) return FACTS_RESTORED;
+  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${someNames(lost)}.`;
 }
 
 function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | undefined {
@@ -100,10 +111,12 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
   });
   if (undone.length === 0 && all.some(isOutside)) return undefined;
   const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
+  const standing = all.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
   return {
     n,
     sees: undone[0]?.sees,
     lasting: all.flatMap(factNames).filter((name) => !taken.has(name)),
+    shared: standing.flatMap(factNames).filter((name) => taken.has(name)),
   };
 }
 
