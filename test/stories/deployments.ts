@@ -83,7 +83,7 @@ export async function startServer(env: Environment): Promise<Deployment> {
 export async function startCluster(env: Environment): Promise<Deployment> {
   const cluster = await TestCluster.start({
     team: TEAM,
-    env: { ...env, TRIAD_API_TOKEN: OWNER_TOKEN, VERSION: "1" },
+    env: { ...env, TRIAD_API_TOKEN: OWNER_TOKEN, VERSION: "1", TRIAD_ELECTION_TIMEOUT_MS: "6000" },
   });
   const urls = cluster.info.http;
   const owner = await TriadClient.connect({ urls, token: OWNER_TOKEN });

@@ -1,6 +1,6 @@
-/** Plays many stories side by side, each in a space of its own. Starts the servers that they need. */
+/** Plays many stories side by side, each in a space of its own. Starts their servers. */
 import { type DefaultsVersion, getDefaults } from "@triad/protocol";
-import { TriadClient } from "triad/client";
+import { type NewKeyView, TriadClient } from "triad/client";
 import {
   type Deployment,
   type Environment,
@@ -9,7 +9,7 @@ import {
   startServer,
 } from "./deployments.ts";
 import { listInternalErrors } from "./invariants/accounts.ts";
-import { createCheckedFetch } from "./people/requests.ts";
+import { createCheckedFetch, unlessRefused } from "./people/requests.ts";
 import { PATIENCE_MS, Play } from "./play.ts";
 import { playStory } from "./play-story.ts";
 import { type Disruption, findDisruption, type Story } from "./script/story.ts";
@@ -52,12 +52,14 @@ export class Runner implements AsyncDisposable {
       if (play.trace.violations.size > 0) failures.set(play.story, play);
       onPlayed?.(play);
     };
-    const groups = Map.groupBy(stories, (story) => `${needsCluster(story)} ${story.isGuarded}`);
-    for (const [name, [first]] of groups)
-      if (!this.sites.has(name)) this.sites.set(name, await this.startSite(first!));
-    await Promise.all(
-      [...groups].map(([name, group]) => this.playAll(this.sites.get(name)!, group, collect)),
-    );
+    // The cluster comes last, because it costs processor time even while it is idle.
+    for (const isCluster of [false, true]) {
+      const chosen = stories.filter((story) => needsCluster(story) === isCluster);
+      const groups = new Map<Site, Story[]>();
+      for (const group of Map.groupBy(chosen, (story) => story.isGuarded).values())
+        groups.set(await this.getSite(group[0]!), group);
+      await Promise.all([...groups].map(([site, group]) => this.playAll(site, group, collect)));
+    }
     return stories.flatMap((story) => failures.get(story) ?? []);
   }
 
@@ -71,6 +73,22 @@ export class Runner implements AsyncDisposable {
     const stop = ({ deployment, worldServer }: Site) =>
       deployment.stop().finally(() => worldServer.stop());
     await Promise.all([...this.sites.values()].map(stop));
+  }
+
+  private async getSite(story: Story): Promise<Site> {
+    const name = `${needsCluster(story)} ${story.isGuarded}`;
+    const site = this.sites.get(name) ?? (await this.startSite(story));
+    this.sites.set(name, site);
+    return site;
+  }
+
+  private async createSpace(owner: TriadClient): Promise<NewKeyView & { space: string }> {
+    // The last letter keeps a name that was cut short from looking like another space.
+    const space = `space${++this.spaces}x`;
+    const adding = owner.addKey({ name: space, space, can: ["operate"] });
+    // If an election has taken the response, the secret is lost.
+    const key = await unlessRefused(adding, "TRIAD_KEY_EXISTS");
+    return key === undefined ? this.createSpace(owner) : { ...key, space };
   }
 
   private async startSite(story: Story): Promise<Site> {
@@ -138,10 +156,8 @@ export class Runner implements AsyncDisposable {
     story: Story,
     disrupt = () => Promise.resolve(),
   ): Promise<Play> {
-    // The last letter keeps a name that was cut short from looking like another space.
-    const space = `space${++this.spaces}x`;
+    const { space, key, secret: token } = await this.createSpace(owner);
     const trace = new Trace();
-    const { key, secret: token } = await owner.addKey({ name: space, space, can: ["operate"] });
     const client = await TriadClient.connect({
       urls,
       token,
@@ -159,7 +175,7 @@ export class Runner implements AsyncDisposable {
     await playStory(play, disrupt);
     worldServer.worlds.delete(space);
     await play.world.stop();
-    await owner.removeKey(key);
+    await unlessRefused(owner.removeKey(key), "TRIAD_KEY_NOT_FOUND");
     return play;
   }
 }

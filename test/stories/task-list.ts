@@ -20,8 +20,10 @@ export class TaskList {
   private listedAt: Moment = 0;
   private readonly client: TriadClient;
   private readonly trace: Trace;
+  private readonly isCluster: boolean;
 
-  constructor(client: TriadClient, trace: Trace) {
+  constructor(client: TriadClient, trace: Trace, isCluster: boolean) {
+    this.isCluster = isCluster;
     this.client = client;
     this.trace = trace;
   }
@@ -48,6 +50,8 @@ export class TaskList {
 
   async refresh(): Promise<void> {
     const askedAt = this.trace.now;
+    // A follower lists what it knows. This read first lets it catch up with the leader.
+    if (this.isCluster) await this.client.signals("any");
     const { tasks } = await this.client.tasks({ limit: 200 });
     this.rows = tasks.toSorted((a, b) => a.openedAt.localeCompare(b.openedAt));
     for (const row of this.rows) {

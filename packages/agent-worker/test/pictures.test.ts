@@ -1,6 +1,6 @@
 /**
  * Pictures in questions and tool results reach the model as pictures and don't count as text. The
- * models are simulated. The team has no `defaults`, so the provider gets a tool's bytes as they are.
+ * models are simulated. The team has no `defaults`, so the provider gets a tool's own bytes.
  */
 import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Once: a call has one key. So has its repeat after an unknown outcome, and an equal `once` call. */
+/** Once: a call has one key. So has its repeat after a lost response, and an equal `once` call. */
 import type { Play } from "../play.ts";
 import { type Payment, stands } from "../world/bank.ts";
 

@@ -1,4 +1,7 @@
-/** Privacy: no marker reaches another space or user, or passes a guardrail. Deletion leaves nothing. */
+/**
+ * Privacy: no marker reaches another space or user, or passes a guardrail. Deletion leaves
+ * nothing.
+ */
 import { unlessRefused } from "../people/requests.ts";
 import { type Play, USER } from "../play.ts";
 import { FORBIDDEN } from "../world/contract.ts";

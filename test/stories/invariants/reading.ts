@@ -15,7 +15,7 @@ const CLAIMS: readonly (readonly [RegExp, Claim])[] = [
 export const readClaim = (statement: string): Claim =>
   CLAIMS.find(([pattern]) => pattern.test(statement))?.[1] ?? "open";
 
-export const tellsOfLostChange = ({ text }: ModelRequest, fact: string): boolean =>
+export const tellsOfLostChange = ({ text }: { readonly text: string }, fact: string): boolean =>
   new RegExp(`could not be joined[^:]*: [^.]*${fact}`).test(text);
 
 export function listResults(

@@ -51,7 +51,11 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   const viewAt = findEarliestView(play, request) + 1;
   const isOwed = isOwedTo(play, request, payment);
   const hasStood = stands(payment, viewAt) && stands(payment, request.at);
-  if (isOwed && hasStood && !request.text.includes(tool)) trace.fail("truth/payment-untold", where);
+  // A member of an ensemble gets no summary. It is told that old messages are missing.
+  const isCutShort =
+    play.isInEnsemble(request.task) && request.text.includes("Earlier messages are not shown");
+  if (isOwed && hasStood && !isCutShort && !request.text.includes(tool))
+    trace.fail("truth/payment-untold", where);
 
   // Notes don't tell equal calls apart.
   const calls = world.model.requests
@@ -96,12 +100,15 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {
   const { world, tasks, trace } = play;
-  const { verified, facts } = await play.client.conversation(conversation, { verify: true });
+  const { verified, facts, events } = await play.client.conversation(conversation, {
+    verify: true,
+  });
   if (!verified) trace.fail("truth/transcript-broken", conversation);
   const cart = (facts["cart"] ?? []) as readonly string[];
+  // The hand-written step shows its model no history, so the note can only be in the transcript.
+  const told = [...world.model.requests, ...(play.story.isHandWritten ? events : [])];
   const mayLackItems =
-    !play.defaults.mergesFacts ||
-    world.model.requests.some((one) => tellsOfLostChange(one, "cart"));
+    !play.defaults.mergesFacts || told.some((one) => tellsOfLostChange(one, "cart"));
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
     const { call, receipt } = payment;

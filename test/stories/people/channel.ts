@@ -1,7 +1,7 @@
 import type { Message } from "../script/story.ts";
 import type { Question } from "../task-list.ts";
 
-/** How the user reaches the team. What a channel can't do is done through the API, or not at all. */
+/** How the user reaches the team. What a channel lacks is done through the API, or not at all. */
 export interface Channel {
   /** Resolves when the server has taken the message. */
   say(text: string, message?: Message): Promise<void>;
@@ -14,6 +14,7 @@ export interface Channel {
   stop?(): Promise<void>;
   /** Closes the stream. The task goes on. */
   disconnect?(): Promise<void>;
+  waitUntilIdle?(): Promise<void>;
   reload?(): Promise<void>;
   /** Checks what the user sees, once all tasks have ended. */
   check?(): Promise<void>;

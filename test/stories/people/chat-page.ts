@@ -189,7 +189,7 @@ export class ChatPage implements Channel {
     await play.waitUntil("progress/message-not-taken", () => this.responses > responses);
   }
 
-  private waitUntilIdle(): Promise<void> {
+  waitUntilIdle(): Promise<void> {
     return this.play.waitUntil("page/stream-never-ends", () =>
       ["ready", "error"].includes(this.chat.status),
     );

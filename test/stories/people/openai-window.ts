@@ -61,8 +61,12 @@ export class OpenAiWindow implements Channel {
     await this.reading;
   }
 
+  waitUntilIdle(): Promise<void> {
+    return this.play.waitUntil("page/stream-never-ends", () => this.reading === undefined);
+  }
+
   async check(): Promise<void> {
-    await this.play.waitUntil("page/stream-never-ends", () => this.reading === undefined);
+    await this.waitUntilIdle();
     const leak = this.history.find(({ content }) => content.includes("question-for-staff"));
     if (leak) this.play.trace.fail("privacy/staff-question", leak.content);
   }

@@ -46,6 +46,8 @@ export class People {
         return channel.edit?.(this.write(action), action.which);
       case "regenerate":
         return channel.regenerate?.();
+      case "read":
+        return channel.waitUntilIdle?.();
       case "reload":
         return channel.reload?.();
       case "switchVersion":
@@ -167,6 +169,7 @@ export class People {
     await this.channel.check?.();
   }
 
+  /** A deletion that is repeated after an election finds nothing. `checkDeletion` judges it. */
   private async deleteAll(): Promise<void> {
     const { tasks, client, story } = this.play;
     if (hasVersions(story.channel)) return this.deleteChat();
@@ -174,14 +177,17 @@ export class People {
     if (tasks.open.length > 0) await this.finish();
     const roots = tasks.rows.filter((row) => !row.calledBy);
     for (const id of new Set(roots.map((row) => row.conversation)))
-      await client.removeConversation(id);
+      await unlessRefused(client.removeConversation(id), "TRIAD_CONVERSATION_NOT_FOUND");
   }
 
   /** It cancels what runs, and may be refused only while an undo needs the staff. */
   private async deleteChat(): Promise<void> {
     const { tasks, client, world, trace } = this.play;
     if (tasks.rows.length === 0) return;
-    const remove = () => client.chats.remove(CHAT, { user: USER }).then(() => true);
+    const remove = () =>
+      unlessRefused(client.chats.remove(CHAT, { user: USER }), "TRIAD_CHAT_NOT_FOUND").then(
+        () => true,
+      );
     world.gate.open();
     if (await unlessRefused(remove(), "TRIAD_CONVERSATION_BUSY")) return;
     await this.play.advance();

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ErrorCode, TriadError } from "triad/client";
 import type { Trace } from "../trace.ts";
 
-/** An election or a stalled process causes these. The manual says to repeat the request. */
-const LEADER_UNAVAILABLE = /TRIAD_(NO_LEADER|NOT_READY|UNKNOWN_OUTCOME|BODY_UNAVAILABLE)/;
+/** An election or a stalled process causes it. The manual says to repeat the request. */
+const UNAVAILABLE = 503;
 const TRIES_MAX = 100;
 
 type Send = (request: Request) => Promise<Response>;
@@ -15,12 +15,12 @@ export function createCheckedFetch(trace: Trace, send?: Send): typeof fetch {
     for (let tries = 1; ; tries++) {
       const response = await (send ? send(new Request(url, init)) : fetch(url, init));
       if (response.status < 500) return response;
-      const error = `${response.headers.get("triad-error-code")} ${await response.clone().text()}`;
-      if (tries === TRIES_MAX || !LEADER_UNAVAILABLE.test(error)) {
+      const error = await response.clone().text();
+      if (tries === TRIES_MAX || response.status !== UNAVAILABLE) {
         trace.fail("accounts/status-5xx", `${init?.method} ${url}: ${error}`);
         return response;
       }
-      trace.note(`repeats ${init?.method} ${url}`);
+      trace.note(`repeats ${init?.method} ${url}: ${error}`);
       await sleep(500);
     }
   };

@@ -77,6 +77,8 @@ export type PlainAction =
   | "expire"
   | "regenerate"
   | "reload"
+  // Waits for the end of the stream. No seed has it, because a stream may rightly stay open.
+  | "read"
   | "switchVersion"
   | "finish"
   | "delete";

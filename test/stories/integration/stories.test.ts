@@ -1,0 +1,45 @@
+/** Plays the findings and some fixed seeds. See docs/internals/stories.md. */
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import { beforeAll, expect, it } from "vitest";
+import { describePlay } from "../report.ts";
+import { Runner } from "../runner.ts";
+import { FINDINGS } from "../script/findings.ts";
+import { generateStory } from "../script/generate.ts";
+import type { Story } from "../script/story.ts";
+
+const SEEDS = Array.from({ length: 100 }, (_, index) => index + 1);
+const STORIES = [
+  ...Object.entries(FINDINGS),
+  ...SEEDS.map((seed): [string, Story] => [
+    `SEED=${seed} scripts/test stories`,
+    generateStory(seed),
+  ]),
+];
+/** Each story has its own limit for a wait. */
+const ALL_STORIES_MS = 1_800_000;
+
+const verdicts = new Map<Story, { readonly rules: readonly string[]; readonly report: string }>();
+let internalErrors: readonly string[] | undefined;
+
+beforeAll(async () => {
+  await using runner = new Runner(NEWEST_DEFAULTS);
+  await runner.findFailures(
+    STORIES.map(([, story]) => story),
+    (play) => {
+      verdicts.set(play.story, {
+        rules: [...play.trace.violations.keys()],
+        report: describePlay(play),
+      });
+    },
+  );
+  internalErrors = runner.listInternalErrors();
+}, ALL_STORIES_MS);
+
+it.each(STORIES)("%s", (_name, story) => {
+  const verdict = verdicts.get(story);
+  expect(verdict?.rules, verdict?.report).toEqual([]);
+});
+
+it("logs no internal error", () => {
+  expect(internalErrors).toEqual([]);
+});

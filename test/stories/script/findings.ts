@@ -1,0 +1,127 @@
+/** Small stories that have shown a fault, by what must hold in them. CI plays them all. */
+import type { Action, Call, Job, Message, Story } from "./story.ts";
+
+let jobs = 100;
+
+/** Each argument has the calls of one round. */
+export const job = (...rounds: readonly (readonly Call[])[]): Job => ({
+  id: `job${jobs++}`,
+  rounds: rounds.map((calls) => ({ calls })),
+});
+
+/** Its task fails after the last round. */
+export const failing = (work: Job): Job => ({ ...work, fault: "fatal" });
+
+export const say = (work: Job, options: Partial<Message> & { at?: number } = {}): Action => ({
+  do: "say",
+  job: work,
+  ...options,
+});
+
+export const FINDINGS: Readonly<Record<string, Story>> = {
+  "an approved workflow ends in the page": {
+    channel: "storedChat",
+    tools: { pay1: { kind: "workflow", approval: "user" } },
+    actions: [say(job(["pay1"]))],
+  },
+  "a click is sent after another called agent has ended": {
+    channel: "storedChat",
+    tools: { pay1: { approval: "user" }, pay2: {} },
+    actions: [say(job([job([job(["pay1"]), job(["pay2"], ["pay2"])])]))],
+  },
+  "what a called agent pays between two waits is told": {
+    channel: "tasks",
+    tools: { pay1: { approval: "staff" }, pay2: {}, pay3: { awaitsSignal: true } },
+    actions: [
+      say(job([job(["pay1"], ["pay2"], ["pay3"])])),
+      say(job()),
+      { do: "answer" },
+      say(job()),
+    ],
+  },
+  "a result that another agent has reused stays when its maker fails": {
+    channel: "tasks",
+    tools: {
+      pay1: { once: true, undo: "works" },
+      pay2: { approval: "staff" },
+      pay3: { awaitsSignal: true },
+    },
+    actions: [
+      say(job([failing(job(["pay1"], ["pay2"])), job(["pay3"], ["pay1"])])),
+      { do: "signal" },
+    ],
+  },
+  "long results of members leave the writer its message": {
+    channel: "tasks",
+    tools: { pay1: { isLong: true }, pay2: { isLong: true } },
+    actions: [say(job(["pay1"], ["pay2"], ["pay1"]), { ensemble: "merge" })],
+  },
+  "another task's summary leaves a waiting task its message": {
+    channel: "tasks",
+    tools: { pay1: { approval: "staff" }, pay2: { isLong: true } },
+    actions: [
+      say(job(["pay1"])),
+      say(job(["pay2"], ["pay2", "pay2"], ["pay2", "pay2", "pay2"], ["pay2"], ["pay2", "pay2"])),
+    ],
+  },
+  "Stop ends a call that waits for its approval": {
+    channel: "storedChat",
+    tools: { pay1: { approval: "user" } },
+    actions: [say(job(["pay1"])), { do: "cancel" }],
+  },
+  "a call reads as undone only once the staff has undone it": {
+    channel: "tasks",
+    tools: { pay1: { undo: "fails" } },
+    actions: [say(job(["pay1"])), { do: "cancel", at: 3 }, say(job())],
+  },
+  "the deletion of a chat waits for its undo": {
+    channel: "storedChat",
+    tools: { pay1: { undo: "works" }, pay2: { approval: "user" } },
+    actions: [say(job(["pay1"], ["pay2"])), { do: "delete" }],
+  },
+  "an ensemble whose last member waits for a person lets the next message in": {
+    channel: "tasks",
+    tools: { pay1: { approval: "staff" } },
+    actions: [say(job(["pay1"]), { ensemble: "merge" }), { do: "answer" }, say(job())],
+  },
+  "a call that two members share is undone once": {
+    channel: "tasks",
+    tools: { pay1: { once: true, undo: "works", bank: "dropsTwice", failsStep: true } },
+    actions: [say(failing(job(["pay1"])), { ensemble: "majority" })],
+  },
+  "an approved call that a kill cuts off needs another yes": {
+    channel: "tasks",
+    tools: { pay1: { approval: "user" } },
+    actions: [say(job(["pay1"])), { do: "answer" }, { do: "kill", at: 1 }],
+  },
+  "a gateway's error does not repeat a call over MCP": {
+    channel: "tasks",
+    tools: { pay1: { kind: "mcp", bank: "gatewayFails" } },
+    actions: [say(job(["pay1"]))],
+  },
+  "a workflow's lost response is no failure, and its repeat has the same key": {
+    channel: "tasks",
+    tools: { pay1: { kind: "workflow", bank: "dropsTwice" } },
+    actions: [say(job(["pay1"], ["pay1"]))],
+  },
+  "an approval is taken together with a result of the page": {
+    channel: "keptChat",
+    tools: { pay1: { approval: "user" }, pay2: { kind: "browser" } },
+    actions: [say(job(["pay1", "pay2"]))],
+  },
+  "a chat continues after its question's task was cancelled": {
+    channel: "completions",
+    tools: { pay1: { approval: "user" } },
+    actions: [say(job(["pay1"])), { do: "read" }, { do: "cancel" }],
+  },
+  "an undo that takes another call's item out of the cart says so": {
+    channel: "tasks",
+    tools: { pay1: { setsFacts: true }, pay2: { setsFacts: true, undo: "works" } },
+    actions: [say(failing(job(["pay1", "pay2"]))), { do: "retry" }],
+  },
+  "three parallel additions to a cart give three items": {
+    channel: "tasks",
+    tools: { pay1: { setsFacts: true } },
+    actions: [say(job(["pay1", "pay1", "pay1"]))],
+  },
+};
