@@ -35,7 +35,7 @@ export async function runPhases(
   const random = new SeededRandom(seed);
   let phase = PHASES[0]!;
   await using models = createServer((request, response) => {
-    answer(request, response, phase, 0.5 + random.next()).catch((error) => response.destroy(error));
+    answer(request, response, phase, 0.5 + random.unit()).catch((error) => response.destroy(error));
   });
   await once(models.listen(0, "127.0.0.1"), "listening");
   await using cluster = await TestCluster.start({

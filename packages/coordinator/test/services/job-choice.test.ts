@@ -28,11 +28,10 @@ function createOffice(seed = 1) {
     models: [{ label: name }],
   }));
   const team = manifest({ agents, defaults: NEWEST_DEFAULTS });
-  const registered = registerTeam(team);
-  state.apply([registered, { ...registerWorker("w1", "b1"), digest: registered.digest }], 0);
+  state.apply([registerTeam(team), registerWorker("w1", "b1", team)], 0);
   let count = 0;
 
-  const choose = (models = AT_REST, explore = random.next()): string => {
+  const choose = (models = AT_REST, explore = random.unit()): string => {
     const candidates = Object.keys(JOBS).map((agent) => ({
       agent,
       skills: {},
@@ -57,7 +56,7 @@ function createOffice(seed = 1) {
     const error = { code: "TRIAD_STEP_FAILED", message: "No." };
     if (serviceMs === "fails")
       state.one({ type: "StepFailed", ...step, cause: "threw", terminal: true, error }, at);
-    else state.one(finished(state, task, { serviceMs: serviceMs * (0.5 + random.next()) }), at);
+    else state.one(finished(state, task, { serviceMs: serviceMs * (0.5 + random.unit()) }), at);
     return task;
   };
   return { state, choose, run };
