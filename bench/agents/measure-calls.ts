@@ -1,7 +1,8 @@
 /** The processor time of a model call in support chats, and of a round of long tasks. */
-import { cpuUs } from "../shared/processes.ts";
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
+import { cpuUs } from "../shared/processes.ts";
 import { FINAL_ANSWER, LongTask, ParallelTasks, supportReply } from "./scripts.ts";
 import type { System } from "./system.ts";
 import { TriadSystem } from "./triad-system.ts";

@@ -1,10 +1,11 @@
 /** The process of one trial. Its argument is a `TrialOrder`, and it prints `TrialLine`s. */
-import { measureWaits } from "./measure-waits.ts";
+
 import { join } from "node:path";
 import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureIdle } from "./measure-idle.ts";
 import { measureLong } from "./measure-long.ts";
 import { measureMany } from "./measure-many.ts";
+import { measureWaits } from "./measure-waits.ts";
 import { LibrarySystem, RestateSystem } from "./peer-systems.ts";
 import { SimulatedModel } from "./simulated-model.ts";
 import { type Place, SYSTEM_PORTS, type System } from "./system.ts";

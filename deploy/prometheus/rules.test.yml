@@ -311,9 +311,18 @@ tests:
   - name: a fault raises one alert, however many coordinators report it
     interval: 15s
     input_series:
-      - { series: 'triad_fault{job="triad-coordinator",instance="c1",kind="pool",name="gpu"}', values: 1x8 }
-      - { series: 'triad_fault{job="triad-coordinator",instance="c2",kind="pool",name="gpu"}', values: 1x8 }
-      - { series: 'triad_fault{job="triad-coordinator",instance="c2",kind="down",name="c3"}', values: 1x8 }
+      - {
+          series: 'triad_fault{job="triad-coordinator",instance="c1",kind="pool",name="gpu"}',
+          values: 1x8,
+        }
+      - {
+          series: 'triad_fault{job="triad-coordinator",instance="c2",kind="pool",name="gpu"}',
+          values: 1x8,
+        }
+      - {
+          series: 'triad_fault{job="triad-coordinator",instance="c2",kind="down",name="c3"}',
+          values: 1x8,
+        }
     promql_expr_test:
       - expr: count by (kind, name) (ALERTS{alertstate="firing",alertname="TriadFault"})
         eval_time: 2m

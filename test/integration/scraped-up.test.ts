@@ -2,13 +2,14 @@
  * A real Prometheus with deploy/prometheus/prometheus.yml, against `triad up`. Only the ports and
  * the times differ.
  */
-import { text } from "node:stream/consumers";
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { eventually, freePorts, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";

@@ -12,9 +12,9 @@ import {
   jobsOf,
   lastWordOn,
   linesOf,
+  partOf,
   refusalOf,
   teamOf,
-  partOf,
   UNDONE,
 } from "./random-jobs.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";

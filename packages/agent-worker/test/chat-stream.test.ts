@@ -1,5 +1,5 @@
 /** Joining the pieces of a stream must not change the answer. The endpoint is simulated. */
-import { fromWebStream } from "../src/adapters/models/transports.ts";
+
 import { ReadableStream as WebStream } from "node:stream/web";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai-sdk/provider";
@@ -11,6 +11,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { wrapModelObject } from "../src/adapters/models/ai-sdk-model.ts";
 import { repairStream } from "../src/adapters/models/chat-stream.ts";
+import { fromWebStream } from "../src/adapters/models/transports.ts";
 import { answerOf } from "./support/models.ts";
 
 const request = {

@@ -3,14 +3,14 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 
-export type { AnyLivePart } from "./conversation/shown.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export type { AnyLivePart } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
+export { nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";
-export { nameService } from "./tasks/service-name.ts";

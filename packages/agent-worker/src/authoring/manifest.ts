@@ -7,7 +7,7 @@
  * rules expect them. The same team file gives the same bytes on every machine, so all workers of a
  * team get the same digest.
  */
-import { getDefaults } from "@triad/protocol";
+
 import { hash } from "node:crypto";
 import {
   AGENT_FIELDS_OF_LEVEL_3,
@@ -16,6 +16,7 @@ import {
   embedText,
   encodeCanonical,
   floatsToBytes,
+  getDefaults,
   inverseDocumentFrequency,
   limits,
   quantiseRouting,

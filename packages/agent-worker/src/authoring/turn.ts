@@ -12,14 +12,14 @@ import type {
 } from "@ai-sdk/provider";
 import type {
   AgentName,
+  DeclaredContext,
+  DeclaredFacts,
+  FactChanges,
   FactsDelta,
   Json,
   OnDoubt,
   Requirements,
   TranscriptEvent,
-  DeclaredContext,
-  DeclaredFacts,
-  FactChanges,
 } from "@triad/protocol";
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";

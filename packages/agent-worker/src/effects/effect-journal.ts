@@ -19,7 +19,6 @@
  *   Before it is made again, a person must approve again.
  */
 
-import { OpenWaits } from "./open-waits.ts";
 import {
   type CommandResult,
   type Dispatch,
@@ -60,6 +59,7 @@ import { enclosingTool, noteDoubtInTool } from "./enclosing-tool.ts";
 import { checkWords } from "./garbled-words.ts";
 import { HeldFailures } from "./held-failures.ts";
 import { type Ended, invokeCall, type Returned, type Threw } from "./invocation.ts";
+import { OpenWaits } from "./open-waits.ts";
 import { Phase } from "./phase.ts";
 import { ResultQueue } from "./result-queue.ts";
 import { endOfSleep } from "./sleep-end.ts";

@@ -1,6 +1,7 @@
 /** Sends the requests of one call to one model of its list, and keeps what came of them. */
-import { nameService } from "@triad/protocol/internal";
+
 import { messageOf, type TriadError } from "@triad/protocol";
+import { nameService } from "@triad/protocol/internal";
 import type { Price } from "../authoring/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import { needsSummary } from "../core/failures/fault.ts";

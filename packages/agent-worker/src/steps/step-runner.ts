@@ -9,7 +9,7 @@
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt
  *   knows their results. The time limit still applies.
  */
-import type { KeptSteps } from "./kept-steps.ts";
+
 import { type Dispatch, limits, type Outage, quantiseScaled, TriadError } from "@triad/protocol";
 import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
@@ -26,6 +26,7 @@ import type { Clock, StepOutcome } from "../ports.ts";
 import { withCheckedMessage } from "./checked-message.ts";
 import { checkChoice } from "./joined-answers.ts";
 import { normalizeChoice } from "./judge-choice.ts";
+import type { KeptSteps } from "./kept-steps.ts";
 import { StepTurn } from "./turn.ts";
 import type { TurnInTeam, TurnSurroundings } from "./turn-surroundings.ts";
 

@@ -1,8 +1,6 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
 import type { JournalEntry } from "@triad/protocol";
-import { stepToUndo } from "../rules/state/tasks/undoable.ts";
-import { isResumed } from "../rules/state/tasks/kept-steps.ts";
 import {
   type DispatchBody,
   type DispatchHead,
@@ -22,6 +20,8 @@ import { contextOf } from "../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 import { paidInStep } from "../rules/state/store/usage.ts";
 import { answersToJoin } from "../rules/state/tasks/joined-answer.ts";
+import { isResumed } from "../rules/state/tasks/kept-steps.ts";
+import { stepToUndo } from "../rules/state/tasks/undoable.ts";
 import { buildContextFields } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";

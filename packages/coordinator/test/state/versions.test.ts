@@ -3,13 +3,13 @@
  * that has no workers or fails.
  */
 
-import { isVersionFailing } from "../../src/rules/state/team/version-trial.ts";
 import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
 import type { Member, TaskRecord } from "../../src/rules/state/records/records.ts";
 import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
 import { digestOf } from "../../src/rules/state/team/registry.ts";
+import { isVersionFailing } from "../../src/rules/state/team/version-trial.ts";
 import {
   fenceOf,
   finished,

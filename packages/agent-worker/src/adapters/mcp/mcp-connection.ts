@@ -11,10 +11,10 @@
  *   if it fails again and again while its controls are answered.
  */
 
-import { nameService } from "@triad/protocol/internal";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
 import { withoutLogins } from "@triad/protocol";
+import { nameService } from "@triad/protocol/internal";
 import { z } from "zod";
 import { isOverloadStatus } from "../../core/failures/classify.ts";
 import { markOutage, markReached, readOutage } from "../../effects/outages.ts";

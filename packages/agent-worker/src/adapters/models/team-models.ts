@@ -1,6 +1,5 @@
 /** The models of a thread. Each is loaded on first use and kept. */
-import { getDefaults } from "@triad/protocol";
-import { TriadError } from "@triad/protocol";
+import { getDefaults, TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { getModelLabel } from "../../authoring/model-label.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../../authoring/turn.ts";

@@ -10,7 +10,6 @@
  * listed here. All others become `other`.
  */
 
-import { MatrixMetrics } from "./matrix-metrics.ts";
 import {
   ALL_ROUTE_REASONS,
   type ClusterView,
@@ -32,6 +31,7 @@ import {
 } from "./bounded-metrics.ts";
 import { DiskMetrics } from "./disk-metrics.ts";
 import { measureProcess } from "./event-loop-lag.ts";
+import { MatrixMetrics } from "./matrix-metrics.ts";
 import { ScoreMetrics } from "./score-metrics.ts";
 
 /**

@@ -3,8 +3,9 @@
  * do it, their rows of the capability matrix and the places of their models choose among them. So
  * a slow or absent model never sends a text to an agent with another job.
  */
-import { nameService } from "@triad/protocol/internal";
+
 import { type AgentManifest, getDefaults } from "@triad/protocol";
+import { nameService } from "@triad/protocol/internal";
 import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../rules/routing/router.ts";
 import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.ts";
 import { neededSkills } from "../../rules/state/learning/candidates.ts";

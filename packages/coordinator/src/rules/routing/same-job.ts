@@ -14,11 +14,11 @@ import {
   summarizeAttempts,
 } from "./recent-attempts.ts";
 import {
+  chooseCandidate,
   describePick,
   type RoutedAgent,
   type RoutingRequest,
   rankCandidates,
-  chooseCandidate,
 } from "./router.ts";
 import { ROUTER_DEFAULTS } from "./router-settings.ts";
 import { skillShares } from "./statistics.ts";

@@ -6,8 +6,8 @@
  * - N2: A task notes what it has added. So the same function serves a first score, a new rating and
  *   a retry.
  */
-import { hashCustomer } from "./customer-hash.ts";
-import { RATING_SCORE, spaceOf } from "@triad/protocol";
+
+import { RATING_SCORE } from "@triad/protocol";
 import {
   type Evidence,
   hasRoomFor,
@@ -20,8 +20,9 @@ import type { TaskRecord } from "../records/records.ts";
 import { NO_TRIAL, type OutcomeRecord, type Subject } from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { placeOf, rootOf, versionOfTask } from "../store/version-choice.ts";
+import { rootOf, versionOfTask } from "../store/version-choice.ts";
 import { learnVariant, variantsOf } from "./arms.ts";
+import { hashCustomer } from "./customer-hash.ts";
 
 /** The means that a conversation keeps. A long one meets ever new versions. */
 const MEANS_KEPT = 256;

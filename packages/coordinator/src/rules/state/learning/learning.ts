@@ -2,30 +2,30 @@
  * Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a
  * missed deadline teach nothing.
  */
-import { PRIOR_WEIGHT } from "../../routing/statistics.ts";
-import type { TaskRecord } from "../records/records.ts";
-import { getDefaults } from "@triad/protocol";
-import { CUSTOMER_MAX, DAY_MS, WINDOW } from "../../variants/evidence.ts";
-import { addAttempt, type RecentAttempt } from "../../routing/recent-attempts.ts";
-import { hashCustomer } from "./customer-hash.ts";
-import { hashJob, hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
+
 import {
+  getDefaults,
   limits,
   type NegotiationTerms,
   type Requirements,
   type SkillStatistics,
 } from "@triad/protocol";
+import { addAttempt, type RecentAttempt } from "../../routing/recent-attempts.ts";
 import {
   observeCommitted,
   observeFailed,
   observeQuality,
+  PRIOR_WEIGHT,
   type StepMeasure,
   skillShares,
 } from "../../routing/statistics.ts";
+import { CUSTOMER_MAX, DAY_MS, WINDOW } from "../../variants/evidence.ts";
 import { keys } from "../records/keys.ts";
-import type { AgentRecord, TeamRecord } from "../records/records.ts";
+import type { AgentRecord, TaskRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
+import { hashJob, hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
+import { hashCustomer } from "./customer-hash.ts";
 
 /** After a pause of this length, the earlier ratings count half. */
 const RATINGS_FADE_MS = 7 * DAY_MS;

@@ -3,7 +3,6 @@
  * missing values), so that its bytes and its hash are the same on every coordinator.
  */
 
-import type { RecentAttempt } from "../../routing/recent-attempts.ts";
 import type {
   AgentManifest,
   Body,
@@ -29,6 +28,7 @@ import type {
   Usage,
   ViewReport,
 } from "@triad/protocol";
+import type { RecentAttempt } from "../../routing/recent-attempts.ts";
 import type {
   AccessKeyRecord,
   AuditRangeRecord,

@@ -12,7 +12,6 @@
  * (cancel-calls.ts).
  */
 
-import { isKept, keepStep } from "./kept-steps.ts";
 import {
   type Assignment,
   type CallOrder,
@@ -41,13 +40,14 @@ import { personOfTask, userOf } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { readNews, journalOf, type Place, putJournal, readAskedEffects } from "../store/journal.ts";
+import { journalOf, type Place, putJournal, readAskedEffects, readNews } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
+import { isKept, keepStep } from "./kept-steps.ts";
 import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";

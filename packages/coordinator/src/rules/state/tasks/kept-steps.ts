@@ -3,8 +3,9 @@
  * only the new results, so a thousand calls don't cost a thousand replays. The log is the same with
  * and without that: a worker that has lost the step asks for all results, and replays it.
  */
-import type { Application } from "../store/application.ts";
+
 import type { Member } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
 import { journalOf, type Place, putJournal, readNews } from "../store/journal.ts";
 
 /** Call this before the member gives its worker back. */
