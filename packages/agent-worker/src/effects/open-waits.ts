@@ -42,7 +42,7 @@ export class OpenWaits {
     return (
       effects.length > 0 &&
       effects.every(({ n, again }) => this.calls.has(n) && again !== true) &&
-      this.questions.isSubsetOf(stillOpen)
+      [...this.questions].every((n) => stillOpen.has(n))
     );
   }
 

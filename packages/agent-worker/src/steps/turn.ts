@@ -4,6 +4,7 @@
  * the same after 2 hand-offs as after 1,000.
  */
 
+import type { Dispatch } from "@triad/protocol";
 import type { LanguageModelV4 } from "@ai-sdk/provider";
 import {
   type FactsDelta,

@@ -88,7 +88,7 @@ export const sendDirectly: Transport = async (input, init) => {
   const decompress = DECOMPRESSORS.get(headers.get("content-encoding")?.toLowerCase());
   // `pipeline` passes an error on to its last stream, so `end` gets it.
   const stream: Readable = decompress
-    ? pipeline(response.body, decompress(), () => {})
+    ? pipeline(response.body, decompress(), () => undefined)
     : response.body;
   const end = Promise.allSettled([finished(stream)]);
   const body: ResponseBody = {

@@ -36,10 +36,13 @@ export class MatrixMetrics {
     });
   }
 
-  set(rows: IteratorObject<MatrixRow>): void {
+  set(rows: Iterable<MatrixRow>): void {
     for (const { gauge } of this.#columns) gauge.reset();
-    for (const row of rows.take(ROWS_MAX))
+    let count = 0;
+    for (const row of rows) {
+      if (++count > ROWS_MAX) return;
       for (const { gauge, read } of this.#columns)
         gauge.set({ agent: row.agent, skill: row.skill }, read(row));
+    }
   }
 }

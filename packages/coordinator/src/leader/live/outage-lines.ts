@@ -63,9 +63,9 @@ export class OutageLines {
 
   /** Whether tasks wait for the service, and it has not answered since. */
   isUnavailable(service: string): boolean {
-    return this.lines
-      .values()
-      .some(({ latest, earned }) => earned === 0 && latest.services.includes(service));
+    return [...this.lines.values()].some(
+      ({ latest, earned }) => earned === 0 && latest.services.includes(service),
+    );
   }
 
   has(task: string): boolean {
