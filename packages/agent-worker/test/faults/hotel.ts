@@ -139,6 +139,8 @@ class Hotel {
     if (model === "spare" && this.setup === "keyless spare") return refuse(401);
     if (model === "spare" && this.setup === "picky spare" && text.includes(GREETING))
       return refuse(400);
+    if (isControl(request) && Object.keys(this.schedule).length === 0)
+      this.deeds.push("needless control");
     if (isControl(request)) return "OK";
     this.lastRequest = [JSON.parse(text), tools];
     const digest = hash("sha256", text).slice(0, 12);

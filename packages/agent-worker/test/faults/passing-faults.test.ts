@@ -6,7 +6,14 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { virtualTime } from "../support/virtual-time.ts";
 import { anyFault } from "./any-fault.ts";
-import { type Disturbance, playConversation, type Script, SETUPS, WISHES } from "./hotel.ts";
+import {
+  type Disturbance,
+  playConversation,
+  type Schedule,
+  type Script,
+  SETUPS,
+  WISHES,
+} from "./hotel.ts";
 
 /** Longer than any step waits with its worker. */
 const OUTAGE_REQUESTS_MAX = 25;
@@ -28,7 +35,7 @@ const modelFaults = fc.tuple(
   disturbance(anyFault, OUTAGE_REQUESTS_MAX, 20),
 );
 
-const schedules = fc.record({
+const schedules: fc.Arbitrary<Schedule> = fc.record({
   first: modelFaults,
   spare: modelFaults,
   flaky: fc.option(fc.record({ fault: anyFault, seed: fc.nat() }), { nil: undefined, freq: 2 }),
@@ -49,6 +56,11 @@ const scripts: fc.Arbitrary<Script> = fc.record({
   wishes: fc.shuffledSubarray([...EVERYTHING], { minLength: 6 }),
 });
 
+const RARE_CASES: [Script, Schedule][] = [
+  [{ setup: "picky spare", wishes: ["hold"] }, { first: [{ fault: 502, from: 0, count: 9 }] }],
+  [{ setup: "small", wishes: ["story", "story", "story"] }, {}],
+];
+
 test("passing faults change no answer, no payment and no request", async () => {
   // This also loads all modules, which virtual time can't wait for.
   const sample = await playConversation({ setup: "alone", wishes: EVERYTHING }, {});
@@ -57,10 +69,16 @@ test("passing faults change no answer, no payment and no request", async () => {
   const isUnchanged = fc.asyncProperty(scripts, schedules, async (script, schedule) => {
     const undisturbed = await playConversation(script, {});
     expect(undisturbed.replies.filter(({ status }) => status !== "completed")).toEqual([]);
+    expect(undisturbed.deeds).not.toContain("needless control");
     expect(await playConversation(script, schedule)).toEqual(undisturbed);
   });
-  const numRuns = Number(process.env["RUNS"] ?? 20);
-  await fc.assert(isUnchanged, { numRuns, unbiased: true, endOnFailure: true });
+  const numRuns = Number(process.env["RUNS"] ?? 22);
+  await fc.assert(isUnchanged, {
+    numRuns,
+    examples: RARE_CASES,
+    unbiased: true,
+    endOnFailure: true,
+  });
   // In this case, a summary ends at an answer of the other model.
   await fc.assert(isUnchanged, {
     seed: 7,
