@@ -59,6 +59,10 @@ export class Controls {
     return controls;
   }
 
+  isFailing(nowMs: number): boolean {
+    return nowMs < this.failsUntilMs;
+  }
+
   /** C1. A request has ended that was under no suspicion. */
   note(result: ControlResult, beganAtMs: number): void {
     this.latest = { result, beganAtMs };
@@ -77,7 +81,7 @@ export class Controls {
       // If that one throws, its own step gets the error.
       while (this.sending !== undefined) await Promise.allSettled([this.sending]);
       ports.signal().throwIfAborted();
-      if (ports.nowMs() < this.failsUntilMs) return "failed";
+      if (this.isFailing(ports.nowMs())) return "failed";
       if (this.latest !== undefined && this.latest.beganAtMs > sinceMs) return this.latest.result;
       this.sending = this.send(route, line, ports).finally(() => {
         this.sending = undefined;

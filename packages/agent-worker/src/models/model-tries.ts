@@ -179,9 +179,9 @@ export class ModelTries<T, Cut> implements ModelState {
     const { signal } = silence;
     const isFirstTry = !isProbe && this.error === undefined;
     const sharePause = (error: unknown): number => {
-      // A request that fails again may be at fault. Its control pauses the others, if it fails too.
+      // A request that fails again may be at fault. It pauses the others only if controls fail too.
       const isSuspect = !isFirstTry && this.hasControls && this.waiting !== "declined";
-      return hasSpare || isSuspect ? 0 : computePauseAfter(error, pauses);
+      return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computePauseAfter(error, pauses);
     };
     const beganAtMs = ports.nowMs();
     let isShown = false;

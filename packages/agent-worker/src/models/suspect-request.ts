@@ -30,6 +30,11 @@ export class SuspectRequest {
     return this.suspicion.strikes >= STRIKES_TO_BLAME - 1;
   }
 
+  /** A control has just failed, so the fault is not this request's. */
+  get isCleared(): boolean {
+    return this.route !== undefined && Controls.of(this.route.model).isFailing(this.ports.nowMs());
+  }
+
   /** A first try is the control of other requests. */
   noteFirstTry(result: ControlResult, beganAtMs: number): void {
     if (this.route !== undefined) Controls.of(this.route.model).note(result, beganAtMs);
