@@ -26,7 +26,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "effects of a step": whole(limits.EFFECTS_MAX),
   "result of an effect": `${size(limits.BODY_BYTES_MAX)}. Above ${size(limits.EFFECTS_BYTES_MAX)} in a step, results are stored outside the log`,
   "calls of agents in a step": `${whole(limits.CALLS_MAX)}, beside its effects. Their facts may have ${size(limits.CALL_RESULTS_BYTES_MAX)} in total`,
-  "a [signal](signals.md#limits)": `${size(limits.SIGNAL_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
+  "a [signal](signals.md#limits-and-edge-cases)": `${size(limits.SIGNAL_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),

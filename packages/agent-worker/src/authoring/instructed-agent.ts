@@ -131,7 +131,7 @@ export interface InstructedFields {
   readonly roundsMax?: number;
   /**
    * The model must answer after so many rounds in a row that only repeat earlier calls and results.
-   * Default: the team's, else no limit.
+   * Default: the team's, else 5. A team without `defaults` has no limit.
    */
   readonly repeatsMax?: number;
   /** They check the message of each task that this agent gets, after those of the team. */

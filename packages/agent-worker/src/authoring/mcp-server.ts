@@ -3,7 +3,8 @@ import type { Json } from "@triad/protocol";
 export interface McpSessionOptions {
   /**
    * `conversation`: the session lasts over rounds and messages, and no other conversation shares
-   * it. Default: `step`, so each round has a new one.
+   * it. `step`: each round has a new one. Default: `conversation`, or `step` in a team without
+   * `defaults`.
    */
   readonly scope?: "step" | "conversation";
   /**

@@ -33,7 +33,7 @@ const ROWS = {
   calledAgentsRemember: defineRow<boolean>({
     "0.6": [
       true,
-      "a [called agent](calls.md#what-a-called-agent-remembers) sees its own earlier rounds, for this user and this branch",
+      "a [called agent](calls.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
     ],
     without: [false, "it begins anew"],
   }),
@@ -55,12 +55,15 @@ const ROWS = {
   limitsPausesInText: defineRow<boolean>({
     "0.6": [
       true,
-      "[`withinMs`](models.md#a-list-of-models) also limits a pause within a model's text",
+      "[`withinMs`](models.md#add-a-fallback-model) also limits a pause within a model's text",
     ],
     without: [false, "it limits only the wait for the beginning"],
   }),
   userFileShare: defineRow<number | undefined>({
-    "0.6": [0.25, "[one user's files](files.md#limits) may take a quarter of the space's limit"],
+    "0.6": [
+      0.25,
+      "[one user's files](files.md#limits-and-edge-cases) may take a quarter of the space's limit",
+    ],
     without: [undefined, "they may take all of it"],
   }),
   editReplacesTasks: defineRow({
@@ -80,7 +83,7 @@ const ROWS = {
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](tools.md#time-outs) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown, and its repeat has the same `key`",
+      "a [tool that gets no answer](tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown, and its repeat has the same `key`",
     ],
     without: [true, "it is called again at once"],
   }),
@@ -104,7 +107,7 @@ const ROWS = {
   staffRepairsCalls: defineRow({
     "0.6": [
       true,
-      "the staff is asked about a failed [undo](effects.md#undo), and whether a call has happened",
+      "the staff is asked about a failed [undo](effects.md#undo-work-with-a-saga), and whether a call has happened",
     ],
     without: [false, "the user of a chat gets these questions too, with the service's error"],
   }),
@@ -137,13 +140,16 @@ const ROWS = {
     without: [false, "the model learns that when a command fails"],
   }),
   mcpScope: defineRow<"step" | "conversation">({
-    "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
+    "0.6": [
+      "conversation",
+      "an [MCP session](mcp-sign-in.md#keep-a-session) lasts for its conversation",
+    ],
     without: ["step", "it lasts for a step"],
   }),
   usersEditCalls: defineRow({
     "0.7": [
       false,
-      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](people.md#changing-a-tools-arguments)",
+      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](people.md#edit-a-call-before-approving-it)",
     ],
     without: [true, "whoever may answer can also change the arguments"],
   }),
@@ -221,7 +227,7 @@ const ROWS = {
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,
-      "an approved call that is cut off by a crash has an [unknown outcome](tools.md#time-outs). Another try has the same `key`, and needs another yes",
+      "an approved call that is cut off by a crash has an [unknown outcome](tools.md#time-outs-and-idempotency-keys). Another try has the same `key`, and needs another yes",
     ],
     without: [true, "it is made again without a question"],
   }),
