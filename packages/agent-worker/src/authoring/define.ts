@@ -39,7 +39,7 @@ import { getModelLabel } from "./model-label.ts";
 import { FREE } from "./price.ts";
 import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
-import type { AgentWithTools } from "./sdk-agent/sdk-types.ts";
+import type { AgentWithTools } from "./sdk-agent/page-types.ts";
 import type {
   AgentConfig,
   AnyTeamConfig,

@@ -1,9 +1,8 @@
-/** The settings of the AI SDK's `ToolLoopAgent` that `defineAgent` takes, and the types for a page. */
+/** The settings of the AI SDK's `ToolLoopAgent` that `defineAgent` takes. */
 import type { DeclaredContext } from "@triad/protocol";
-import type { ModelMessage, UIDataTypes, UIMessage } from "ai";
+import type { ModelMessage } from "ai";
 import type { ModelSettings, Situation, ToolChoice } from "../instructed-agent.ts";
 import type { LoopStep } from "../loop-controls.ts";
-import type { InstructedAgentConfig } from "../team-config.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: functions that are typed by any version of `ai` must fit
 export type OfSdk = any;
@@ -91,15 +90,12 @@ export interface SdkSettings<Tools = Readonly<Record<string, unknown>>>
   readonly telemetry?: object;
 }
 
-/** Only the compiler reads the parameter. So agents with different tools still fit one list. */
-export interface AgentWithTools<_Tools> extends InstructedAgentConfig {}
-
 type ExecuteOf<Tool> = Tool extends { readonly execute?: infer Execute }
   ? NonNullable<Execute>
   : never;
 type SchemaValue<Schema> = Extract<Schema, { readonly _type: unknown }>["_type"];
 
-type InputOf<Tool> = [ExecuteOf<Tool>] extends [never]
+export type InputOf<Tool> = [ExecuteOf<Tool>] extends [never]
   ? Tool extends { readonly inputSchema: infer Schema }
     ? SchemaValue<Schema>
     : OfSdk
@@ -110,7 +106,7 @@ type InputOf<Tool> = [ExecuteOf<Tool>] extends [never]
 /** What counts of a tool's result: the value of a promise, and each value of a stream. */
 export type Settled<Result> = Result extends AsyncIterable<infer Value> ? Value : Awaited<Result>;
 
-type OutputOf<Tool> = [ExecuteOf<Tool>] extends [never]
+export type OutputOf<Tool> = [ExecuteOf<Tool>] extends [never]
   ? Tool extends { readonly outputSchema?: infer Schema }
     ? SchemaValue<Schema>
     : unknown
@@ -118,22 +114,3 @@ type OutputOf<Tool> = [ExecuteOf<Tool>] extends [never]
     ? Settled<Result>
     : unknown;
 
-/** The tools of an agent, or of a union of agents, as the third parameter of `UIMessage`. */
-export type InferAgentUITools<Agent> = {
-  [Entry in ToolEntries<Agent> as Entry["name"]]: {
-    input: InputOf<Entry["tool"]>;
-    output: OutputOf<Entry["tool"]>;
-  };
-};
-
-type ToolEntries<Agent> =
-  Agent extends AgentWithTools<infer Tools>
-    ? { [Name in keyof Tools & string]: { name: Name; tool: Tools[Name] } }[keyof Tools & string]
-    : never;
-
-/** The message of a page that talks to this agent: `useChat<InferAgentUIMessage<typeof agent>>()`. */
-export type InferAgentUIMessage<
-  Agent,
-  Metadata = unknown,
-  Data extends UIDataTypes = UIDataTypes,
-> = UIMessage<Metadata, Data, InferAgentUITools<Agent>>;

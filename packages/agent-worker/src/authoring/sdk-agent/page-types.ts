@@ -1,0 +1,27 @@
+/** Gives a page the types of an agent's tools. */
+import type { UIDataTypes, UIMessage } from "ai";
+import type { InstructedAgentConfig } from "../team-config.ts";
+import type { InputOf, OutputOf } from "./sdk-types.ts";
+
+/** Only the compiler reads the parameter. So agents with different tools still fit one list. */
+export interface AgentWithTools<_Tools> extends InstructedAgentConfig {}
+
+/** The tools of an agent, or of a union of agents, as the third parameter of `UIMessage`. */
+export type InferAgentUITools<Agent> = {
+  [Entry in ToolEntries<Agent> as Entry["name"]]: {
+    input: InputOf<Entry["tool"]>;
+    output: OutputOf<Entry["tool"]>;
+  };
+};
+
+type ToolEntries<Agent> =
+  Agent extends AgentWithTools<infer Tools>
+    ? { [Name in keyof Tools & string]: { name: Name; tool: Tools[Name] } }[keyof Tools & string]
+    : never;
+
+/** The message of a page that talks to this agent: `useChat<InferAgentUIMessage<typeof agent>>()`. */
+export type InferAgentUIMessage<
+  Agent,
+  Metadata = unknown,
+  Data extends UIDataTypes = UIDataTypes,
+> = UIMessage<Metadata, Data, InferAgentUITools<Agent>>;
