@@ -3,7 +3,7 @@
  * both use must mean the same.
  */
 import { expect, it } from "vitest";
-import { PrometheusMetrics } from "../packages/agent-worker/src/adapters/http/worker-metrics.ts";
+import { PrometheusMetrics } from "../packages/agent-worker/src/process/http/worker-metrics.ts";
 import { createMetrics } from "../packages/coordinator/src/api/metrics/metrics.ts";
 
 /** Metrics that every process counts for itself, so their values may be added. */

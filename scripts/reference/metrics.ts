@@ -1,5 +1,5 @@
 /** Reads the metrics of coordinators and workers from the code, for the pages and the dashboard. */
-import { PrometheusMetrics } from "../../packages/agent-worker/src/adapters/http/worker-metrics.ts";
+import { PrometheusMetrics } from "../../packages/agent-worker/src/process/http/worker-metrics.ts";
 import { createMetrics } from "../../packages/coordinator/src/api/metrics/metrics.ts";
 import { code, table } from "./markdown.ts";
 

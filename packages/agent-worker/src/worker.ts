@@ -22,26 +22,26 @@ import {
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
-import type { WorkerHealth } from "./adapters/http/worker-http.ts";
-import { serveWorkerHttp, type WorkerHttp } from "./adapters/http/worker-http.ts";
-import { PrometheusMetrics } from "./adapters/http/worker-metrics.ts";
+import type { WorkerHealth } from "./process/http/worker-http.ts";
+import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
+import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
 import { type LoopLag, watchLoopLag } from "./adapters/loop-lag.ts";
-import { type NatsCredentials, readCredentials } from "./adapters/nats/credentials.ts";
-import { NatsBus } from "./adapters/nats/nats-bus.ts";
+import { type NatsCredentials, readCredentials } from "./process/nats/credentials.ts";
+import { NatsBus } from "./process/nats/nats-bus.ts";
 import { PROCESS_CLOCK } from "./adapters/process-clock.ts";
-import { threadsByDefault } from "./adapters/threads/memory-share.ts";
-import { type LoadedTeam, PiscinaThreads } from "./adapters/threads/piscina-threads.ts";
-import type { TeamCode } from "./adapters/threads/team-code.ts";
+import { threadsByDefault } from "./process/threads/memory-share.ts";
+import { type LoadedTeam, PiscinaThreads } from "./process/threads/piscina-threads.ts";
+import type { TeamCode } from "./process/threads/team-code.ts";
 import { teamWarnings } from "./authoring/team-warnings.ts";
-import { NatsBodyUploader } from "./cluster/body-uploader.ts";
-import { CoordinatorDirectory, discoverCluster } from "./cluster/coordinator-directory.ts";
-import { LeaderLink } from "./cluster/leader-link.ts";
-import { transcriptSource } from "./cluster/transcript-source.ts";
+import { NatsBodyUploader } from "./process/cluster/body-uploader.ts";
+import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordinator-directory.ts";
+import { LeaderLink } from "./process/cluster/leader-link.ts";
+import { transcriptSource } from "./process/cluster/transcript-source.ts";
 import { ModelQueue } from "./models/model-queue.ts";
-import { AgentPool } from "./pool/agent-pool.ts";
-import { FullAgents } from "./pool/full-agents.ts";
-import { createStepSettler } from "./pool/step-settler.ts";
-import { WorkerSession } from "./pool/worker-session.ts";
+import { AgentPool } from "./process/pool/agent-pool.ts";
+import { FullAgents } from "./process/pool/full-agents.ts";
+import { createStepSettler } from "./process/pool/step-settler.ts";
+import { WorkerSession } from "./process/pool/worker-session.ts";
 import type {
   CallEnd,
   EffectCommand,

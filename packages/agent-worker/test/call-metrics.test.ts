@@ -1,7 +1,7 @@
 /** The metrics of tools and models stay bounded, and the log hides a call's input. */
 import { limits } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { PrometheusMetrics } from "../src/adapters/http/worker-metrics.ts";
+import { PrometheusMetrics } from "../src/process/http/worker-metrics.ts";
 import { hideInput } from "../src/tools/observe-call.ts";
 
 it("counts the tools and models above the limit as `other`", async () => {

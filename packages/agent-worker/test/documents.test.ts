@@ -4,10 +4,10 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { documentText } from "../src/adapters/converters/document-text.ts";
-import { layOut } from "../src/adapters/converters/pdf/layout.ts";
-import { decodeFont } from "../src/adapters/converters/pdf/symbols.ts";
-import { toText } from "../src/adapters/shell/to-text.ts";
+import { documentText } from "../src/documents/document-text.ts";
+import { layOut } from "../src/documents/pdf/layout.ts";
+import { decodeFont } from "../src/documents/pdf/symbols.ts";
+import { toText } from "../src/shell/to-text.ts";
 import { docx, paragraph, zip } from "./support/documents.ts";
 
 const load = (name: string): Buffer =>

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapMbByDefault, threadsByDefault } from "../src/adapters/threads/memory-share.ts";
+import { heapMbByDefault, threadsByDefault } from "../src/process/threads/memory-share.ts";
 
 it.each([
   ["a machine without a limit", 32, undefined, 32, 1_024],

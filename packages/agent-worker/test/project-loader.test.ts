@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { TeamCode } from "../src/adapters/threads/team-code.ts";
+import type { TeamCode } from "../src/process/threads/team-code.ts";
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 /** How `triad dev` shows a step's log. */
 import { expect, test } from "vitest";
-import { readableLine } from "../src/adapters/threads/readable-log.ts";
+import { readableLine } from "../src/process/threads/readable-log.ts";
 
 test("a readable log line has the agent, the message and the line of the team's source, without control characters", () => {
   const stack = [

@@ -1,6 +1,6 @@
 /** A log whose reader is slow, stops or is gone. */
 import { expect, test } from "vitest";
-import { SlowStderr } from "../src/adapters/threads/slow-stderr.ts";
+import { SlowStderr } from "../src/process/threads/slow-stderr.ts";
 
 /** A pipe that takes `room` bytes until it is read again. */
 function pipe(room: number, readsAgain: boolean) {

@@ -4,8 +4,8 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { describe, expect, test } from "vitest";
-import { FrameChannel, type FromThread, type ToThread } from "../src/adapters/threads/frames.ts";
-import { ThreadSlot } from "../src/adapters/threads/thread-slot.ts";
+import { FrameChannel, type FromThread, type ToThread } from "../src/process/threads/frames.ts";
+import { ThreadSlot } from "../src/process/threads/thread-slot.ts";
 import { itemOf, until } from "./support/make.ts";
 
 function bench(alone = false) {

@@ -1,6 +1,6 @@
 import type { DispatchHead } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { computeStepBytes, countFittingSteps } from "../src/adapters/threads/memory-share.ts";
+import { computeStepBytes, countFittingSteps } from "../src/process/threads/memory-share.ts";
 import { PinnedCache } from "../src/core/index.ts";
 import { WorkingSet } from "../src/steps/working-set.ts";
 

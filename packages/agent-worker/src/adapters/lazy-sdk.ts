@@ -11,7 +11,7 @@ export const LAZY_SDK: SdkPorts = {
   },
   mcp: async (...link) => (await import("./mcp/mcp-tools.ts")).mcpLink(...link),
   a2a: async (...link) => new (await import("./a2a/a2a-link.ts")).A2aLink(...link),
-  convert: async (conversion) => (await import("./converters/convert.ts")).convert(conversion),
+  convert: async (conversion) => (await import("../documents/convert.ts")).convert(conversion),
   shell: async (...command) =>
-    (await import("./shell/simulated-shell.ts")).simulatedShell(...command),
+    (await import("../shell/simulated-shell.ts")).simulatedShell(...command),
 };

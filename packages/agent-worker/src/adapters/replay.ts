@@ -3,9 +3,9 @@ import type { TeamDefinition } from "../authoring/define.ts";
 import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import type { ReplaySetup } from "../replay/allowance.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
-import { ProjectLoader } from "./loading/project-loader.ts";
+import { ProjectLoader } from "../process/loading/project-loader.ts";
 import { TeamModels } from "./models/team-models.ts";
-import { loadTeam } from "./threads/load-team.ts";
+import { loadTeam } from "../process/threads/load-team.ts";
 
 export { Allowance, modelsIn } from "../replay/allowance.ts";
 export { type ScoreChange, scoreChanges, withScores } from "../replay/replay-scores.ts";

@@ -16,7 +16,7 @@ import {
   pause,
   untilAnswered,
 } from "@triad/protocol";
-import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
+import type { CoordinatorDirectory } from "../process/cluster/coordinator-directory.ts";
 import type { CallEnd, CallParty, Clock, ModelTurns } from "../ports.ts";
 
 const MINUTE_MS = 60_000;

@@ -23,7 +23,7 @@ import pino from "pino";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { manifestOf } from "../authoring/manifest.ts";
 import { createOutcomeCommand } from "../effects/step-command.ts";
-import { createStepSettler } from "../pool/step-settler.ts";
+import { createStepSettler } from "../process/pool/step-settler.ts";
 import type { EffectRecorder, StepOutcome, StepSink } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";

@@ -10,7 +10,7 @@ import {
   limits,
 } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
-import { AgentPool } from "../../src/pool/agent-pool.ts";
+import { AgentPool } from "../../src/process/pool/agent-pool.ts";
 import type { EffectCommand, StepOutcome, Threads, WorkerMetrics } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";

@@ -11,9 +11,9 @@ import {
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { bodySource } from "../../src/cluster/body-source.ts";
-import { NatsBodyUploader } from "../../src/cluster/body-uploader.ts";
-import { CoordinatorDirectory } from "../../src/cluster/coordinator-directory.ts";
+import { bodySource } from "../../src/process/cluster/body-source.ts";
+import { NatsBodyUploader } from "../../src/process/cluster/body-uploader.ts";
+import { CoordinatorDirectory } from "../../src/process/cluster/coordinator-directory.ts";
 import { sha256 } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";

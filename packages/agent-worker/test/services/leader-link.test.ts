@@ -15,9 +15,9 @@ import {
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { CoordinatorDirectory, discoverCluster } from "../../src/cluster/coordinator-directory.ts";
-import { LeaderLink } from "../../src/cluster/leader-link.ts";
-import { transcriptSource } from "../../src/cluster/transcript-source.ts";
+import { CoordinatorDirectory, discoverCluster } from "../../src/process/cluster/coordinator-directory.ts";
+import { LeaderLink } from "../../src/process/cluster/leader-link.ts";
+import { transcriptSource } from "../../src/process/cluster/transcript-source.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";
 

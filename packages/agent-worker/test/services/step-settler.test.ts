@@ -5,9 +5,9 @@
 import { type BodyRef, type Command, type CommandResult, limits } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import type { BodyUploader } from "../../src/cluster/body-uploader.ts";
+import type { BodyUploader } from "../../src/process/cluster/body-uploader.ts";
 import { createOutcomeCommand } from "../../src/effects/step-command.ts";
-import { createStepSettler } from "../../src/pool/step-settler.ts";
+import { createStepSettler } from "../../src/process/pool/step-settler.ts";
 import type { WorkerMetrics } from "../../src/ports.ts";
 import { dispatchOf } from "../support/make.ts";
 import { settle } from "../support/manual-clock.ts";

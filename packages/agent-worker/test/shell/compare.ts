@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { runCommand } from "../../src/adapters/shell/run-command.ts";
+import { runCommand } from "../../src/shell/run-command.ts";
 
 const FILES: Readonly<Record<string, string | Buffer>> = {
   "sales.csv": "id,name,region,sum\n1,Müller,North,12.50\n2,Brown,South,7.25\n3,Zoë,North,100.10\n",

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { escapeBytes, restoreBytes } from "../../src/adapters/shell/escaped-bytes.ts";
+import { escapeBytes, restoreBytes } from "../../src/shell/escaped-bytes.ts";
 
 test("commands do what bash did or are refused, and load only the files that they read", async () => {
   // In a process of its own, because just-bash replaces globals while it runs.

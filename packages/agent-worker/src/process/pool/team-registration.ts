@@ -7,9 +7,9 @@ import {
   type RegisterTeam,
   type TeamManifest,
 } from "@triad/protocol";
-import { partsOf } from "../authoring/manifest-parts.ts";
-import { COMMAND_BYTES } from "../effects/step-command.ts";
-import type { Proposer } from "../ports.ts";
+import { partsOf } from "../../authoring/manifest-parts.ts";
+import { COMMAND_BYTES } from "../../effects/step-command.ts";
+import type { Proposer } from "../../ports.ts";
 
 const bytesOf = (manifest: TeamManifest): number =>
   encodeCanonical(manifest as unknown as Canonical).length;

@@ -21,7 +21,7 @@ import {
   untilAnswered,
 } from "@triad/protocol";
 import type { Logger } from "pino";
-import type { Clock, Proposer } from "../ports.ts";
+import type { Clock, Proposer } from "../../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 /** A batch that has no answer after this time is logged. */

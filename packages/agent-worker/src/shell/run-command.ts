@@ -3,7 +3,7 @@
  * refused: then it fails, and none of its changes is kept.
  */
 import { Bash, type BashOptions, type ExecResult } from "just-bash";
-import { HOME, outputOf, type ShellEnd, type ShellOrder } from "../../workspace/shell.ts";
+import { HOME, outputOf, type ShellEnd, type ShellOrder } from "../workspace/shell.ts";
 import { showEscapes } from "./escaped-bytes.ts";
 import { createScriptPlugin } from "./script-plugin.ts";
 import { ShellFiles } from "./shell-files.ts";

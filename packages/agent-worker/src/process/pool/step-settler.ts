@@ -15,10 +15,10 @@ import {
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { BodyUploader } from "../cluster/body-uploader.ts";
-import { truncateToBytes } from "../effects/effect-input.ts";
-import { BEGINNING_BYTES_MAX } from "../effects/effect-outcome.ts";
-import { COMMAND_BYTES, type SizedCommand } from "../effects/step-command.ts";
-import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../ports.ts";
+import { truncateToBytes } from "../../effects/effect-input.ts";
+import { BEGINNING_BYTES_MAX } from "../../effects/effect-outcome.ts";
+import { COMMAND_BYTES, type SizedCommand } from "../../effects/step-command.ts";
+import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../../ports.ts";
 
 export interface StepSettlerOptions {
   readonly bus: Pick<Bus, "publish">;

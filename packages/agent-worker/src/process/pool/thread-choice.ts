@@ -4,7 +4,7 @@
  * servers are there.
  * Otherwise the thread with the fewest running steps is chosen.
  */
-import type { Threads } from "../ports.ts";
+import type { Threads } from "../../ports.ts";
 
 /** How many actors' threads are remembered. */
 const ACTORS_KEPT = 16_384;

@@ -14,7 +14,7 @@ import {
   TriadError,
   untilAnswered,
 } from "@triad/protocol";
-import type { Bus, Clock } from "../ports.ts";
+import type { Bus, Clock } from "../../ports.ts";
 
 /**
  * How long to collect answers. The first search takes longer, because it must find every cluster on

@@ -7,7 +7,7 @@ import {
   limits,
   SHOWN_LENGTH_MAX,
 } from "@triad/protocol";
-import type { LiveChannel } from "../ports.ts";
+import type { LiveChannel } from "../../ports.ts";
 import { splitDelta } from "./delta-pieces.ts";
 
 /**

@@ -11,7 +11,7 @@ import {
   TriadError,
   untilAnswered,
 } from "@triad/protocol";
-import type { Bus, Clock, TranscriptReader } from "../ports.ts";
+import type { Bus, Clock, TranscriptReader } from "../../ports.ts";
 import { bodySource } from "./body-source.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 

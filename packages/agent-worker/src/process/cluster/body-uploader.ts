@@ -10,8 +10,8 @@
  */
 import { type BodyRef, limits, pause, splitBody, untilAnswered } from "@triad/protocol";
 import type { Logger } from "pino";
-import type { Bus, Clock } from "../ports.ts";
-import { sha256 } from "../sha256.ts";
+import type { Bus, Clock } from "../../ports.ts";
+import { sha256 } from "../../sha256.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 /** Stores texts outside the log. */

@@ -19,8 +19,8 @@ import {
   limits,
   type ViewReport,
 } from "@triad/protocol";
-import type { ActorInput, ActorOutput } from "../core/index.ts";
-import { createDeathCommand, createOutcomeCommand } from "../effects/step-command.ts";
+import type { ActorInput, ActorOutput } from "../../core/index.ts";
+import { createDeathCommand, createOutcomeCommand } from "../../effects/step-command.ts";
 import type {
   Clock,
   EffectCommand,
@@ -33,7 +33,7 @@ import type {
   Threads,
   ToolRun,
   WorkerMetrics,
-} from "../ports.ts";
+} from "../../ports.ts";
 import { Actors } from "./actors.ts";
 import { splitDelta } from "./delta-pieces.ts";
 import { EndedFences } from "./ended-fences.ts";

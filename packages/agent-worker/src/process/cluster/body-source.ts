@@ -3,8 +3,8 @@
  * chunk, and the whole against its reference.
  */
 import { joinBody, limits, type StoredBody, TriadError, untilAnswered } from "@triad/protocol";
-import type { Bus, Clock } from "../ports.ts";
-import { sha256 } from "../sha256.ts";
+import type { Bus, Clock } from "../../ports.ts";
+import { sha256 } from "../../sha256.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 /** A coordinator that lacks a chunk asks the others before it answers. */

@@ -1,6 +1,6 @@
 /** Makes pictures that every provider takes: upright, PNG or JPEG, and not too large. */
 import type { Sharp } from "sharp";
-import { CONVERSION, type Converted, isHeic, type Picture } from "../../files/conversion.ts";
+import { CONVERSION, type Converted, isHeic, type Picture } from "../files/conversion.ts";
 import { Unreadable } from "./unreadable.ts";
 
 const { sideMax, picturesMax } = CONVERSION;

@@ -3,7 +3,7 @@ import { on } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
 import yauzl, { type Entry, type Options, type ZipFile } from "yauzl";
-import { CONVERSION, MIB } from "../../../files/conversion.ts";
+import { CONVERSION, MIB } from "../../files/conversion.ts";
 import { Unreadable } from "../unreadable.ts";
 
 /**

@@ -5,7 +5,7 @@
 import { hash, randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import { type FileContent, type FsStat, InMemoryFs } from "just-bash";
-import { HOME, type ShellEnd, type ShellFile, type ShellOrder } from "../../workspace/shell.ts";
+import { HOME, type ShellEnd, type ShellFile, type ShellOrder } from "../workspace/shell.ts";
 import { ESCAPED_MARK, escapeBytes, restoreBytes, toBuffer } from "./escaped-bytes.ts";
 import { PYTHON_FILE_BYTES_MAX, TOO_LARGE_FOR_PYTHON } from "./python-main.ts";
 import { toolRuns } from "./tool-run.ts";

@@ -7,7 +7,7 @@ import {
   type ActorState,
   IDLE_ACTOR,
   stepActor,
-} from "../core/index.ts";
+} from "../../core/index.ts";
 
 interface Actor {
   state: ActorState;

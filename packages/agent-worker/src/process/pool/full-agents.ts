@@ -3,7 +3,7 @@
  * model.
  */
 import { effectKind, limits, type TeamManifest } from "@triad/protocol";
-import type { EffectCommand } from "../ports.ts";
+import type { EffectCommand } from "../../ports.ts";
 import type { HeldStep } from "./held-step.ts";
 
 const PLACES = limits.CONCURRENCY_DEFAULT;

@@ -1,6 +1,6 @@
 /** Fences of steps that ended lately. A second dispatch of such a step may still arrive. */
 import { limits } from "@triad/protocol";
-import type { Clock } from "../ports.ts";
+import type { Clock } from "../../ports.ts";
 
 /**
  * V8 finds the oldest key of a map only by passing over all deleted ones, so that is not done for
