@@ -2,9 +2,9 @@
  * Generates the reference of the settings that have a flag, an environment variable and a name in
  * the configuration file.
  */
-import type { Setting } from "../../packages/cli/src/configuration.ts";
+import type { Setting } from "../../packages/cli/src/settings/configuration.ts";
 import { buildProgram } from "../../packages/cli/src/program.ts";
-import * as settings from "../../packages/cli/src/settings.ts";
+import * as settings from "../../packages/cli/src/settings/settings.ts";
 import { code, table } from "./markdown.ts";
 
 export function settingsReference(): string {

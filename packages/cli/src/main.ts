@@ -5,7 +5,7 @@
  */
 import { enableCompileCache } from "node:module";
 import { compileCacheFolder } from "./compile-cache.ts";
-import { watchReaders } from "./readers.ts";
+import { watchReaders } from "./terminal/readers.ts";
 
 const folder = process.env.NODE_COMPILE_CACHE === undefined ? compileCacheFolder() : undefined;
 if (folder !== undefined) {

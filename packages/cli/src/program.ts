@@ -4,16 +4,16 @@
  */
 import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
-import { addAccessCommands } from "./access-commands.ts";
+import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
-import { EXIT, errorLine, exitCodeOf } from "./exit-code.ts";
-import { addExamples } from "./help-examples.ts";
-import { nameClusterInHints } from "./hints.ts";
-import { note } from "./output.ts";
-import { addReportCommands } from "./report-commands.ts";
-import { addSignalCommands } from "./signal-commands.ts";
-import { addScheduleCommands, addTaskCommands, withLabels } from "./task-commands.ts";
-import { collect, LOG_LEVELS } from "./values.ts";
+import { EXIT, errorLine, exitCodeOf } from "./terminal/exit-code.ts";
+import { addExamples } from "./definitions/help-examples.ts";
+import { nameClusterInHints } from "./terminal/hints.ts";
+import { note } from "./terminal/output.ts";
+import { addReportCommands } from "./definitions/report-commands.ts";
+import { addSignalCommands } from "./definitions/signal-commands.ts";
+import { addScheduleCommands, addTaskCommands, withLabels } from "./definitions/task-commands.ts";
+import { collect, LOG_LEVELS } from "./settings/values.ts";
 import { packageVersion } from "./version.ts";
 
 /** Runs `triad` with these arguments and returns its exit code. Never throws and never exits. */
@@ -181,7 +181,7 @@ function addEnvFileOptions(program: Command): void {
       .hook("preAction", async () => {
         const { envFile } = command.opts<{ envFile?: readonly string[] }>();
         if (envFile !== undefined)
-          (await import("./env-file.ts")).loadNamedEnvFiles(envFile, process.env);
+          (await import("./settings/env-file.ts")).loadNamedEnvFiles(envFile, process.env);
       });
 }
 

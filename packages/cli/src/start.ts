@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import type { SubmitOptions, SubmitRequest, Task, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import type { OneProcess, OneProcessOptions } from "./cluster/one-process.ts";
-import { type Parsed, parseAgeMs, parseOrigins, parseToken } from "./values.ts";
+import { type Parsed, parseAgeMs, parseOrigins, parseToken } from "./settings/values.ts";
 
 const LOG_LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"] as const;
 
@@ -219,10 +219,10 @@ type ServerOptions = Pick<
 async function readServerOptions(options: StartOptions): Promise<ServerOptions> {
   const [settings, { resolveSettings }, { readCoordinatorSettings }, { signInOptions }] =
     await Promise.all([
-      import("./settings.ts"),
-      import("./configuration.ts"),
-      import("./coordinator-settings.ts"),
-      import("./sign-in-settings.ts"),
+      import("./settings/settings.ts"),
+      import("./settings/configuration.ts"),
+      import("./settings/coordinator-settings.ts"),
+      import("./settings/sign-in-settings.ts"),
     ]);
   const { host = "127.0.0.1", token, drain, queueWait, workerPort, holdLevel = false } = options;
   checkText("host", host, settings.host.parse);

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { readJson } from "./durable-file.ts";
+import { readJson } from "./files/durable-file.ts";
 
 export function packageVersion(): string {
   const manifest = readJson(join(import.meta.dirname, "..", "package.json"));

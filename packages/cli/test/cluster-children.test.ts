@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { coordinatorChildren, workerChild } from "../src/cluster/cluster-children.ts";
 import { ClusterFiles, mintIdentity } from "../src/cluster/cluster-files.ts";
 import type { ClusterPlan } from "../src/cluster/plan.ts";
-import { resolveSettings } from "../src/configuration.ts";
-import { keyTtl, nats, portOf, retention, THREADS_MAX, threads } from "../src/settings.ts";
+import { resolveSettings } from "../src/settings/configuration.ts";
+import { keyTtl, nats, portOf, retention, THREADS_MAX, threads } from "../src/settings/settings.ts";
 
 const files = new ClusterFiles(join(tmpdir(), "triad that is never made"));
 const DAY_MS = 86_400_000;

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { EXAMPLES } from "../src/help-examples.ts";
+import { EXAMPLES } from "../src/definitions/help-examples.ts";
 import { buildProgram, runCli } from "../src/program.ts";
 import { type Ran, runTriad } from "./run-triad.ts";
 

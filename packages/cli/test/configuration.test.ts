@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadError } from "@triad/protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { apiToken, readConfigFile, resolveSettings } from "../src/configuration.ts";
-import { coordinators, host, isLoopback, threads, workers } from "../src/settings.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../src/settings/configuration.ts";
+import { coordinators, host, isLoopback, threads, workers } from "../src/settings/settings.ts";
 
 const table = { coordinators, workers, threads, host };
 

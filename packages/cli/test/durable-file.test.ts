@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeWhole } from "../src/durable-file.ts";
+import { writeWhole } from "../src/files/durable-file.ts";
 
 const MODULE = join(import.meta.dirname, "..", "src", "durable-file.ts");
 

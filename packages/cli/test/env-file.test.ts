@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { unheldLevel } from "../src/commands/dev.ts";
-import { loadEnvFile, unreadEnvFile } from "../src/env-file.ts";
+import { loadEnvFile, unreadEnvFile } from "../src/settings/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
 const file = join(folder, ".env");

@@ -21,7 +21,7 @@ import { testConversation } from "triad/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { runInit } from "../src/commands/init.ts";
-import { EXIT, errorLine, exitCodeOf } from "../src/exit-code.ts";
+import { EXIT, errorLine, exitCodeOf } from "../src/terminal/exit-code.ts";
 import { packageManagerOf } from "../src/init/package-manager.ts";
 import { originOf } from "../src/init/packages-origin.ts";
 import { packageName, publishedPackage } from "../src/init/project-files.ts";

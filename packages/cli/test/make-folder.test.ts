@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { makeDataFolder, makeFolder } from "../src/make-folder.ts";
+import { makeDataFolder, makeFolder } from "../src/files/make-folder.ts";
 
 let folder = "";
 beforeEach(() => {

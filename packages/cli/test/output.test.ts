@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { TriadError } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { errorLine, exitCodeOf } from "../src/exit-code.ts";
-import { clip, table } from "../src/output.ts";
+import { errorLine, exitCodeOf } from "../src/terminal/exit-code.ts";
+import { clip, table } from "../src/terminal/output.ts";
 
 describe("the output of commands", () => {
   it("aligns text to the left and numbers to the right, also in coloured cells", () => {

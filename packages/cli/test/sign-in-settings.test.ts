@@ -1,6 +1,6 @@
 /** The settings for signing in are complete and safe, or the command refuses them. */
 import { expect, it } from "vitest";
-import { signInOptions } from "../src/sign-in-settings.ts";
+import { signInOptions } from "../src/settings/sign-in-settings.ts";
 
 const ENV = { TRIAD_OIDC_ISSUER: "https://login.example.com/", TRIAD_OIDC_CLIENT_ID: "triad" };
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { SourceWatch } from "../src/source-watch.ts";
+import { SourceWatch } from "../src/files/source-watch.ts";
 import { eventually } from "./eventually.ts";
 
 let folder = "";

@@ -11,7 +11,7 @@ import { parseMetrics } from "@triad/client/metrics";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { metricsText } from "../../client/test/metrics-text.ts";
-import { plain, widthOf } from "../src/terminal-text.ts";
+import { plain, widthOf } from "../src/terminal/terminal-text.ts";
 import { afterKey, type Key, keysOf } from "../src/top/keys.ts";
 import type { Look } from "../src/top/look.ts";
 import { type TopModel, topModel } from "../src/top/model.ts";

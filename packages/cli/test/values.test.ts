@@ -7,7 +7,7 @@ import {
   parseNatsUrl,
   parseRequirement,
   parseWhole,
-} from "../src/values.ts";
+} from "../src/settings/values.ts";
 
 const readOf = <T>(parsed: { ok: true; value: T } | { ok: false; problem: string }): T | string =>
   parsed.ok ? parsed.value : parsed.problem;

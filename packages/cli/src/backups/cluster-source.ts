@@ -1,8 +1,8 @@
 /** What a backup asks of a running cluster. */
 import type { FileSource } from "@triad/coordinator/backup";
 import { errorFromBody, messageOf, TriadError } from "@triad/protocol/words";
-import { apiToken } from "../configuration.ts";
-import { note } from "../output.ts";
+import { apiToken } from "../settings/configuration.ts";
+import { note } from "../terminal/output.ts";
 
 /** A pause lasts four times as long, so an election does not end it. */
 const PAUSE_AGAIN_MS = 30_000;

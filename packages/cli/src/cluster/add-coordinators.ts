@@ -3,7 +3,7 @@
  * join one after another, and each copies the whole state.
  */
 import { type ClusterMembersView, TriadClient } from "@triad/client";
-import type { Say } from "../progress.ts";
+import type { Say } from "../terminal/progress.ts";
 import { ManagedMembers } from "./change-members.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import type { ClusterPlan } from "./plan.ts";

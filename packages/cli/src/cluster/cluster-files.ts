@@ -12,7 +12,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isToken, mintId, NATS_ROLES, TriadError } from "@triad/protocol/words";
-import { readJson, writeWhole } from "../durable-file.ts";
+import { readJson, writeWhole } from "../files/durable-file.ts";
 import { type NatsPasswords, natsConfig, natsUrlOf } from "../nats/nats-access.ts";
 
 const OWNER_ONLY = 0o600;

@@ -10,7 +10,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterMembersView, ClusterMemberView } from "@triad/client";
-import { readJson } from "../durable-file.ts";
+import { readJson } from "../files/durable-file.ts";
 import type { Supervisor } from "../supervisor/supervisor.ts";
 import { coordinatorChild } from "./cluster-children.ts";
 import type { ClusterFiles, ClusterIdentity, CoordinatorIdentity } from "./cluster-files.ts";

@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { readJson } from "../durable-file.ts";
-import { makeFolder } from "../make-folder.ts";
+import { readJson } from "../files/durable-file.ts";
+import { makeFolder } from "../files/make-folder.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 
 export interface Joiner {

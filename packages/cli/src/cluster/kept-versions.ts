@@ -6,7 +6,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { TeamCode } from "@triad/agent-worker/team-file";
-import { readJson, writeWhole } from "../durable-file.ts";
+import { readJson, writeWhole } from "../files/durable-file.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 
 export interface KeptVersion {

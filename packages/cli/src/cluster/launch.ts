@@ -12,7 +12,7 @@ import { closeSync } from "node:fs";
 import type { ClusterView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { ENTRY_FILE } from "../compile-cache.ts";
-import type { Say } from "../progress.ts";
+import type { Say } from "../terminal/progress.ts";
 import { lastWords, openLog } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";

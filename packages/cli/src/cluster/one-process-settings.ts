@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { apiToken, type Layers, resolveSettings } from "../configuration.ts";
-import { readCoordinatorSettings } from "../coordinator-settings.ts";
-import { httpOrigins } from "../http-origins.ts";
+import { apiToken, type Layers, resolveSettings } from "../settings/configuration.ts";
+import { readCoordinatorSettings } from "../settings/coordinator-settings.ts";
+import { httpOrigins } from "../settings/http-origins.ts";
 import {
   dataDir,
   defaultTeamFile,
@@ -16,8 +16,8 @@ import {
   retention,
   team,
   threads,
-} from "../settings.ts";
-import { signInOptions } from "../sign-in-settings.ts";
+} from "../settings/settings.ts";
+import { signInOptions } from "../settings/sign-in-settings.ts";
 import { ClusterFiles } from "./cluster-files.ts";
 import type { OneProcessOptions } from "./one-process.ts";
 

@@ -4,7 +4,7 @@
  * because it may hold the credentials of an external nats-server.
  */
 import { DEFAULT_POOL, type NatsRole, TriadError } from "@triad/protocol/words";
-import { readJson, writeWhole } from "../durable-file.ts";
+import { readJson, writeWhole } from "../files/durable-file.ts";
 import { type NatsPasswords, natsUrlOf } from "../nats/nats-access.ts";
 import type { ClusterFiles, ClusterIdentity } from "./cluster-files.ts";
 

@@ -4,7 +4,7 @@
  */
 import { text } from "node:stream/consumers";
 import type { ClusterMembersView, ClusterView } from "@triad/client";
-import { lightGet } from "../light-get.ts";
+import { lightGet } from "../connection/light-get.ts";
 
 /** A coordinator that does not answer within this time counts as not up. The caller asks again. */
 const LOOK_MS = 2_000;

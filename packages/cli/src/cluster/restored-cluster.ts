@@ -11,8 +11,8 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } fro
 import { join } from "node:path";
 import type { BackupContents } from "@triad/coordinator/backup";
 import { TriadError } from "@triad/protocol/words";
-import { syncFolder } from "../durable-file.ts";
-import { makeFolder } from "../make-folder.ts";
+import { syncFolder } from "../files/durable-file.ts";
+import { makeFolder } from "../files/make-folder.ts";
 import { type ClusterFiles, type ClusterIdentity, mintIdentity } from "./cluster-files.ts";
 import { takeUpLock } from "./up-lock.ts";
 

@@ -1,7 +1,7 @@
 /** Allows only one `up`, `dev` or `startTriad` at a time in a data directory. */
 import { dirname } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { makeDataFolder } from "../make-folder.ts";
+import { makeDataFolder } from "../files/make-folder.ts";
 import { takeProcessLock } from "../processes/process-lock.ts";
 
 /** Takes the lock; disposing the returned value releases it. */

@@ -1,7 +1,7 @@
 /** `triad agents`: lists every agent with its triple, one line per skill. */
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, table } from "../terminal/output.ts";
 
 export async function runAgents(
   flags: ClusterFlags & { readonly json?: boolean },

@@ -12,8 +12,8 @@ import { finished } from "node:stream/promises";
 import { pathToFileURL } from "node:url";
 import type { TeamDefinition } from "@triad/agent-worker";
 import { isErrorCode, messageOf, TriadError, withoutLogins } from "@triad/protocol/words";
-import { EXIT } from "../exit-code.ts";
-import { note } from "../output.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { note } from "../terminal/output.ts";
 
 /** Prefix of the lines that `up` shows without stopping, because the rest of the team may work. */
 export const TEAM_WARNING = "warning: ";

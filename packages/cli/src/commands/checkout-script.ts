@@ -7,8 +7,8 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { checkoutRoot } from "../checkout.ts";
-import { EXIT } from "../exit-code.ts";
+import { checkoutRoot } from "../files/checkout.ts";
+import { EXIT } from "../terminal/exit-code.ts";
 
 const SCRIPTS = { bench: "bench/main.ts", experiment: "research/experiments/main.ts" } as const;
 export type CheckoutScript = keyof typeof SCRIPTS;

@@ -7,8 +7,8 @@ import { bashScript } from "../completion/bash.ts";
 import { type CommandNode, commandTree } from "../completion/command-tree.ts";
 import { fishScript } from "../completion/fish.ts";
 import { zshScript } from "../completion/zsh.ts";
-import { EXIT } from "../exit-code.ts";
-import { data } from "../output.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data } from "../terminal/output.ts";
 
 const SCRIPTS: Readonly<Record<string, (nodes: readonly CommandNode[]) => string>> = {
   bash: bashScript,

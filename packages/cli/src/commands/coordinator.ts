@@ -8,11 +8,11 @@ import { messageOf, TriadError } from "@triad/protocol/words";
 import { isSupervised } from "../cluster/cluster-children.ts";
 import { ClusterFiles, readIdentityFile } from "../cluster/cluster-files.ts";
 import { readCoordinatorFolder } from "../cluster/coordinator-folder.ts";
-import { apiToken, readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
-import { readCoordinatorSettings } from "../coordinator-settings.ts";
-import { withFinalExit } from "../exit-code.ts";
-import { httpOrigins } from "../http-origins.ts";
-import { makeFolder } from "../make-folder.ts";
+import { apiToken, readConfigFile, resolveSettings, type Setting } from "../settings/configuration.ts";
+import { readCoordinatorSettings } from "../settings/coordinator-settings.ts";
+import { withFinalExit } from "../terminal/exit-code.ts";
+import { httpOrigins } from "../settings/http-origins.ts";
+import { makeFolder } from "../files/make-folder.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import {
   holdLevel,
@@ -25,9 +25,9 @@ import {
   parseSwitch,
   portOf,
   retention,
-} from "../settings.ts";
-import { signInOptions } from "../sign-in-settings.ts";
-import { parsePath, parseWhole } from "../values.ts";
+} from "../settings/settings.ts";
+import { signInOptions } from "../settings/sign-in-settings.ts";
+import { parsePath, parseWhole } from "../settings/values.ts";
 
 export interface CoordinatorFlags {
   readonly id: string;

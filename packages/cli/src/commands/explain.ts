@@ -3,9 +3,9 @@
  */
 
 import { reasonInWords } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, table } from "../terminal/output.ts";
 import { requirementsOf } from "./requirements.ts";
 
 /** Names of the score's parts, as the dashboard shows them. */

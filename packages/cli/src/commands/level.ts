@@ -1,7 +1,7 @@
 /** `triad level`: shows the cluster's feature level, and raises it if an operator holds it back. */
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, table } from "../terminal/output.ts";
 
 type LevelFlags = ClusterFlags & { readonly json?: boolean };
 

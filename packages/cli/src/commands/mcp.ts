@@ -7,10 +7,10 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { SseParser } from "@triad/client/sse-parser";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { apiToken } from "../configuration.ts";
-import { type ClusterFlags, clusterUrls } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { jsonLine, note } from "../output.ts";
+import { apiToken } from "../settings/configuration.ts";
+import { type ClusterFlags, clusterUrls } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { jsonLine, note } from "../terminal/output.ts";
 
 interface Message {
   readonly jsonrpc?: unknown;

@@ -13,9 +13,9 @@ import {
   spaceOf,
   TriadError,
 } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, jsonLine, note } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, jsonLine, note } from "../terminal/output.ts";
 import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../tasks/open-tasks.ts";
 import { eachTask } from "./tasks-list.ts";
 

@@ -12,11 +12,11 @@ import {
   type UsageReport,
   whole,
 } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { hint } from "../hints.ts";
-import { data, json, note, styled, table } from "../output.ts";
-import { parseWhole } from "../values.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { hint } from "../terminal/hints.ts";
+import { data, json, note, styled, table } from "../terminal/output.ts";
+import { parseWhole } from "../settings/values.ts";
 
 interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
   readonly json?: boolean;

@@ -1,6 +1,6 @@
 /** Turns repeated `--require skill=weight` flags into a task's requirements. */
 import { TriadError } from "@triad/protocol/words";
-import { parseRequirement } from "../values.ts";
+import { parseRequirement } from "../settings/values.ts";
 
 export function requirementsOf(
   words: readonly string[] | undefined,

@@ -8,11 +8,11 @@ import { messageOf, TriadError } from "@triad/protocol/words";
 import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { assertEmpty, restoreCluster } from "../cluster/restored-cluster.ts";
-import { readConfigFile, resolveSettings } from "../configuration.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, note } from "../output.ts";
-import { withProgress } from "../progress.ts";
-import { coordinators, dataDir } from "../settings.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, note } from "../terminal/output.ts";
+import { withProgress } from "../terminal/progress.ts";
+import { coordinators, dataDir } from "../settings/settings.ts";
 import { megabytes, pathOf, progressOf } from "./backup.ts";
 
 export interface RestoreFlags {

@@ -7,9 +7,9 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { TriadClient } from "@triad/client";
 import { messageOf, TriadError, withoutEchoes } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { json, note, shown } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { json, note, shown } from "../terminal/output.ts";
 import { watchAwaitedPeople } from "../run/awaited-people.ts";
 import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX, readBatch } from "../run/batch-file.ts";
 import { type BatchProgress, batchProgress, doneOf } from "../run/batch-progress.ts";
@@ -18,7 +18,7 @@ import { runOnStdout } from "../run/earlier-run.ts";
 import { openResults, type Results, resultsOnStdout } from "../run/result-file.ts";
 import { isTable } from "../run/result-table.ts";
 import { numberedAsBegun } from "../run/run-record.ts";
-import { parseWhole } from "../values.ts";
+import { parseWhole } from "../settings/values.ts";
 
 /** Each line in progress holds a request open at the cluster. */
 const CONCURRENCY_MAX = 1_024;

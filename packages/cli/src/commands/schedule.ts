@@ -8,9 +8,9 @@ import {
   TriadError,
   type WhenBusy,
 } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, table } from "../terminal/output.ts";
 import { requirementsOf } from "./requirements.ts";
 
 type Flags = ClusterFlags & { readonly json?: boolean };

@@ -1,8 +1,8 @@
 /** `triad signals send`, `show` and `delete`. */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, table } from "../terminal/output.ts";
 import { describeSignalWait } from "../tasks/standstill.ts";
 
 interface SignalFlags extends ClusterFlags {

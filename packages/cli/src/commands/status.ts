@@ -10,10 +10,10 @@ import {
 } from "@triad/protocol/words";
 import { withLogs } from "../cluster/known-logs.ts";
 import { describeUnusedPools } from "../cluster/unused-pools.ts";
-import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
+import { type ClusterFlags, connectCluster, dataFiles } from "../connection/connect.ts";
 import { sizeText } from "../doctor/finding.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json, note, type Style, shown, styled, table } from "../output.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, note, type Style, shown, styled, table } from "../terminal/output.ts";
 import { showVersions } from "./versions.ts";
 
 const STYLES: Readonly<Record<HealthState, Style>> = { ok: "green", warn: "yellow", bad: "red" };

@@ -10,7 +10,7 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol/words";
-import { type Parsed, parseShare, parseWhole } from "../values.ts";
+import { type Parsed, parseShare, parseWhole } from "../settings/values.ts";
 import { requirementsOf } from "./requirements.ts";
 
 export interface StrategyFlags {

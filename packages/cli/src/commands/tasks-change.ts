@@ -12,11 +12,11 @@ import {
   whole,
   withoutCalled,
 } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT, errorLine, exitCodeOf } from "../exit-code.ts";
-import { data, json, note } from "../output.ts";
-import { withProgress } from "../progress.ts";
-import { parseWhole } from "../values.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
+import { data, json, note } from "../terminal/output.ts";
+import { withProgress } from "../terminal/progress.ts";
+import { parseWhole } from "../settings/values.ts";
 import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
 
 /**

@@ -3,10 +3,10 @@
  * step continues.
  */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { data, json } from "../output.ts";
-import { parseWhole } from "../values.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json } from "../terminal/output.ts";
+import { parseWhole } from "../settings/values.ts";
 
 export interface ResolveFlags extends ClusterFlags {
   readonly json?: boolean;

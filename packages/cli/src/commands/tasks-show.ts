@@ -13,10 +13,10 @@ import {
   stepNumbers,
   TriadError,
 } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { hint } from "../hints.ts";
-import { data, json, styled, table, windowColumns } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { hint } from "../terminal/hints.ts";
+import { data, json, styled, table, windowColumns } from "../terminal/output.ts";
 import { questionLines, questionsOf, standstillOf } from "../tasks/standstill.ts";
 import { memberLines, type ShownStep, stepLines, usageLine } from "../tasks/step-lines.ts";
 import { fileWords } from "./files.ts";

@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { globSync } from "node:fs";
 import { TriadError } from "@triad/protocol/words";
-import { EXIT } from "../exit-code.ts";
+import { EXIT } from "../terminal/exit-code.ts";
 
 const TESTS = "**/*.test.{ts,mts,cts,js,mjs,cjs}";
 const LOADER = import.meta.url.replace(/commands\/test(?=\.[jt]s$)/, "register-loader");

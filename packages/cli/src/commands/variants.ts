@@ -4,10 +4,10 @@
  */
 import type { AgentVariantsView, VariantView } from "@triad/client";
 import { duration, intervalWords, RATING_SCORE, TriadError, usd } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connect.ts";
-import { EXIT } from "../exit-code.ts";
-import { hint } from "../hints.ts";
-import { data, json, note, styled, table } from "../output.ts";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { hint } from "../terminal/hints.ts";
+import { data, json, note, styled, table } from "../terminal/output.ts";
 import { showScores } from "./versions.ts";
 
 interface Flags extends ClusterFlags {

@@ -4,7 +4,7 @@
  */
 import type { VersionView } from "@triad/client";
 import { duration, intervalWords, number, usd } from "@triad/protocol/words";
-import { styled, table } from "../output.ts";
+import { styled, table } from "../terminal/output.ts";
 
 const NOTHING = "—";
 /** Workers of the first release report a whole digest as their version. */

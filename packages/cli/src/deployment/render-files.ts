@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join, relative } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { checkoutRoot } from "../checkout.ts";
+import { checkoutRoot } from "../files/checkout.ts";
 import { PACKAGE_FOLDER } from "../init/project-files.ts";
 import type { DeploymentPlan } from "./deployment-plan.ts";
 import { renderBuildStage, renderDockerignore, toImagePath } from "./image.ts";

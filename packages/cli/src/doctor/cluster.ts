@@ -5,7 +5,7 @@
 import type { ClusterView } from "@triad/client";
 import { type ClusterFault, clusterFaults, messageOf } from "@triad/protocol/words";
 import { describeUnusedPools } from "../cluster/unused-pools.ts";
-import { suggestDefaults } from "../defaults-hint.ts";
+import { suggestDefaults } from "../terminal/defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
 const LOOK_MS = 3_000;

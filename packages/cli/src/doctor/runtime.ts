@@ -1,7 +1,7 @@
 /** Checks that this Node is new enough and is the version that Triad was tested on. */
 import { dirname, join } from "node:path";
-import { checkoutRoot } from "../checkout.ts";
-import { readJson } from "../durable-file.ts";
+import { checkoutRoot } from "../files/checkout.ts";
+import { readJson } from "../files/durable-file.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
 export interface RuntimeFacts {

@@ -4,8 +4,8 @@
  * registry, because a stranger could register it.
  */
 import { basename, dirname, join, resolve } from "node:path";
-import { checkoutRoot } from "../checkout.ts";
-import { readJson } from "../durable-file.ts";
+import { checkoutRoot } from "../files/checkout.ts";
+import { readJson } from "../files/durable-file.ts";
 
 export type Origin =
   | { readonly kind: "registry" }

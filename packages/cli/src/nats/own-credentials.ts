@@ -7,8 +7,8 @@
  */
 import { type NatsRole, parseNatsAddress, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
-import { readConfigFile, resolveSettings } from "../configuration.ts";
-import { dataDir, isLoopback } from "../settings.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { dataDir, isLoopback } from "../settings/settings.ts";
 import { natsUrlOf } from "./nats-access.ts";
 
 /**

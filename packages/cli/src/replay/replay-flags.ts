@@ -3,7 +3,7 @@ import type { ReplayChanges } from "@triad/agent-worker/replay";
 import type { TaskFilter } from "@triad/client";
 import { isFactName, isId, type Json, TriadError } from "@triad/protocol/words";
 import { filterOf, type ListFlags } from "../commands/tasks-list.ts";
-import { parsePath, parseWhole } from "../values.ts";
+import { parsePath, parseWhole } from "../settings/values.ts";
 
 export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
   readonly last?: string;

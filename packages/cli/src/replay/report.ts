@@ -9,7 +9,7 @@ import {
   VERDICTS,
 } from "@triad/agent-worker/replay";
 import { intervalWords, plural, textOf, usd } from "@triad/protocol/words";
-import { clip, styled, table, windowColumns } from "../output.ts";
+import { clip, styled, table, windowColumns } from "../terminal/output.ts";
 
 export interface Report {
   readonly conversations: number;

@@ -11,7 +11,7 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncFolder } from "../durable-file.ts";
+import { syncFolder } from "../files/durable-file.ts";
 
 const CHUNK_BYTES: number = 1024 * 1024;
 const NEWLINE = 0x0a;

@@ -16,7 +16,7 @@ import {
   statSync,
 } from "node:fs";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { writeWhole } from "../durable-file.ts";
+import { writeWhole } from "../files/durable-file.ts";
 import { takeProcessLock } from "../processes/process-lock.ts";
 import type { Batch } from "./batch-file.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";

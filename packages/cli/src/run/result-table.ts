@@ -11,7 +11,7 @@
 import { open } from "node:fs/promises";
 import { END_STATUSES } from "@triad/protocol/words";
 import { stringify } from "csv-stringify/sync";
-import { writeWhole } from "../durable-file.ts";
+import { writeWhole } from "../files/durable-file.ts";
 import type { Batch } from "./batch-file.ts";
 import type { LineResult } from "./result.ts";
 import { readRows, refused, type TableForm } from "./result-rows.ts";

@@ -17,7 +17,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { TriadError } from "@triad/protocol/words";
-import { writeWhole } from "../durable-file.ts";
+import { writeWhole } from "../files/durable-file.ts";
 import type { Batch, BatchLine } from "./batch-file.ts";
 import { type Begun, begunLines } from "./begun-lines.ts";
 import { cutTornLine, LineAppender, readLines } from "./line-file.ts";

@@ -1,5 +1,5 @@
 /** Derives the cause of a process's end from its exit code or signal. Pure. */
-import { EXIT_FINAL } from "../exit-code.ts";
+import { EXIT_FINAL } from "../terminal/exit-code.ts";
 import type { Death } from "./child-spec.ts";
 
 /** Signals that the kernel or native code raises. Nobody sends these for a clean stop. */

@@ -13,7 +13,7 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { makeFolder } from "../make-folder.ts";
+import { makeFolder } from "../files/make-folder.ts";
 
 /** A process's logs take at most twice this on disk, plus what is written between two checks. */
 export const LOG_BYTES_MAX: number = 16 * 1024 * 1024;

@@ -3,7 +3,7 @@
  * supervisor writes it, as a whole, at every change. It is not synced: after a power cut, none of
  * its processes run anyway.
  */
-import { readJson, writeWhole } from "../durable-file.ts";
+import { readJson, writeWhole } from "../files/durable-file.ts";
 import type { ProcessIdentity } from "../processes/process-identity.ts";
 import type { ChildKind, Death } from "./child-spec.ts";
 

@@ -8,8 +8,8 @@ import { json, text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import type { TaskView } from "@triad/client";
 import { messageOf } from "@triad/protocol/words";
-import { lightGet } from "../light-get.ts";
-import { data, note, styled } from "../output.ts";
+import { lightGet } from "../connection/light-get.ts";
+import { data, note, styled } from "../terminal/output.ts";
 import { isUnderWay, type ShownTask, taskLines } from "./dev-lines.ts";
 
 /**

@@ -3,7 +3,7 @@
  */
 import type { TaskView } from "@triad/client";
 import { refusalWords, stepNumbers } from "@triad/protocol/words";
-import { clip, styled } from "../output.ts";
+import { clip, styled } from "../terminal/output.ts";
 import { describeSignalWait, questionLines } from "./standstill.ts";
 
 const COLUMNS = 80;

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
-import { note } from "../output.ts";
+import { note } from "../terminal/output.ts";
 import { questionsOf } from "./standstill.ts";
 
 const OPEN: readonly string[] = ["queued", "running", "waiting"];

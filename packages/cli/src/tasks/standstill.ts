@@ -8,7 +8,7 @@ import type {
   WaitingView,
 } from "@triad/client";
 import { describeOutage, questionWords, shellWord } from "@triad/protocol/words";
-import { hint } from "../hints.ts";
+import { hint } from "../terminal/hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */

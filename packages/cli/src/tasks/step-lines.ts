@@ -23,7 +23,7 @@ import {
   verdictWords,
   whole,
 } from "@triad/protocol/words";
-import { clip, styled, table } from "../output.ts";
+import { clip, styled, table } from "../terminal/output.ts";
 
 export type ShownStep = StepDetailView | OpenStepView;
 

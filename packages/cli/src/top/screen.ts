@@ -4,8 +4,8 @@
  * V1: a line is cut before it is styled, so that no escape sequence is broken.
  * V2: if rows don't fit, the screen says how many there are.
  */
-import type { Style } from "../output.ts";
-import { cut, widthOf } from "../terminal-text.ts";
+import type { Style } from "../terminal/output.ts";
+import { cut, widthOf } from "../terminal/terminal-text.ts";
 import type { TopModel } from "./model.ts";
 import { type Cell, type Sort, sorted, type TopTable, topTables } from "./tables.ts";
 

@@ -1,7 +1,7 @@
 /** Defines the tables of `top`: their columns, sort keys and formats. Pure. */
 import { sizeText } from "../doctor/finding.ts";
-import type { Style } from "../output.ts";
-import { plain } from "../terminal-text.ts";
+import type { Style } from "../terminal/output.ts";
+import { plain } from "../terminal/terminal-text.ts";
 import type { TopModel } from "./model.ts";
 
 export interface Cell {

@@ -4,7 +4,7 @@
  */
 import { ALL_WHEN_BUSY, LABELS } from "@triad/protocol/words";
 import { type Command, Option } from "commander";
-import { collect } from "./values.ts";
+import { collect } from "../settings/values.ts";
 
 type Done = (code: number) => void;
 /** Adds the options with which a command finds its cluster. */
@@ -65,7 +65,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--variant <name>", "only tasks in which an agent had this variant")
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) =>
-      done(await (await import("./commands/tasks-list.ts")).runTasksList(options)),
+      done(await (await import("../commands/tasks-list.ts")).runTasksList(options)),
     );
   client(
     tasks
@@ -73,7 +73,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
       .description("show a task: what its steps did, and what it waits for")
       .argument("<id>", "task id"),
   ).action(async (id: string, options) =>
-    done(await (await import("./commands/tasks-show.ts")).runTasksShow(id, options)),
+    done(await (await import("../commands/tasks-show.ts")).runTasksShow(id, options)),
   );
   addChanges(tasks, client, done);
   const conversations = program.command("conversations").description("list and show conversations");
@@ -96,7 +96,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     )
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) =>
-      done(await (await import("./commands/tasks-list.ts")).runConversationsList(options)),
+      done(await (await import("../commands/tasks-list.ts")).runConversationsList(options)),
     );
   client(
     conversations
@@ -108,7 +108,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--verify", "check the hash chain; exit with code 1 if it is broken")
     .action(async (id: string, options) =>
       done(
-        await (await import("./commands/conversations-show.ts")).runConversationsShow(id, options),
+        await (await import("../commands/conversations-show.ts")).runConversationsShow(id, options),
       ),
     );
 }
@@ -147,14 +147,14 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
     )
     .option("--replace", "take the place of the schedule with this id")
     .action(async (cron: string, text: string, options) =>
-      done(await (await import("./commands/schedule.ts")).runScheduleAdd(cron, text, options)),
+      done(await (await import("../commands/schedule.ts")).runScheduleAdd(cron, text, options)),
     );
   client(
     schedule
       .command("list")
       .description("list the schedules with their next time and the times they missed"),
   ).action(async (options) =>
-    done(await (await import("./commands/schedule.ts")).runScheduleList(options)),
+    done(await (await import("../commands/schedule.ts")).runScheduleList(options)),
   );
   client(
     schedule
@@ -162,7 +162,7 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
       .description("remove a schedule; tasks that it opened continue")
       .argument("<id>", "schedule id"),
   ).action(async (id: string, options) =>
-    done(await (await import("./commands/schedule.ts")).runScheduleRemove(id, options)),
+    done(await (await import("../commands/schedule.ts")).runScheduleRemove(id, options)),
   );
 }
 
@@ -192,7 +192,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     )
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>
-      done(await (await import("./commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
+      done(await (await import("../commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
     );
   for (const [change, description] of [
     ["cancel", "cancel tasks that have not ended"],
@@ -210,7 +210,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
         "instead of ids: all tasks that match the filters, which `tasks list` has too",
       ),
     ).action(async (ids: readonly string[], options) =>
-      done(await (await import("./commands/tasks-change.ts")).runTasksChange(change, ids, options)),
+      done(await (await import("../commands/tasks-change.ts")).runTasksChange(change, ids, options)),
     );
   }
   client(
@@ -229,6 +229,6 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     .option("--member <m>", "the number of the ensemble's member, if several wait")
     .option("--by <name>", "who decides; stored with the decision")
     .action(async (id: string, n: string, options) =>
-      done(await (await import("./commands/tasks-resolve.ts")).runTasksResolve(id, n, options)),
+      done(await (await import("../commands/tasks-resolve.ts")).runTasksResolve(id, n, options)),
     );
 }

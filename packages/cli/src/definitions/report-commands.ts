@@ -3,14 +3,14 @@
  * cluster's history.
  */
 import { type Command, Option } from "commander";
-import { collect } from "./values.ts";
+import { collect } from "../settings/values.ts";
 
 export function addReportCommands(
   program: Command,
   client: (command: Command) => Command,
   done: (code: number) => void,
 ): void {
-  const load = () => import("./commands/reports.ts");
+  const load = () => import("../commands/reports.ts");
   client(
     program
       .command("questions")
@@ -88,7 +88,7 @@ function addReplayCommand(
     .option("--concurrency <n>", "tasks at the same time (default: 4)")
     .option("--show <n>", "how many of the tasks that differ are shown (default: 3)")
     .action(async (team: string | undefined, options) =>
-      done(await (await import("./commands/replay.ts")).runReplay(team, options)),
+      done(await (await import("../commands/replay.ts")).runReplay(team, options)),
     );
 }
 
@@ -97,7 +97,7 @@ function addLearningCommands(
   client: (command: Command) => Command,
   done: (code: number) => void,
 ): void {
-  const load = () => import("./commands/variants.ts");
+  const load = () => import("../commands/variants.ts");
   client(
     program
       .command("scores")

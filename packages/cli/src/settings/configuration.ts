@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { readJson } from "./durable-file.ts";
+import { readJson } from "../files/durable-file.ts";
 import { type Parsed, parseToken } from "./values.ts";
 
 export interface Setting<T, F = T> {

@@ -11,7 +11,7 @@
 import { type Dirent, existsSync, type FSWatcher, readdirSync, statSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { recordFileOf } from "./run/run-record.ts";
+import { recordFileOf } from "../run/run-record.ts";
 
 const CODE = /\.[cm]?[jt]sx?$/;
 const TEXT = /\.(?:json|jsonl|md|txt)$/;

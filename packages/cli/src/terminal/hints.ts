@@ -1,6 +1,6 @@
 /** Commands that the user can paste. They name the cluster as the running command did. */
 import { shellWord } from "@triad/protocol/words";
-import type { ClusterFlags } from "./connect.ts";
+import type { ClusterFlags } from "../connection/connect.ts";
 
 let clusterWords = "";
 

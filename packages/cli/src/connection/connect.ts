@@ -4,11 +4,11 @@
  */
 import { type ConnectOptions, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
-import { ClusterFiles } from "./cluster/cluster-files.ts";
-import { apiToken, readConfigFile, resolveSettings } from "./configuration.ts";
-import { withOwnCredentials } from "./nats/own-credentials.ts";
-import { dataDir, url } from "./settings.ts";
-import { parseNatsUrl } from "./values.ts";
+import { ClusterFiles } from "../cluster/cluster-files.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { withOwnCredentials } from "../nats/own-credentials.ts";
+import { dataDir, url } from "../settings/settings.ts";
+import { parseNatsUrl } from "../settings/values.ts";
 
 /**
  * A person is waiting, so this is shorter than the SDK's default. It is still longer than a restart

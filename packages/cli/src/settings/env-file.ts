@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { utf8Of } from "./run/text-bytes.ts";
+import { utf8Of } from "../run/text-bytes.ts";
 
 /**
  * Settings of Triad and of Node. A project's `.env` often has those of production, which a trial

@@ -6,7 +6,7 @@ type Done = (code: number) => void;
 type ClientFlags = (command: Command) => Command;
 
 export function addAccessCommands(program: Command, client: ClientFlags, done: Done): void {
-  const load = () => import("./commands/access.ts");
+  const load = () => import("../commands/access.ts");
   const keys = program
     .command("keys")
     .description("make, list and revoke keys for people and programs that use the cluster");
@@ -92,12 +92,12 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     .description("export or delete what the cluster has about a user or a conversation");
   whose(personal.command("export").description("print it as lines of JSON, with all texts")).action(
     async (options) =>
-      done(await (await import("./commands/personal-data.ts")).runDataExport(options)),
+      done(await (await import("../commands/personal-data.ts")).runDataExport(options)),
   );
   whose(personal.command("delete").description("remove it now; tasks must have ended"))
     .option("--cancel", "first cancel the tasks that have not ended, and wait for their undo")
     .action(async (options) =>
-      done(await (await import("./commands/personal-data.ts")).runDataDelete(options)),
+      done(await (await import("../commands/personal-data.ts")).runDataDelete(options)),
     );
   const files = program.command("files").description("read the files of tasks");
   client(
@@ -108,6 +108,6 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
   )
     .requiredOption("--out <file>", "where to save it")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/files.ts")).runFilesGet(id, options)),
+      done(await (await import("../commands/files.ts")).runFilesGet(id, options)),
     );
 }
