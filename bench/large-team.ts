@@ -14,7 +14,7 @@ import { LiveIndex } from "../packages/coordinator/src/leader/live/live-index.ts
 import { Load } from "../packages/coordinator/src/leader/live/load.ts";
 import { WaitingQueue } from "../packages/coordinator/src/leader/live/waiting-queue.ts";
 import { WorkerDirectory } from "../packages/coordinator/src/leader/live/worker-directory.ts";
-import { Planner } from "../packages/coordinator/src/leader/planner.ts";
+import { Planner } from "../packages/coordinator/src/leader/commit/planner.ts";
 import { Router } from "../packages/coordinator/src/leader/router/router.ts";
 import { StateStore } from "../packages/coordinator/src/log/disk/state-store.ts";
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";

@@ -3,7 +3,7 @@
  * of the time of submitting them.
  */
 import { spaceOf } from "@triad/protocol";
-import { StateCheckpoints } from "../../packages/coordinator/src/leader/state-checkpoints.ts";
+import { StateCheckpoints } from "../../packages/coordinator/src/leader/commit/state-checkpoints.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
 import { addToShare } from "../../packages/coordinator/src/rules/state/accounts/shares.ts";
 import { spaceAt } from "../../packages/coordinator/src/rules/state/accounts/spaces.ts";

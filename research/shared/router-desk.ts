@@ -12,7 +12,7 @@ import { LiveIndex } from "../../packages/coordinator/src/leader/live/live-index
 import { Load } from "../../packages/coordinator/src/leader/live/load.ts";
 import { WaitingQueue } from "../../packages/coordinator/src/leader/live/waiting-queue.ts";
 import { WorkerDirectory } from "../../packages/coordinator/src/leader/live/worker-directory.ts";
-import { Planner } from "../../packages/coordinator/src/leader/planner.ts";
+import { Planner } from "../../packages/coordinator/src/leader/commit/planner.ts";
 import { MeaningMatch } from "../../packages/coordinator/src/leader/router/meaning-match.ts";
 import { Router } from "../../packages/coordinator/src/leader/router/router.ts";
 import { TeamTexts } from "../../packages/coordinator/src/leader/router/team-texts.ts";

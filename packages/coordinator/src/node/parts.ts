@@ -2,7 +2,7 @@
 import type { Logger } from "pino";
 import type { Metrics } from "../api/metrics/metrics.ts";
 import type { CoordinatorOptions } from "../config.ts";
-import type { ModelGate } from "../leader/model-gate.ts";
+import type { ModelGate } from "../leader/model-limits/model-gate.ts";
 import type { DataDir } from "../log/disk/data-dir.ts";
 import type { DiskSpace } from "../log/disk/disk-space.ts";
 import type { StateStore } from "../log/disk/state-store.ts";

@@ -4,8 +4,8 @@
  */
 import type { GateRequest, ModelLimits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { ModelGate } from "../../src/leader/model-gate.ts";
-import { ModelPlaces } from "../../src/leader/model-places.ts";
+import { ModelGate } from "../../src/leader/model-limits/model-gate.ts";
+import { ModelPlaces } from "../../src/leader/model-limits/model-places.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 
 const MINUTE_MS = 60_000;

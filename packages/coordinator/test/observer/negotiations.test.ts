@@ -14,7 +14,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { stepsOf } from "../../src/api/views/task-view.ts";
-import { buildContextFields } from "../../src/leader/dispatched-context.ts";
+import { buildContextFields } from "../../src/leader/dispatch/dispatched-context.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   finished,

@@ -1,7 +1,7 @@
 /** Tests the time of a leader whose own clock, or whose predecessor's clock, is wrong. */
 import { describe, expect, it } from "vitest";
 import { ClusterTime } from "../../src/leader/cluster-status/cluster-time.ts";
-import { LogClock } from "../../src/leader/log-clock.ts";
+import { LogClock } from "../../src/leader/commit/log-clock.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 import { TestState } from "./single-coordinator.ts";

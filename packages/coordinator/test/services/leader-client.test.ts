@@ -3,7 +3,7 @@ import { type Command, type CommandResult, FEATURE_LEVEL } from "@triad/protocol
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { LeaderClient } from "../../src/api/requests/leader-client.ts";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
-import { ProposalQueue } from "../../src/leader/proposal-queue.ts";
+import { ProposalQueue } from "../../src/leader/commit/proposal-queue.ts";
 import { NodeClock } from "../../src/node/node-clock.ts";
 import type { ForwardOutcome } from "../../src/ports.ts";
 import { openTask } from "../state/memory-state.ts";

@@ -3,7 +3,7 @@
  * first.
  */
 import { expect, it } from "vitest";
-import { SentTranscripts } from "../../src/leader/sent-transcripts.ts";
+import { SentTranscripts } from "../../src/leader/dispatch/sent-transcripts.ts";
 
 it("the leader remembers which events a worker has, until the worker registers again", () => {
   const sent = new SentTranscripts();

@@ -34,7 +34,7 @@ import {
   type MemberMove,
   type MembersRecord,
 } from "../../rules/state/records/members.ts";
-import { ProposalError } from "../proposal-queue.ts";
+import { ProposalError } from "../commit/proposal-queue.ts";
 import type { Replica } from "../replica.ts";
 
 export type MembersAnswer = MembersReply | Exclude<ProposeReply, { readonly kind: "proposed" }>;

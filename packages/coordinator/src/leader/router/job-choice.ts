@@ -11,7 +11,7 @@ import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.
 import { neededSkills } from "../../rules/state/learning/candidates.ts";
 import { hashJob, OWN_JOB, readMatrixRows } from "../../rules/state/learning/capability-matrix.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import type { ModelLoad } from "../model-places.ts";
+import type { ModelLoad } from "../model-limits/model-places.ts";
 
 export interface ModelStates {
   isUnavailable(service: string): boolean;

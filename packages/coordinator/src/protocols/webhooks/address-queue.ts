@@ -9,7 +9,7 @@
  * Q3: The messages of one group are sent one after the other. Each waits until the one before is
  * accepted.
  */
-import { TimerQueue } from "../../leader/timer-queue.ts";
+import { TimerQueue } from "../../leader/duties/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
 import { MessageOrder } from "./message-order.ts";
 

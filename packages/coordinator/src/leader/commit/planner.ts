@@ -13,23 +13,23 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol";
-import type { Sha256 } from "../ports.ts";
-import { tooEarly } from "../rules/released/older-levels.ts";
-import { waitsForMoney } from "../rules/state/accounts/spaces.ts";
-import { askerOf } from "../rules/state/learning/candidates.ts";
-import type { TaskRecord } from "../rules/state/records/records.ts";
-import { rules as newestRules, type Rules } from "../rules/state/rules.ts";
-import { isBeingCancelled } from "../rules/state/store/cancel-marks.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
-import { Transaction } from "../rules/state/store/transaction.ts";
-import { isSuspect } from "../rules/state/tasks/suspects.ts";
+import type { Sha256 } from "../../ports.ts";
+import { tooEarly } from "../../rules/released/older-levels.ts";
+import { waitsForMoney } from "../../rules/state/accounts/spaces.ts";
+import { askerOf } from "../../rules/state/learning/candidates.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { rules as newestRules, type Rules } from "../../rules/state/rules.ts";
+import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { Transaction } from "../../rules/state/store/transaction.ts";
+import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import { askedPauseMs } from "./asked-pause.ts";
-import type { OutageLines } from "./live/outage-lines.ts";
-import { partyOf } from "./live/turns.ts";
-import type { TryResult, WaitingQueue } from "./live/waiting-queue.ts";
-import { chatAnswer } from "./questions/chat-answer.ts";
-import type { Router } from "./router/router.ts";
-import { nextSlot, slotProblem } from "./slots.ts";
+import type { OutageLines } from "../live/outage-lines.ts";
+import { partyOf } from "../live/turns.ts";
+import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
+import { chatAnswer } from "../questions/chat-answer.ts";
+import type { Router } from "../router/router.ts";
+import { nextSlot, slotProblem } from "../duties/slots.ts";
 
 export type Plan =
   /** Answered from the applied state, because the command would change nothing. */

@@ -3,8 +3,8 @@
  * what has come since.
  */
 import { type DispatchBody, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
-import type { PinnedView } from "../rules/state/conversations/pinned-view.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export function endOfView(
   tx: StateReader,

@@ -3,8 +3,8 @@
  * computes it from the transcript if one does.
  */
 import type { DispatchBody, TranscriptEvent } from "@triad/protocol";
-import { termsOf, trustOf } from "../rules/state/learning/learning.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import { termsOf, trustOf } from "../../rules/state/learning/learning.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const NO_BYTES = new Uint8Array(0);
 

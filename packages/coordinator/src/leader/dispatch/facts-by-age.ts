@@ -1,7 +1,7 @@
 /** The facts of a conversation as a dispatch holds them. */
 
 import type { Fact, Facts, FactsDelta } from "@triad/protocol";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /**
  * Values by name, oldest first. The worker can't tell the age of facts whose events are not part of

@@ -3,9 +3,9 @@
  * sleep or a question.
  */
 import type { Command } from "@triad/protocol";
-import type { TaskRecord } from "../rules/state/records/records.ts";
-import { asked } from "../rules/state/store/journal.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { asked } from "../../rules/state/store/journal.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** The log times at which something of the task is due, except for its deadline. */
 export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {

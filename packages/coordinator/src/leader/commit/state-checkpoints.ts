@@ -3,13 +3,13 @@
  * other.
  */
 
-import type { Sha256 } from "../ports.ts";
+import type { Sha256 } from "../../ports.ts";
 import {
   type Checkpointable,
   Checkpoints,
   type SinceCheckpoint,
-} from "../rules/state/store/checkpoint.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+} from "../../rules/state/store/checkpoint.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const HASHES_KEPT = 16;
 

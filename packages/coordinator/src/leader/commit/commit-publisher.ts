@@ -4,8 +4,8 @@
  * resulting dispatches, because each write to a socket wakes the bus.
  */
 import type { Assignment, DecisionsPublished } from "@triad/protocol";
-import type { Clock, Messenger } from "../ports.ts";
-import type { StateEvent } from "../rules/state/store/application.ts";
+import type { Clock, Messenger } from "../../ports.ts";
+import type { StateEvent } from "../../rules/state/store/application.ts";
 
 /** Entries applied in this iteration and not yet published. */
 interface Unpublished {

@@ -7,9 +7,9 @@ import {
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
-import { heardInput } from "../rules/state/records/input-records.ts";
-import type { EffectRecord, TaskRecord } from "../rules/state/records/records.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import { heardInput } from "../../rules/state/records/input-records.ts";
+import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /**
  * For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the

@@ -24,9 +24,9 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol";
-import { PROPOSAL_BYTES_MAX, type ProposeOutcome } from "../log/driver/raft-driver.ts";
-import type { Clock } from "../ports.ts";
-import type { Load } from "./live/load.ts";
+import { PROPOSAL_BYTES_MAX, type ProposeOutcome } from "../../log/driver/raft-driver.ts";
+import type { Clock } from "../../ports.ts";
+import type { Load } from "../live/load.ts";
 import type { Plan } from "./planner.ts";
 
 export type ProposalFailure = "notLeader" | "lost" | "busy" | "stopped";

@@ -7,7 +7,7 @@
  * capacity is used at once.
  */
 import { type GateReply, type GateRequest, limits, type ModelLineView } from "@triad/protocol";
-import type { Clock } from "../ports.ts";
+import type { Clock } from "../../ports.ts";
 import { type ModelLoad, ModelPlaces } from "./model-places.ts";
 
 /** Shorter than a worker's timeout for the reply. */

@@ -7,8 +7,8 @@
  * times its speed until the wall clock has caught up.
  */
 
-import type { Clock, NextPass } from "../ports.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import type { Clock, NextPass } from "../../ports.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const SLOWER = 0.9;
 

@@ -1,6 +1,6 @@
 /** Lets readers wait until an entry of the log is applied here. */
 import { TriadError } from "@triad/protocol";
-import type { Clock } from "../ports.ts";
+import type { Clock } from "../../ports.ts";
 
 /**
  * After this long, this coordinator is probably cut off from the leader. The reader should ask

@@ -5,9 +5,9 @@
  */
 
 import { SCORING_AGENT } from "@triad/protocol";
-import type { ServiceMetrics } from "../ports.ts";
-import type { StateEvent } from "../rules/state/store/application.ts";
-import type { StateReader } from "../rules/state/store/state-reader.ts";
+import type { ServiceMetrics } from "../../ports.ts";
+import type { StateEvent } from "../../rules/state/store/application.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 export interface StateMetricsPorts {
   readonly state: StateReader;
