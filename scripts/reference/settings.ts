@@ -2,8 +2,9 @@
  * Generates the reference of the settings that have a flag, an environment variable and a name in
  * the configuration file.
  */
-import type { Setting } from "../../packages/cli/src/settings/configuration.ts";
+
 import { buildProgram } from "../../packages/cli/src/program.ts";
+import type { Setting } from "../../packages/cli/src/settings/configuration.ts";
 import * as settings from "../../packages/cli/src/settings/settings.ts";
 import { code, table } from "./markdown.ts";
 

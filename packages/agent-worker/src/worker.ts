@@ -22,26 +22,10 @@ import {
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
-import type { WorkerHealth } from "./process/http/worker-http.ts";
-import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
-import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
 import { type LoopLag, watchLoopLag } from "./adapters/loop-lag.ts";
-import { type NatsCredentials, readCredentials } from "./process/nats/credentials.ts";
-import { NatsBus } from "./process/nats/nats-bus.ts";
 import { PROCESS_CLOCK } from "./adapters/process-clock.ts";
-import { threadsByDefault } from "./process/threads/memory-share.ts";
-import { type LoadedTeam, PiscinaThreads } from "./process/threads/piscina-threads.ts";
-import type { TeamCode } from "./process/threads/team-code.ts";
 import { teamWarnings } from "./authoring/team-warnings.ts";
-import { NatsBodyUploader } from "./process/cluster/body-uploader.ts";
-import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordinator-directory.ts";
-import { LeaderLink } from "./process/cluster/leader-link.ts";
-import { transcriptSource } from "./process/cluster/transcript-source.ts";
 import { ModelQueue } from "./models/model-queue.ts";
-import { AgentPool } from "./process/pool/agent-pool.ts";
-import { FullAgents } from "./process/pool/full-agents.ts";
-import { createStepSettler } from "./process/pool/step-settler.ts";
-import { WorkerSession } from "./process/pool/worker-session.ts";
 import type {
   CallEnd,
   EffectCommand,
@@ -51,6 +35,22 @@ import type {
   ThreadEvents,
   TranscriptReader,
 } from "./ports.ts";
+import { NatsBodyUploader } from "./process/cluster/body-uploader.ts";
+import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordinator-directory.ts";
+import { LeaderLink } from "./process/cluster/leader-link.ts";
+import { transcriptSource } from "./process/cluster/transcript-source.ts";
+import type { WorkerHealth } from "./process/http/worker-http.ts";
+import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
+import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
+import { type NatsCredentials, readCredentials } from "./process/nats/credentials.ts";
+import { NatsBus } from "./process/nats/nats-bus.ts";
+import { AgentPool } from "./process/pool/agent-pool.ts";
+import { FullAgents } from "./process/pool/full-agents.ts";
+import { createStepSettler } from "./process/pool/step-settler.ts";
+import { WorkerSession } from "./process/pool/worker-session.ts";
+import { threadsByDefault } from "./process/threads/memory-share.ts";
+import { type LoadedTeam, PiscinaThreads } from "./process/threads/piscina-threads.ts";
+import type { TeamCode } from "./process/threads/team-code.ts";
 
 export interface WorkerOptions {
   /** Address of the nats-server. */

@@ -6,9 +6,9 @@ import { fileURLToPath } from "node:url";
 import { limits, type TranscriptEvent } from "@triad/protocol";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import type { StepOutcome } from "../src/ports.ts";
 import type { ThreadError } from "../src/process/threads/frames.ts";
 import { PiscinaThreads } from "../src/process/threads/piscina-threads.ts";
-import type { StepOutcome } from "../src/ports.ts";
 import { chainOf, itemOf, until } from "./support/make.ts";
 import { MemoryJournal } from "./support/memory-journal.ts";
 

@@ -1,7 +1,7 @@
 import type { DispatchHead } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { computeStepBytes, countFittingSteps } from "../src/process/threads/memory-share.ts";
 import { PinnedCache } from "../src/core/index.ts";
+import { computeStepBytes, countFittingSteps } from "../src/process/threads/memory-share.ts";
 import { WorkingSet } from "../src/steps/working-set.ts";
 
 const MIB = 1024 ** 2;

@@ -5,6 +5,6 @@
 
 export { ClusterFiles } from "./cluster/cluster-files.ts";
 export { stopCluster } from "./cluster/stop-cluster.ts";
-export { EXIT } from "./terminal/exit-code.ts";
 export { runCli } from "./program.ts";
 export { type ChildState, readState, type SupervisorState } from "./supervisor/state-file.ts";
+export { EXIT } from "./terminal/exit-code.ts";

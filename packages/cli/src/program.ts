@@ -4,16 +4,16 @@
  */
 import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
-import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addBackupCommands } from "./commands/backup-commands.ts";
-import { EXIT, errorLine, exitCodeOf } from "./terminal/exit-code.ts";
+import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addExamples } from "./definitions/help-examples.ts";
-import { nameClusterInHints } from "./terminal/hints.ts";
-import { note } from "./terminal/output.ts";
 import { addReportCommands } from "./definitions/report-commands.ts";
 import { addSignalCommands } from "./definitions/signal-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./definitions/task-commands.ts";
 import { collect, LOG_LEVELS } from "./settings/values.ts";
+import { EXIT, errorLine, exitCodeOf } from "./terminal/exit-code.ts";
+import { nameClusterInHints } from "./terminal/hints.ts";
+import { note } from "./terminal/output.ts";
 import { packageVersion } from "./version.ts";
 
 /** Runs `triad` with these arguments and returns its exit code. Never throws and never exits. */

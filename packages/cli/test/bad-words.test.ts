@@ -11,8 +11,8 @@ import { freePorts } from "@triad/testkit";
 import type { Command, Option } from "commander";
 import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { resolveSettings, type Setting } from "../src/settings/configuration.ts";
 import { buildProgram, runCli } from "../src/program.ts";
+import { resolveSettings, type Setting } from "../src/settings/configuration.ts";
 import * as settings from "../src/settings/settings.ts";
 import { runTriad } from "./run-triad.ts";
 

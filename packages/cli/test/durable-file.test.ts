@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeWhole } from "../src/files/durable-file.ts";
 
-const MODULE = join(import.meta.dirname, "..", "src", "durable-file.ts");
+const MODULE = join(import.meta.dirname, "..", "src", "files", "durable-file.ts");
 
 let folder = "";
 beforeEach(() => {

@@ -1,11 +1,11 @@
 /** What `triad replay` needs of a worker: a team with its real models, and the replay itself. */
 import type { TeamDefinition } from "../authoring/define.ts";
 import { watchTransientValues } from "../effects/guesses/transient-values.ts";
+import { ProjectLoader } from "../process/loading/project-loader.ts";
+import { loadTeam } from "../process/threads/load-team.ts";
 import type { ReplaySetup } from "../replay/allowance.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
-import { ProjectLoader } from "../process/loading/project-loader.ts";
 import { TeamModels } from "./models/team-models.ts";
-import { loadTeam } from "../process/threads/load-team.ts";
 
 export { Allowance, modelsIn } from "../replay/allowance.ts";
 export { type ScoreChange, scoreChanges, withScores } from "../replay/replay-scores.ts";

@@ -1,6 +1,7 @@
 /** The program that runs one command. */
-import type { ShellOrder } from "../workspace/shell.ts";
+
 import { serveJob } from "../adapters/subprocess/serve-job.ts";
+import type { ShellOrder } from "../workspace/shell.ts";
 
 // The job says where just-bash is installed, so it is loaded only then.
 serveJob(async (order: ShellOrder, { read }) =>

@@ -3,9 +3,9 @@
  * process of its own, which loads only the files that it reads.
  */
 import { TriadError } from "@triad/protocol";
-import type { Shell, ShellEnd } from "../workspace/shell.ts";
 import { installCommand, placesOf } from "../adapters/subprocess/optional-packages.ts";
 import { beside, JobQueue } from "../adapters/subprocess/subprocess.ts";
+import type { Shell, ShellEnd } from "../workspace/shell.ts";
 
 const LIMITS = { timeMs: 60_000, memoryMib: 1_024 };
 /** As after SIGKILL. */

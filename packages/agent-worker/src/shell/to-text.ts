@@ -1,10 +1,10 @@
 /** The command `to-text` of the simulated shell, whose other tools know only UTF-8. */
 
 import type { CommandOutput } from "../authoring/workspace-types.ts";
-import { encodingOf } from "../files/text-encoding.ts";
 import { joinSections, readSections, whyUnreadable } from "../documents/document-text.ts";
 import type { Section } from "../documents/section.ts";
 import { Unreadable } from "../documents/unreadable.ts";
+import { encodingOf } from "../files/text-encoding.ts";
 import { type Correction, fail, resolvePath } from "./tool-run.ts";
 
 /** Programs read the text, so the notes about it go to standard error. */

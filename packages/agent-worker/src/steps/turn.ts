@@ -4,8 +4,8 @@
  * the same after 2 hand-offs as after 1,000.
  */
 
-import type { Dispatch } from "@triad/protocol";
 import type { LanguageModelV4 } from "@ai-sdk/provider";
+import type { Dispatch } from "@triad/protocol";
 import {
   type FactsDelta,
   type FileView,

@@ -10,8 +10,8 @@ import {
   limits,
 } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
-import { AgentPool } from "../../src/process/pool/agent-pool.ts";
 import type { EffectCommand, StepOutcome, Threads, WorkerMetrics } from "../../src/ports.ts";
+import { AgentPool } from "../../src/process/pool/agent-pool.ts";
 import { itemOf } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 

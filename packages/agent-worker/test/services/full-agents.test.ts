@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { defineTestTeam } from "../../../../test/test-team.ts";
 import { defineAgent, manifestOf } from "../../src/index.ts";
+import type { EffectCommand } from "../../src/ports.ts";
 import { FullAgents } from "../../src/process/pool/full-agents.ts";
 import { createHeldStep, type HeldStep } from "../../src/process/pool/held-step.ts";
-import type { EffectCommand } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 
 test.each([

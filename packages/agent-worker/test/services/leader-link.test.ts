@@ -15,7 +15,10 @@ import {
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { CoordinatorDirectory, discoverCluster } from "../../src/process/cluster/coordinator-directory.ts";
+import {
+  CoordinatorDirectory,
+  discoverCluster,
+} from "../../src/process/cluster/coordinator-directory.ts";
 import { LeaderLink } from "../../src/process/cluster/leader-link.ts";
 import { transcriptSource } from "../../src/process/cluster/transcript-source.ts";
 import { ManualClock, settle } from "../support/manual-clock.ts";

@@ -12,11 +12,11 @@ import {
 import pino from "pino";
 import { describe, expect, test } from "vitest";
 import { defineTestTeam } from "../../../../test/test-team.ts";
-import { CoordinatorDirectory } from "../../src/process/cluster/coordinator-directory.ts";
 import { defineAgent, digestOf, manifestOf } from "../../src/index.ts";
+import type { WorkerMetrics } from "../../src/ports.ts";
+import { CoordinatorDirectory } from "../../src/process/cluster/coordinator-directory.ts";
 import { AgentPool } from "../../src/process/pool/agent-pool.ts";
 import { type SessionEnd, WorkerSession } from "../../src/process/pool/worker-session.ts";
-import type { WorkerMetrics } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";

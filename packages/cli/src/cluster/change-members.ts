@@ -13,10 +13,10 @@ import type {
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
 import { portFree } from "../nats/ports.ts";
 import { isAlive, signal } from "../processes/process-identity.ts";
-import type { Say } from "../terminal/progress.ts";
 import { PORT_MAX } from "../settings/settings.ts";
 import { lastWords } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
+import type { Say } from "../terminal/progress.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { claimJoiner, endJoiner, type Joiner } from "./joiners.ts";
 import { readPlan } from "./plan.ts";

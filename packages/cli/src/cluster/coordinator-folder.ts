@@ -6,9 +6,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isToken, TriadError } from "@triad/protocol/words";
-import { note } from "../terminal/output.ts";
 import { callableHost } from "../settings/settings.ts";
 import { parseHttpUrl } from "../settings/values.ts";
+import { note } from "../terminal/output.ts";
 import type { ClusterIdentity, CoordinatorIdentity } from "./cluster-files.ts";
 
 export interface CoordinatorFolderFlags {

@@ -11,9 +11,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient, VersionView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { isAlive, signal } from "../processes/process-identity.ts";
-import type { Say } from "../terminal/progress.ts";
 import { lastWords } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
+import type { Say } from "../terminal/progress.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { type ClusterPlan, countWorkers, type NextVersion, readPlan, writePlan } from "./plan.ts";
 

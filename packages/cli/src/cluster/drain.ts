@@ -7,11 +7,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView } from "@triad/client";
 import { CUT_SIGNAL, DRAIN_MS } from "@triad/protocol/words";
-import { apiToken } from "../settings/configuration.ts";
-import { note } from "../terminal/output.ts";
 import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
-import type { Say } from "../terminal/progress.ts";
+import { apiToken } from "../settings/configuration.ts";
 import { STOP_MS } from "../supervisor/child-spec.ts";
+import { note } from "../terminal/output.ts";
+import type { Say } from "../terminal/progress.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { askToDrain, clusterView } from "./readiness.ts";
 

@@ -4,14 +4,14 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { maxPayloadError, TriadError, takesFrames } from "@triad/protocol/words";
-import { chatRules } from "../settings/chat-settings.ts";
-import { resolveSettings } from "../settings/configuration.ts";
-import { electionTimeoutMs } from "../settings/coordinator-settings.ts";
-import { mcpModelApproves, mcpStrict } from "../settings/mcp-settings.ts";
 import { mintPasswords } from "../nats/nats-access.ts";
 import { probeNats, shownNatsUrl } from "../nats/nats-probe.ts";
 import { chooseNatsPort, findNatsServer } from "../nats/nats-server.ts";
 import { portFree } from "../nats/ports.ts";
+import { chatRules } from "../settings/chat-settings.ts";
+import { resolveSettings } from "../settings/configuration.ts";
+import { electionTimeoutMs } from "../settings/coordinator-settings.ts";
+import { mcpModelApproves, mcpStrict } from "../settings/mcp-settings.ts";
 import { callableHost, isLoopback, PORT_MAX, portOf } from "../settings/settings.ts";
 import { signInOptions } from "../settings/sign-in-settings.ts";
 import { checkTeam } from "./check-team.ts";

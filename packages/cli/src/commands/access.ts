@@ -2,9 +2,9 @@
 import type { DeedView, KeyRequest, SpaceView } from "@triad/client";
 import { duration, KEY_RIGHTS, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { type Parsed, parseAgeMs, parseWhole } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note, table } from "../terminal/output.ts";
-import { type Parsed, parseAgeMs, parseWhole } from "../settings/values.ts";
 
 type Flags = ClusterFlags & { readonly json?: boolean };
 

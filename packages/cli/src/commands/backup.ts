@@ -10,13 +10,13 @@ import { ask, filesOfCluster, pauseRetention } from "../backups/cluster-source.t
 import { findKey, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { refuseRunning } from "../cluster/preflight.ts";
-import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { clusterUrls } from "../connection/connect.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { dataDir } from "../settings/settings.ts";
+import { parsePath } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { dataDir } from "../settings/settings.ts";
-import { parsePath } from "../settings/values.ts";
 
 export interface BackupFlags {
   readonly url?: string;

@@ -11,9 +11,9 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseWhole } from "../settings/values.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { data, json, note, styled, table } from "../terminal/output.ts";
-import { parseWhole } from "../settings/values.ts";
 
 /** Enough characters of a hash for people to compare. */
 const HASH_SHOWN = 12;

@@ -8,12 +8,16 @@ import { messageOf, TriadError } from "@triad/protocol/words";
 import { isSupervised } from "../cluster/cluster-children.ts";
 import { ClusterFiles, readIdentityFile } from "../cluster/cluster-files.ts";
 import { readCoordinatorFolder } from "../cluster/coordinator-folder.ts";
-import { apiToken, readConfigFile, resolveSettings, type Setting } from "../settings/configuration.ts";
-import { readCoordinatorSettings } from "../settings/coordinator-settings.ts";
-import { withFinalExit } from "../terminal/exit-code.ts";
-import { httpOrigins } from "../settings/http-origins.ts";
 import { makeFolder } from "../files/make-folder.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
+import {
+  apiToken,
+  readConfigFile,
+  resolveSettings,
+  type Setting,
+} from "../settings/configuration.ts";
+import { readCoordinatorSettings } from "../settings/coordinator-settings.ts";
+import { httpOrigins } from "../settings/http-origins.ts";
 import {
   holdLevel,
   host,
@@ -28,6 +32,7 @@ import {
 } from "../settings/settings.ts";
 import { signInOptions } from "../settings/sign-in-settings.ts";
 import { parsePath, parseWhole } from "../settings/values.ts";
+import { withFinalExit } from "../terminal/exit-code.ts";
 
 export interface CoordinatorFlags {
   readonly id: string;

@@ -6,15 +6,15 @@ import type { ClusterMembersView, ClusterMemberView, TriadClient } from "@triad/
 import { limits, TriadError } from "@triad/protocol/words";
 import { describe, ManagedMembers } from "../cluster/change-members.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
-import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { isAlive } from "../processes/process-identity.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { dataDir } from "../settings/settings.ts";
+import { parseWhole } from "../settings/values.ts";
+import { readState } from "../supervisor/state-file.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note, styled, table } from "../terminal/output.ts";
-import { isAlive } from "../processes/process-identity.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { dataDir } from "../settings/settings.ts";
-import { readState } from "../supervisor/state-file.ts";
-import { parseWhole } from "../settings/values.ts";
 
 type Flags = ClusterFlags & { readonly json?: boolean };
 type ManagedFlags = Pick<Flags, "dataDir" | "json">;

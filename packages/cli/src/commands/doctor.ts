@@ -7,7 +7,6 @@ import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { withLogs } from "../cluster/known-logs.ts";
 import { natsUrlFor, readPlan } from "../cluster/plan.ts";
 import { runningProcesses } from "../cluster/stop-cluster.ts";
-import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { checkBinary, checkServers } from "../doctor/bus.ts";
 import { judgeCluster, lookAt } from "../doctor/cluster.ts";
 import { checkDisk } from "../doctor/disk.ts";
@@ -20,12 +19,13 @@ import {
   checkProcessors,
 } from "../doctor/machine.ts";
 import { checkRuntime } from "../doctor/runtime.ts";
-import { EXIT } from "../terminal/exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { data, json, type Style, styled } from "../terminal/output.ts";
 import { isLockHeld } from "../processes/process-lock.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { coordinators, dataDir, host, http, nats, portOf, url } from "../settings/settings.ts";
 import { readState } from "../supervisor/state-file.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, type Style, styled } from "../terminal/output.ts";
 
 export interface DoctorFlags {
   readonly nats?: string;

@@ -7,12 +7,12 @@ import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { readPlan, writePlan } from "../cluster/plan.ts";
 import { runningProcesses, stopCluster } from "../cluster/stop-cluster.ts";
+import { signal } from "../processes/process-identity.ts";
 import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { dataDir, drain } from "../settings/settings.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json } from "../terminal/output.ts";
-import { signal } from "../processes/process-identity.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { dataDir, drain } from "../settings/settings.ts";
 
 export async function runDown(flags: {
   readonly dataDir?: string;

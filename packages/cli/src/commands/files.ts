@@ -6,10 +6,10 @@ import { pipeline } from "node:stream/promises";
 import type { FileView, TriadClient } from "@triad/client";
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parsePath } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { json, note } from "../terminal/output.ts";
-import { parsePath } from "../settings/values.ts";
 
 /** Checks all paths before the first upload. */
 export function checkFiles(paths: readonly string[]): void {

@@ -6,15 +6,15 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { type DeploymentPlan, planDeployment } from "../deployment/deployment-plan.ts";
 import { listOutsideTarballs } from "../deployment/image.ts";
 import { renderFiles, type Target } from "../deployment/render-files.ts";
 import { prepareCompose, prepareKubernetes, prepareOneProcess } from "../deployment/secrets.ts";
-import { EXIT } from "../terminal/exit-code.ts";
 import { makeFolder } from "../files/make-folder.ts";
-import { data, note } from "../terminal/output.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import * as settings from "../settings/settings.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, note } from "../terminal/output.ts";
 
 export async function runGenerate(
   target: Target,

@@ -5,7 +5,7 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { EXIT } from "../terminal/exit-code.ts";
+import { makeFolder } from "../files/make-folder.ts";
 import { addEntries, renderTeamFiles } from "../init/add-to-project.ts";
 import { packageManagerOf } from "../init/package-manager.ts";
 import { type Origin, originOf } from "../init/packages-origin.ts";
@@ -21,7 +21,7 @@ import {
   tarballIn,
 } from "../init/project-files.ts";
 import { listDependencies, readUserProject } from "../init/user-project.ts";
-import { makeFolder } from "../files/make-folder.ts";
+import { EXIT } from "../terminal/exit-code.ts";
 import { data, json } from "../terminal/output.ts";
 import { packageVersion } from "../version.ts";
 

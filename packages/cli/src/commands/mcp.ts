@@ -7,8 +7,8 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { SseParser } from "@triad/client/sse-parser";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { apiToken } from "../settings/configuration.ts";
 import { type ClusterFlags, clusterUrls } from "../connection/connect.ts";
+import { apiToken } from "../settings/configuration.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { jsonLine, note } from "../terminal/output.ts";
 

@@ -14,9 +14,9 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../tasks/open-tasks.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, jsonLine, note } from "../terminal/output.ts";
-import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../tasks/open-tasks.ts";
 import { eachTask } from "./tasks-list.ts";
 
 export interface WhoseFlags extends ClusterFlags {

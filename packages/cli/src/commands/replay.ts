@@ -19,12 +19,12 @@ import type { TriadClient } from "@triad/client";
 import type { Recording } from "@triad/protocol";
 import { plural, TriadError } from "@triad/protocol/words";
 import { connectCluster } from "../connection/connect.ts";
-import { EXIT } from "../terminal/exit-code.ts";
-import { data, json, note } from "../terminal/output.ts";
-import { withProgress } from "../terminal/progress.ts";
 import { keep } from "../replay/kept-test.ts";
 import { planOf, type ReplayFlags, type ReplayPlan } from "../replay/replay-flags.ts";
 import { reportOf, reportText } from "../replay/report.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, note } from "../terminal/output.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { resolveTriadFromHere } from "./check-team.ts";
 import { eachTask } from "./tasks-list.ts";
 

@@ -13,10 +13,10 @@ import {
   whole,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseWhole } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { data, json, note, styled, table } from "../terminal/output.ts";
-import { parseWhole } from "../settings/values.ts";
 
 interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
   readonly json?: boolean;

@@ -10,13 +10,13 @@ import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
 import { clusterView, coordinatorReady } from "../cluster/readiness.ts";
 import { replaceSupervisor } from "../cluster/replace-supervisor.ts";
-import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
-import { EXIT } from "../terminal/exit-code.ts";
-import { data, json } from "../terminal/output.ts";
 import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
-import { withProgress } from "../terminal/progress.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { dataDir, drain, team } from "../settings/settings.ts";
 import { type ChildState, readState } from "../supervisor/state-file.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json } from "../terminal/output.ts";
+import { withProgress } from "../terminal/progress.ts";
 
 /** Without the time of a drain. A start with a large state takes long. */
 const REPLACE_MS_MAX = 120_000;

@@ -9,10 +9,10 @@ import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../backups/conte
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { assertEmpty, restoreCluster } from "../cluster/restored-cluster.ts";
 import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { coordinators, dataDir } from "../settings/settings.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { coordinators, dataDir } from "../settings/settings.ts";
 import { megabytes, pathOf, progressOf } from "./backup.ts";
 
 export interface RestoreFlags {

@@ -8,8 +8,6 @@ import { resolve } from "node:path";
 import type { TriadClient } from "@triad/client";
 import { messageOf, TriadError, withoutEchoes } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
-import { EXIT } from "../terminal/exit-code.ts";
-import { json, note, shown } from "../terminal/output.ts";
 import { watchAwaitedPeople } from "../run/awaited-people.ts";
 import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX, readBatch } from "../run/batch-file.ts";
 import { type BatchProgress, batchProgress, doneOf } from "../run/batch-progress.ts";
@@ -19,6 +17,8 @@ import { openResults, type Results, resultsOnStdout } from "../run/result-file.t
 import { isTable } from "../run/result-table.ts";
 import { numberedAsBegun } from "../run/run-record.ts";
 import { parseWhole } from "../settings/values.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { json, note, shown } from "../terminal/output.ts";
 
 /** Each line in progress holds a request open at the cluster. */
 const CONCURRENCY_MAX = 1_024;

@@ -8,14 +8,14 @@ import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, getPoolSizes, readPlan, writePlan } from "../cluster/plan.ts";
 import { clusterView } from "../cluster/readiness.ts";
+import { isAlive, signal } from "../processes/process-identity.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
+import { dataDir, drain, WORKERS_MAX } from "../settings/settings.ts";
+import { parseWhole } from "../settings/values.ts";
+import { type ChildState, readState } from "../supervisor/state-file.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json } from "../terminal/output.ts";
-import { isAlive, signal } from "../processes/process-identity.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { dataDir, drain, WORKERS_MAX } from "../settings/settings.ts";
-import { type ChildState, readState } from "../supervisor/state-file.ts";
-import { parseWhole } from "../settings/values.ts";
 
 /** Without the time of a drain. A start takes a few seconds. */
 const SCALE_MS_MAX = 45_000;

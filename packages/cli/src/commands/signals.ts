@@ -1,9 +1,9 @@
 /** `triad signals send`, `show` and `delete`. */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { describeSignalWait } from "../tasks/standstill.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, table } from "../terminal/output.ts";
-import { describeSignalWait } from "../tasks/standstill.ts";
 
 interface SignalFlags extends ClusterFlags {
   readonly json?: boolean;

@@ -14,9 +14,9 @@ import {
 } from "../cluster/one-process-settings.ts";
 import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { loadEnvFile } from "../settings/env-file.ts";
-import { EXIT, errorLine } from "../terminal/exit-code.ts";
 import { holdLevel, logLevel } from "../settings/settings.ts";
 import { workerHost, workerPort } from "../settings/worker-settings.ts";
+import { EXIT, errorLine } from "../terminal/exit-code.ts";
 
 const TOKEN_NAMES = ["TRIAD_API_TOKEN", "TRIAD_API_TOKEN_FILE"];
 

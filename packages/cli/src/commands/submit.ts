@@ -21,10 +21,10 @@ import {
   type WhenBusy,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseDurationMs } from "../settings/values.ts";
+import { watchStandstill } from "../tasks/watch-standstill.ts";
 import { EXIT, errorLine } from "../terminal/exit-code.ts";
 import { answerText, data, json, jsonLine, note } from "../terminal/output.ts";
-import { watchStandstill } from "../tasks/watch-standstill.ts";
-import { parseDurationMs } from "../settings/values.ts";
 import { checkFiles, fileWords, uploadFiles } from "./files.ts";
 import { requirementsOf } from "./requirements.ts";
 import { type StrategyFlags, strategyOf } from "./strategy.ts";

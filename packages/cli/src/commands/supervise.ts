@@ -22,16 +22,16 @@ import { followMembers } from "../cluster/follow-members.ts";
 import { readJoiners } from "../cluster/joiners.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
 import { coordinatorReady } from "../cluster/readiness.ts";
-import { apiToken } from "../settings/configuration.ts";
-import { EXIT, errorLine } from "../terminal/exit-code.ts";
 import { portServed } from "../nats/ports.ts";
-import { data } from "../terminal/output.ts";
 import { isAlive } from "../processes/process-identity.ts";
-import { outliveReaders } from "../terminal/readers.ts";
+import { apiToken } from "../settings/configuration.ts";
 import { LOG_LOOK_MS, rotateLog } from "../supervisor/log-file.ts";
 import type { ChildState } from "../supervisor/state-file.ts";
 import { readState } from "../supervisor/state-file.ts";
 import { Supervisor } from "../supervisor/supervisor.ts";
+import { EXIT, errorLine } from "../terminal/exit-code.ts";
+import { data } from "../terminal/output.ts";
+import { outliveReaders } from "../terminal/readers.ts";
 
 const NATS_POLL_MS = 50;
 /** How often the processes are brought in line with the cluster's members. */

@@ -13,10 +13,10 @@ import {
   withoutCalled,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseWhole } from "../settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { parseWhole } from "../settings/values.ts";
 import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
 
 /**

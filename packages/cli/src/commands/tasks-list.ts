@@ -17,11 +17,11 @@ import {
   usd,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseAgeMs, parseWhole } from "../settings/values.ts";
+import { questionLines, rowQuestions } from "../tasks/standstill.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { clip, data, json, note, table, windowColumns } from "../terminal/output.ts";
-import { questionLines, rowQuestions } from "../tasks/standstill.ts";
-import { parseAgeMs, parseWhole } from "../settings/values.ts";
 
 const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 10_000;

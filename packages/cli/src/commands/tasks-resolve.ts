@@ -4,9 +4,9 @@
  */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseWhole } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json } from "../terminal/output.ts";
-import { parseWhole } from "../settings/values.ts";
 
 export interface ResolveFlags extends ClusterFlags {
   readonly json?: boolean;

@@ -14,11 +14,11 @@ import {
   TriadError,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { questionLines, questionsOf, standstillOf } from "../tasks/standstill.ts";
+import { memberLines, type ShownStep, stepLines, usageLine } from "../tasks/step-lines.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { data, json, styled, table, windowColumns } from "../terminal/output.ts";
-import { questionLines, questionsOf, standstillOf } from "../tasks/standstill.ts";
-import { memberLines, type ShownStep, stepLines, usageLine } from "../tasks/step-lines.ts";
 import { fileWords } from "./files.ts";
 
 /** Details are fetched for the latest steps only, because each needs its own request. */

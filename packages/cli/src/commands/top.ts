@@ -3,8 +3,9 @@
  * HTTP and changes nothing.
  */
 import { TriadError } from "@triad/protocol/words";
-import { apiToken } from "../settings/configuration.ts";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { apiToken } from "../settings/configuration.ts";
+import { parseDurationMs } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, shown, styled, windowColumns } from "../terminal/output.ts";
 import { afterKey, type Key, keysOf } from "../top/keys.ts";
@@ -13,7 +14,6 @@ import { type TopModel, topModel } from "../top/model.ts";
 import { type ScreenState, START, screenLines, textLines } from "../top/screen.ts";
 import { topTables } from "../top/tables.ts";
 import { FullScreen } from "../top/terminal.ts";
-import { parseDurationMs } from "../settings/values.ts";
 
 /** Each refresh asks every process, so more frequent ones would load the cluster. */
 const INTERVAL_MS_MIN = 1_000;

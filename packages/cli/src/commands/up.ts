@@ -19,15 +19,15 @@ import {
 } from "../cluster/preflight.ts";
 import { stopCluster } from "../cluster/stop-cluster.ts";
 import { takeUpLock } from "../cluster/up-lock.ts";
+import { shownNatsUrl } from "../nats/nats-probe.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { unreadEnvFile } from "../settings/env-file.ts";
+import * as settings from "../settings/settings.ts";
+import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
-import { shownNatsUrl } from "../nats/nats-probe.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { outliveReaders } from "../terminal/readers.ts";
-import * as settings from "../settings/settings.ts";
-import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 
 export interface UpFlags {
   readonly envFile?: readonly string[];

@@ -6,12 +6,12 @@ import { randomBytes } from "node:crypto";
 import { isToken, TriadError } from "@triad/protocol/words";
 import { CODE_FILE, isSupervised } from "../cluster/cluster-children.ts";
 import { readKept } from "../cluster/kept-versions.ts";
-import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
-import { supervisedExitCodeOf, withFinalExit } from "../terminal/exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
+import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { defaultTeamFile, drain, logLevel, nats, team, threads } from "../settings/settings.ts";
 import { parsePart } from "../settings/values.ts";
 import { workerHost, workerPools, workerPort } from "../settings/worker-settings.ts";
+import { supervisedExitCodeOf, withFinalExit } from "../terminal/exit-code.ts";
 
 export interface WorkerFlags {
   readonly nats?: string;

@@ -5,8 +5,8 @@
 import { type ConnectOptions, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
-import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { dataDir, url } from "../settings/settings.ts";
 import { parseNatsUrl } from "../settings/values.ts";
 

@@ -210,7 +210,9 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
         "instead of ids: all tasks that match the filters, which `tasks list` has too",
       ),
     ).action(async (ids: readonly string[], options) =>
-      done(await (await import("../commands/tasks-change.ts")).runTasksChange(change, ids, options)),
+      done(
+        await (await import("../commands/tasks-change.ts")).runTasksChange(change, ids, options),
+      ),
     );
   }
   client(

@@ -4,9 +4,9 @@
  */
 import { spawnSync } from "node:child_process";
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
-import { apiToken } from "../settings/configuration.ts";
 import { type NatsInfo, probeOne, shownNatsUrl } from "../nats/nats-probe.ts";
 import { findNatsServer } from "../nats/nats-server.ts";
+import { apiToken } from "../settings/configuration.ts";
 import { isLoopback } from "../settings/settings.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 import { judgeRoutes, reachedThrough } from "./nats-routes.ts";

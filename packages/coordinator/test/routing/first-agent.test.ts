@@ -11,11 +11,11 @@ import {
   ROUTING_AGENT,
 } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
+import { Planner } from "../../src/leader/commit/planner.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { Load } from "../../src/leader/live/load.ts";
 import { WaitingQueue } from "../../src/leader/live/waiting-queue.ts";
 import { WorkerDirectory } from "../../src/leader/live/worker-directory.ts";
-import { Planner } from "../../src/leader/commit/planner.ts";
 import { VECTORS } from "../../src/leader/router/meaning-match.ts";
 import { Router } from "../../src/leader/router/router.ts";
 import {

@@ -9,8 +9,8 @@ import {
   limits,
 } from "@triad/protocol";
 import { describe, expect, it, vi } from "vitest";
-import { SILENCE_MS_DEFAULT } from "../../src/leader/live/worker-watch.ts";
 import { ProposalError } from "../../src/leader/commit/proposal-queue.ts";
+import { SILENCE_MS_DEFAULT } from "../../src/leader/live/worker-watch.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   finished,

@@ -51,7 +51,7 @@ async function openApiOf(checkout: string): Promise<Any> {
   const { createHttpServer } = await load(
     checkout,
     "packages/coordinator/src/api/http/server.ts",
-    "packages/coordinator/src/process/http/server.ts",
+    "packages/coordinator/src/adapters/http/server.ts",
   );
   const { createMetrics } = await load(
     checkout,

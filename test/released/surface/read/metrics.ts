@@ -19,6 +19,7 @@ export async function readMetrics(checkout: string): Promise<Readonly<Record<str
   const { PrometheusMetrics } = await load(
     checkout,
     "packages/agent-worker/src/process/http/worker-metrics.ts",
+    "packages/agent-worker/src/adapters/http/worker-metrics.ts",
   );
   const zero = (): number => 0;
   const coordinator = createMetrics();

@@ -113,4 +113,3 @@ export type OutputOf<Tool> = [ExecuteOf<Tool>] extends [never]
   : ExecuteOf<Tool> extends (input: never, call: never) => infer Result
     ? Settled<Result>
     : unknown;
-

@@ -14,11 +14,11 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { Logger } from "pino";
-import type { BodyUploader } from "../cluster/body-uploader.ts";
 import { truncateToBytes } from "../../effects/effect-input.ts";
 import { BEGINNING_BYTES_MAX } from "../../effects/effect-outcome.ts";
 import { COMMAND_BYTES, type SizedCommand } from "../../effects/step-command.ts";
 import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../../ports.ts";
+import type { BodyUploader } from "../cluster/body-uploader.ts";
 
 export interface StepSettlerOptions {
   readonly bus: Pick<Bus, "publish">;

@@ -29,9 +29,9 @@ import {
   untilAnswered,
 } from "@triad/protocol";
 import type { Logger } from "pino";
-import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
 import { COMMAND_BYTES } from "../../effects/step-command.ts";
 import type { Bus, Clock, Proposer, TeamManifest, WorkerMetrics } from "../../ports.ts";
+import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
 import type { AgentPool } from "./agent-pool.ts";
 import { DispatchParts } from "./dispatch-parts.ts";
 import { TeamRegistration } from "./team-registration.ts";

@@ -23,13 +23,13 @@ import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
-import { askedPauseMs } from "./asked-pause.ts";
+import { nextSlot, slotProblem } from "../duties/slots.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
 import { partyOf } from "../live/turns.ts";
 import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
 import { chatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
-import { nextSlot, slotProblem } from "../duties/slots.ts";
+import { askedPauseMs } from "./asked-pause.ts";
 
 export type Plan =
   /** Answered from the applied state, because the command would change nothing. */

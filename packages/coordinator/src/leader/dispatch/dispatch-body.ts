@@ -13,7 +13,12 @@ import { listEarlierMessages } from "../../rules/state/conversations/imported-ch
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { hasOthersAnswer, userFactsAt } from "../../rules/state/conversations/user-facts.ts";
 import { heardInput } from "../../rules/state/records/input-records.ts";
-import type { InputRecord, Member, OpenStep, TaskRecord } from "../../rules/state/records/records.ts";
+import type {
+  InputRecord,
+  Member,
+  OpenStep,
+  TaskRecord,
+} from "../../rules/state/records/records.ts";
 import { isInCheck } from "../../rules/state/store/check-state.ts";
 import { journalFor, readJournalChanges } from "../../rules/state/store/journal.ts";
 import { contextOf } from "../../rules/state/store/runtime-context.ts";
@@ -22,10 +27,10 @@ import { paidInStep } from "../../rules/state/store/usage.ts";
 import { answersToJoin } from "../../rules/state/tasks/joined-answer.ts";
 import { isResumed } from "../../rules/state/tasks/kept-steps.ts";
 import { stepToUndo } from "../../rules/state/tasks/undoable.ts";
+import { describeChoice } from "../router/doubt.ts";
 import { buildContextFields } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";
-import { describeChoice } from "../router/doubt.ts";
 import { scoredOf } from "./scored-dispatch.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;

@@ -19,13 +19,13 @@ import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts"
 import { keys } from "../../rules/state/records/keys.ts";
 import type { Member } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import type { Held, LiveIndex } from "../live/live-index.ts";
 import {
   buildDispatch,
   readLastEvents,
   readWholeTranscript,
   type SentTranscript,
 } from "./dispatch-body.ts";
-import type { Held, LiveIndex } from "../live/live-index.ts";
 import { SentTranscripts } from "./sent-transcripts.ts";
 
 interface Sent {

@@ -4,10 +4,10 @@
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
+import type { WaitingPlan } from "../commit/planner.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 import type { NewTasks } from "../live/new-tasks.ts";
 import type { WaitingQueue } from "../live/waiting-queue.ts";
-import type { WaitingPlan } from "../commit/planner.ts";
 
 export interface TaskAssignerPorts {
   readonly index: LiveIndex;
