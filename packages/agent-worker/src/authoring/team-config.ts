@@ -132,7 +132,7 @@ export interface TeamConfig {
    */
   readonly defaults?: DefaultsVersion;
   /**
-   * How long a task waits for a model, an MCP server or the file store that is away. At most a day.
+   * How long a task waits for an unavailable model, MCP server or file store. At most a day.
    * Default: an hour with `defaults: "0.6"`, else 0.
    */
   readonly outageWaitMs?: number;

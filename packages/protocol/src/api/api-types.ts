@@ -266,7 +266,7 @@ export interface ClusterView {
   };
   /** The tasks that wait for a signal, if there are any. */
   readonly awaitingSignals?: number;
-  /** Services that are away, and how many tasks wait for each. */
+  /** Unavailable services, and how many tasks wait for each. */
   readonly outages?: readonly {
     readonly kind: string;
     readonly services: readonly string[];
@@ -475,7 +475,7 @@ export interface GoesOnView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
-  /** The task waits for a service that is away. Its status stays `running`. */
+  /** The task waits for an unavailable service. Its status stays `running`. */
   readonly outage?: OutageView;
   /** The signals for which it waits. A single task also has those of the tasks that it called. */
   readonly awaitedSignals?: readonly AwaitedSignal[];
@@ -652,7 +652,7 @@ export interface OpenStepView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
-  /** The task waits for a service that is away. Its status stays `running`. */
+  /** The task waits for an unavailable service. Its status stays `running`. */
   readonly outage?: OutageView;
   /** The signals for which it waits. A single task also has those of the tasks that it called. */
   readonly awaitedSignals?: readonly AwaitedSignal[];
@@ -1322,7 +1322,7 @@ export interface TaskRow {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
-  /** The task waits for a service that is away. Its status stays `running`. */
+  /** The task waits for an unavailable service. Its status stays `running`. */
   readonly outage?: OutageView;
   /** The signals for which it waits. A single task also has those of the tasks that it called. */
   readonly awaitedSignals?: readonly AwaitedSignal[];
@@ -1379,7 +1379,7 @@ export interface TaskTimelineView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
-  /** The task waits for a service that is away. Its status stays `running`. */
+  /** The task waits for an unavailable service. Its status stays `running`. */
   readonly outage?: OutageView;
   /** The signals for which it waits. A single task also has those of the tasks that it called. */
   readonly awaitedSignals?: readonly AwaitedSignal[];
@@ -1433,7 +1433,7 @@ export interface TaskView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
-  /** The task waits for a service that is away. Its status stays `running`. */
+  /** The task waits for an unavailable service. Its status stays `running`. */
   readonly outage?: OutageView;
   /** The signals for which it waits. A single task also has those of the tasks that it called. */
   readonly awaitedSignals?: readonly AwaitedSignal[];

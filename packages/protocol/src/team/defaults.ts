@@ -49,7 +49,7 @@ const ROWS = {
     without: [undefined, "it has no limit"],
   }),
   outageWaitMs: defineRow<number>({
-    "0.6": [3_600_000, "a task [waits up to an hour](failures.md) for a service that is away"],
+    "0.6": [3_600_000, "a task [waits up to an hour](failures.md) for an unavailable service"],
     without: [0, "it fails after its attempts"],
   }),
   limitsPausesInText: defineRow<boolean>({

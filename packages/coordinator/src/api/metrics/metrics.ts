@@ -293,7 +293,7 @@ export class Metrics {
 
     this.tasksWaiting = new Gauge({
       name: "triad_tasks_waiting",
-      help: `Tasks that can't go on by themselves, by what they wait for: a worker, a person's answer, a signal, a service that is away, or an operator who mends a model's key or credit. ${FROM_LOG}`,
+      help: `Tasks that can't continue by themselves, by what they wait for: a worker, a person's answer, a signal, an unavailable service, or an operator who fixes a model's key or credit. ${FROM_LOG}`,
       labelNames: ["for"],
       registers: [this.registry],
     });

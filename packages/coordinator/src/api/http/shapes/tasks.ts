@@ -251,7 +251,7 @@ export const goesOnView = z.object({
     "While the status is `waiting`: the task sleeps until this time and asks nobody.",
   ),
   outage: optional(outageView).describe(
-    "The task waits for a service that is away. Its status stays `running`.",
+    "The task waits for an unavailable service. Its status stays `running`.",
   ),
   awaitedSignals: optional(z.array(awaitedSignal)).describe(
     "The signals for which it waits. A single task also has those of the tasks that it called.",

@@ -309,7 +309,7 @@ export const clusterView = z
           tasks: whole,
         }),
       ),
-    ).describe("Services that are away, and how many tasks wait for each."),
+    ).describe("Unavailable services, and how many tasks wait for each."),
     callFailures: optional(z.array(callFailuresView)).describe(
       "Up to ten tools and models whose calls have failed in the last ten minutes, the worst first.",
     ),
