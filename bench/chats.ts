@@ -14,7 +14,7 @@ import { chatsAdapter } from "../packages/coordinator/src/protocols/ai-sdk/chats
 import { StoredChat } from "../packages/coordinator/src/protocols/ai-sdk/stored-chat.ts";
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";
 import { takeCheckpoint } from "../packages/coordinator/src/rules/state/store/checkpoint.ts";
-import { digestOf } from "../packages/coordinator/src/rules/state/team/registry.ts";
+import { hashManifest } from "../packages/coordinator/src/rules/state/team/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import type { Command } from "../packages/protocol/src/index.ts";
 import team from "./shared/noop-team.ts";
@@ -98,7 +98,7 @@ async function filled(folder: string, chats: number): Promise<StateStore> {
     throw error;
   });
   const manifest = manifestOf(team);
-  const digest = digestOf(manifest, sha256);
+  const digest = hashManifest(manifest, sha256);
   commit(state, [{ type: "RegisterTeam", manifest, digest }]);
   commit(state, [
     { type: "RegisterWorker", worker: "w", bootId: "b", digest, pid: 1, threads: 2, http: "" },

@@ -20,7 +20,7 @@ import { StateStore } from "../packages/coordinator/src/log/disk/state-store.ts"
 import { applyEntry } from "../packages/coordinator/src/rules/state/apply.ts";
 import { keys } from "../packages/coordinator/src/rules/state/records/keys.ts";
 import { Checkpoints } from "../packages/coordinator/src/rules/state/store/checkpoint.ts";
-import { digestOf } from "../packages/coordinator/src/rules/state/team/registry.ts";
+import { hashManifest } from "../packages/coordinator/src/rules/state/team/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import {
   type Command,
@@ -132,7 +132,7 @@ async function measure(agents: number): Promise<Record<string, string>> {
 
   const manifest = manifestWith(agents);
   const bytes = encodeCanonical(manifest as never);
-  const digest = digestOf(manifest, sha256);
+  const digest = hashManifest(manifest, sha256);
   const registering = used();
   apply([{ type: "RegisterTeam", manifest, digest }]);
   const registeredMs = used() - registering;

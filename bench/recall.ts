@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { bm25Scores } from "../packages/agent-worker/src/core/index.ts";
 import { relevanceOf } from "../packages/agent-worker/src/core/view/relevance.ts";
 import { recallScores } from "../packages/agent-worker/src/steps/recall-rank.ts";
-import { builtInMeaning } from "../packages/agent-worker/src/steps/text-meaning.ts";
+import { scoreByBuiltInVectors } from "../packages/agent-worker/src/steps/text-meaning.ts";
 import { mean } from "./shared/statistics.ts";
 
 interface Dialogue {
@@ -40,9 +40,9 @@ const RANKINGS: Readonly<Record<string, (query: string, messages: Messages) => r
   {
     BM25: (query, messages) => bm25Scores(query, named(messages)),
     "words and meaning, as for steps of earlier releases": (query, messages) =>
-      relevanceOf(query, named(messages), builtInMeaning(query, textsOf(messages))),
+      relevanceOf(query, named(messages), scoreByBuiltInVectors(query, textsOf(messages))),
     "stems, meaning and neighbours": (query, messages) =>
-      recallScores(query, messages, builtInMeaning(query, textsOf(messages)).cosines),
+      recallScores(query, messages, scoreByBuiltInVectors(query, textsOf(messages)).cosines),
   };
 
 const [folder] = process.argv.slice(2);

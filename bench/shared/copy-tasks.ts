@@ -6,7 +6,7 @@ import { spaceOf } from "@triad/protocol";
 import { StateCheckpoints } from "../../packages/coordinator/src/leader/commit/state-checkpoints.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
 import { addToShare } from "../../packages/coordinator/src/rules/state/accounts/shares.ts";
-import { spaceAt } from "../../packages/coordinator/src/rules/state/accounts/spaces.ts";
+import { readSpace } from "../../packages/coordinator/src/rules/state/accounts/spaces.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import type {
   StateRecord,
@@ -78,7 +78,7 @@ export async function copyTasks(folder: string, from: number, to: number): Promi
       }
     }
     const meta = tx.meta();
-    const own = spaceAt(tx, space, meta.at);
+    const own = readSpace(tx, space, meta.at);
     tx.put(keys.meta, {
       ...meta,
       running: meta.running + count,

@@ -15,7 +15,7 @@ import {
 import { runStep, testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { variantViews } from "../../packages/coordinator/src/api/views/variant-view.ts";
-import { placeOf } from "../../packages/coordinator/src/rules/state/store/version-choice.ts";
+import { hashToFraction } from "../../packages/coordinator/src/rules/state/store/version-choice.ts";
 import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
@@ -57,7 +57,7 @@ class Desk extends SmallCluster {
   ): Promise<void> {
     for (let i = 0; i < count; i++) {
       const [task, word] = await this.ask({ to });
-      this.rate(task, Number(placeOf(`rating ${task}`) < (chances[word] ?? 0)));
+      this.rate(task, Number(hashToFraction(`rating ${task}`) < (chances[word] ?? 0)));
     }
   }
 

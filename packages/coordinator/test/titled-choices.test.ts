@@ -1,6 +1,6 @@
 /** Answers to a schema whose choices have titles, as the forms of MCP servers do. */
 import { expect, test } from "vitest";
-import { spokenValue } from "../src/leader/questions/answer-check.ts";
+import { parseChatText } from "../src/leader/questions/answer-check.ts";
 
 const TITLED = {
   oneOf: [
@@ -12,7 +12,7 @@ const NAMED = { enum: ["r", "g"], enumNames: ["Red", "Green"] };
 
 function answerField(field: object, text: string): string {
   const schema = JSON.stringify({ anyOf: [{ type: "object" }, field] });
-  return spokenValue({ question: "Colour?", answer: { schema } }, text);
+  return parseChatText({ question: "Colour?", answer: { schema } }, text);
 }
 
 test.each([TITLED, NAMED])("a title stands for its choice in %j", (field) => {

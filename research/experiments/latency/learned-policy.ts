@@ -8,7 +8,7 @@ import {
   route,
 } from "../../../packages/coordinator/src/rules/routing/router.ts";
 import {
-  initialStatistics,
+  createStatistics,
   observeCommitted,
   observeFailed,
 } from "../../../packages/coordinator/src/rules/routing/statistics.ts";
@@ -31,7 +31,7 @@ export type Variant = "as it is" | "blind to load" | "blind to skill" | "blind t
 
 export function learnedPolicy({ agents }: World, variant: Variant = "as it is"): Policy {
   const rows: Skills[] = agents.map(() =>
-    Object.fromEntries(SKILLS.map((skill) => [skill, initialStatistics(DECLARED)])),
+    Object.fromEntries(SKILLS.map((skill) => [skill, createStatistics(DECLARED)])),
   );
   const learn = (
     agent: number,
@@ -58,7 +58,7 @@ export function oraclePolicy({ agents }: World): Policy {
         SKILLS.map((skill) => [
           skill,
           {
-            ...initialStatistics(DECLARED),
+            ...createStatistics(DECLARED),
             done: success[skill]!,
             doneWeight: TOLD_STEPS,
             latencyMs: meanServiceMs,

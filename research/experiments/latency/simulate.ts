@@ -138,7 +138,7 @@ class Simulation {
 
   #waitingAhead({ number }: Running): readonly number[] {
     return this.#inFlight.map((steps, agent) =>
-      this.#waiting.aheadOf(String(number), String(agent), steps < CAPACITY),
+      this.#waiting.countAhead(String(number), String(agent), steps < CAPACITY),
     );
   }
 

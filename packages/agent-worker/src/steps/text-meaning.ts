@@ -16,7 +16,7 @@ const LENGTH_MAX = 262_144;
 /** In a longer query, all words count the same. */
 const WEIGHED_LENGTH_MAX = 2_048;
 
-function comparedOf(newestFirst: readonly string[]): readonly string[] {
+function takeNewestTexts(newestFirst: readonly string[]): readonly string[] {
   let length = 0;
   const gists = newestFirst.slice(0, COMPARED_MAX).map(gistOf);
   return gists.filter((gist) => {
@@ -25,17 +25,17 @@ function comparedOf(newestFirst: readonly string[]): readonly string[] {
   });
 }
 
-function weightsFor(query: string): Meaning["weightOf"] {
+function createWordWeights(query: string): Meaning["weightOf"] {
   // A number is a name, however little it means.
   return (word) =>
     query.length > WEIGHED_LENGTH_MAX || /\d/.test(word) ? 1 : lengthOf(builtInVector(word)) ** 2;
 }
 
-export function builtInMeaning(query: string, newestFirst: readonly string[]): Meaning {
+export function scoreByBuiltInVectors(query: string, newestFirst: readonly string[]): Meaning {
   const asked = builtInVector(gistOf(query));
   return {
-    cosines: comparedOf(newestFirst).map((text) => cosine(asked, builtInVector(text))),
-    weightOf: weightsFor(query),
+    cosines: takeNewestTexts(newestFirst).map((text) => cosine(asked, builtInVector(text))),
+    weightOf: createWordWeights(query),
   };
 }
 
@@ -43,22 +43,22 @@ export function builtInMeaning(query: string, newestFirst: readonly string[]): M
  * By the team's embedding model, if it has one that answers in time.
  * @param forModel the same texts as that model gets them
  */
-export async function teamMeaning(
+export async function scoreByEmbedding(
   query: string,
   newestFirst: readonly string[],
   byVectors: ByVectors,
   forModel: readonly string[] = newestFirst,
 ): Promise<Meaning> {
-  const texts = comparedOf(forModel);
+  const texts = takeNewestTexts(forModel);
   const found = await byVectors(query, texts, (asked, vectorOf) => ({
     of: newestFirst.length,
     thousandths: texts.map((text) => Math.round(1_000 * cosine(asked, vectorOf(text)))),
   }));
-  if (found === undefined) return builtInMeaning(query, newestFirst);
+  if (found === undefined) return scoreByBuiltInVectors(query, newestFirst);
   // The result may be from an earlier start, and the conversation may have gone on since.
   const newer = new Array<number>(Math.max(0, newestFirst.length - found.of)).fill(0);
   return {
     cosines: [...newer, ...found.thousandths.map((value) => value / 1_000)],
-    weightOf: weightsFor(query),
+    weightOf: createWordWeights(query),
   };
 }

@@ -7,7 +7,7 @@ import type { StepJournal } from "../effects/effect-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { within } from "../effects/within.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
-import { builtInMeaning, teamMeaning } from "./text-meaning.ts";
+import { scoreByBuiltInVectors, scoreByEmbedding } from "./text-meaning.ts";
 import { type CosinesOf, findPlaces, needsMemory, type Place, readPlaces } from "./user-recall.ts";
 
 const RECALL_DEFAULT = 5;
@@ -31,7 +31,7 @@ export async function recall(
   const k = Math.max(1, Math.min(wanted, RECALL_MAX));
   const isEmpty = query.trim() === "";
   const builtIn: CosinesOf = async (messages) =>
-    isEmpty ? [] : builtInMeaning(query, textsOf(messages)).cosines;
+    isEmpty ? [] : scoreByBuiltInVectors(query, textsOf(messages)).cosines;
   if (of === "user") return recallOfUser(query, k, builtIn, ports);
   if (of !== "conversation")
     throw new TriadError(
@@ -43,12 +43,14 @@ export async function recall(
       dispatch,
       query,
       k,
-      isEmpty ? undefined : (texts) => teamMeaning(query, texts, byVectors),
+      isEmpty ? undefined : (texts) => scoreByEmbedding(query, texts, byVectors),
     );
   // An embedding model finds more if it knows who speaks.
   const cosinesOf: CosinesOf = async (messages) => {
     const named = messages.map(({ by, text }) => `${by}: ${text}`);
-    return isEmpty ? [] : (await teamMeaning(query, textsOf(messages), byVectors, named)).cosines;
+    return isEmpty
+      ? []
+      : (await scoreByEmbedding(query, textsOf(messages), byVectors, named)).cosines;
   };
   return memory.recall(dispatch, { query, k, cosinesOf });
 }

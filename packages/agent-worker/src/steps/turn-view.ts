@@ -41,7 +41,7 @@ import {
 import { isPinned } from "../effects/step-rules.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 import { isJoined } from "./joined-answers.ts";
-import { builtInMeaning } from "./text-meaning.ts";
+import { scoreByBuiltInVectors } from "./text-meaning.ts";
 
 type Values = Readonly<Record<string, Json | undefined>>;
 
@@ -175,7 +175,7 @@ export class TurnView {
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
       isSteady: this.isSteady,
-      meaningOf: builtInMeaning,
+      meaningOf: scoreByBuiltInVectors,
       ...budget,
     };
     const handedOn = this.handedOnWithin(options);

@@ -15,7 +15,7 @@ import type { RaftDriver } from "../log/driver/raft-driver.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
 import { schedulePass } from "../passes.ts";
 import { NONE } from "../raft/types.ts";
-import { tripleBytes } from "../rules/state/learning/triple-bytes.ts";
+import { countTripleBytes } from "../rules/state/learning/triple-bytes.ts";
 import { noteLog } from "./log-upkeep.ts";
 import type { Parts } from "./parts.ts";
 
@@ -95,7 +95,7 @@ export function startHeartbeat(
       metrics.raftCommitIndex.set(commitIndex);
       metrics.raftTerm.set(term);
       metrics.leaderQueueSeconds.set(replica.queueMs / 1_000);
-      if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(tripleBytes(store));
+      if (appliedIndex !== weighedIndex) metrics.agentStateBytes.set(countTripleBytes(store));
       weighedIndex = appliedIndex;
       noteLog(metrics, dataDir.log);
       metrics.disk.measured(disk.measure());

@@ -21,7 +21,7 @@ import {
   untilAnswered,
 } from "@triad/protocol";
 import type { CoordinatorPeer } from "../config.ts";
-import { attemptOf } from "../leader/members/members-client.ts";
+import { toAttempt } from "../leader/members/members-client.ts";
 import { NodeDisk } from "../log/disk/wal-disk-node.ts";
 import { askMembers } from "../nats/ask-members.ts";
 import { type NatsLink, openLink } from "../nats/nats-link.ts";
@@ -154,7 +154,7 @@ async function askUntilTaken(
     },
     ask: async (leader) => {
       try {
-        return attemptOf(
+        return toAttempt(
           await askMembers(link.connection, subjectsOf(cluster).propose(leader), question, ASK_MS),
         );
       } catch (error) {

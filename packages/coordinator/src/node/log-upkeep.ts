@@ -21,7 +21,7 @@ import type { NatsLink } from "../nats/nats-link.ts";
 import { natsSnapshotBus } from "../nats/snapshot-bus.ts";
 import type { Snapshot } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
-import { confStateIn, type MembersRecord } from "../rules/state/records/members.ts";
+import { toConfState, type MembersRecord } from "../rules/state/records/members.ts";
 import type { LevelRecord } from "../rules/state/records/records.ts";
 import type { NodeClock } from "./node-clock.ts";
 
@@ -72,7 +72,7 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
     copyState: (folder) => store.copyTo(folder),
     membership: (folder) => {
       const record = readRecord(folder, keys.members) as MembersRecord | undefined;
-      return record === undefined ? wal.initialState().confState : confStateIn(record);
+      return record === undefined ? wal.initialState().confState : toConfState(record);
     },
     membersIndex: () => parts.directory.changedAt,
     durableIndex: () => store.durableIndex,

@@ -5,7 +5,7 @@ import { eventually } from "@triad/testkit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { bucketStore } from "../../src/log/files/bucket-store.ts";
 import { FileKeeper, type Upload } from "../../src/log/files/file-keeper.ts";
-import { fileOf } from "../../src/rules/state/conversations/files.ts";
+import { readFileRecord } from "../../src/rules/state/conversations/files.ts";
 import type { FileRecord } from "../../src/rules/state/records/file-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
@@ -38,7 +38,7 @@ afterEach(() => bucket.stop());
 
 const add = async (bytes: Upload["bytes"]): Promise<string> =>
   (await files.add({ space: "", name: "file", bytes })).id;
-const record = (id: string): FileRecord => fileOf(state, id) as FileRecord;
+const record = (id: string): FileRecord => readFileRecord(state, id) as FileRecord;
 const read = async (id: string): Promise<Buffer> => buffer(await files.read(record(id)));
 
 /** Opens a conversation of this name, with a file that has the name as its text. */
@@ -206,7 +206,7 @@ it("keeps files while a backup has paused retention, unless somebody deletes the
     state.one({ type: "PauseRetention" }, at);
   state.one({ type: "Tick" }, due);
   await remove("bob");
-  expect(ids.map((id) => fileOf(state, id) !== undefined)).toEqual([true, true, false]);
+  expect(ids.map((id) => readFileRecord(state, id) !== undefined)).toEqual([true, true, false]);
   state.one({ type: "Tick" }, due + limits.RETENTION_PAUSE_MS);
-  expect(ids.map((id) => fileOf(state, id))).toEqual([undefined, undefined, undefined]);
+  expect(ids.map((id) => readFileRecord(state, id))).toEqual([undefined, undefined, undefined]);
 });

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { MemberChanges, type MemberChangesPorts } from "../../src/leader/members/member-changes.ts";
 import { encodeConfChange } from "../../src/raft/conf-change-codec.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { firstMembers, memberWrites } from "../../src/rules/state/records/members.ts";
+import { createMembersRecord, readMemberWrites } from "../../src/rules/state/records/members.ts";
 
 const LAST = 10_000;
 
@@ -15,7 +15,7 @@ const LAST = 10_000;
 function leader(count: number) {
   const ids = Array.from({ length: count }, (_, i) => i + 1);
   const directory = {
-    applied: firstMembers(
+    applied: createMembersRecord(
       ids.map((n) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://c${n}` })),
     ),
   };
@@ -59,7 +59,7 @@ function leader(count: number) {
         })),
     proposeChange: (change: Parameters<typeof encodeConfChange>[0]) => {
       const { type, data } = encodeConfChange(change);
-      directory.applied = memberWrites({ index: 1, term: 3, type, data }).get(keys.members)!;
+      directory.applied = readMemberWrites({ index: 1, term: 3, type, data }).get(keys.members)!;
       return { ok: true, index: 1, term: 3 };
     },
     status: () => ({ lastIndex: LAST }),

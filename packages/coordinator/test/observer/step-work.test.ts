@@ -12,7 +12,11 @@ import { streamEvent } from "../../src/api/views/task-event-view.ts";
 import { taskRow } from "../../src/api/views/task-row.ts";
 import { taskView } from "../../src/api/views/task-view.ts";
 import { stepDetailView, timelineView } from "../../src/api/views/timeline.ts";
-import { checkAnswer, notWaiting, spokenValue } from "../../src/leader/questions/answer-check.ts";
+import {
+  checkAnswer,
+  createNotWaitingError,
+  parseChatText,
+} from "../../src/leader/questions/answer-check.ts";
 import {
   fenceOf,
   finished,
@@ -211,10 +215,10 @@ describe("the calls of a step", () => {
     const task = state.tx.task("t");
     if (task === undefined) throw new Error("there is no task");
     expect(taskRow(state, task).usage).toEqual(usage);
-    expect(notWaiting(state, task, { n: 3 }).message).toBe(
+    expect(createNotWaitingError(state, task, { n: 3 }).message).toBe(
       "the question was already answered by ann at 1970-01-01T00:00:02.000Z",
     );
-    expect(notWaiting(state, task, { n: 9 }).message).toBe("the task has completed");
+    expect(createNotWaitingError(state, task, { n: 9 }).message).toBe("the task has completed");
   });
 
   it("include an output that is stored separately, or its beginning if it can't be read", async () => {
@@ -328,7 +332,7 @@ describe("the answer to a question", () => {
       rules: AnswerRules,
       text: string,
       question: string | null = "How many?",
-    ): unknown => JSON.parse(spokenValue({ question, answer: rules }, text));
+    ): unknown => JSON.parse(parseChatText({ question, answer: rules }, text));
     const schema = (type: string): AnswerRules => ({ schema: JSON.stringify({ type }) });
     expect([said({}, "42"), said(schema("number"), "42"), said(schema("string"), "42")]).toEqual([
       "42",

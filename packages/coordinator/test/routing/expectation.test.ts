@@ -6,13 +6,13 @@ import type { SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { RoutingCandidate } from "../../src/rules/routing/candidate.ts";
-import { expectationOf, poolOf } from "../../src/rules/routing/expectation.ts";
+import { estimateStep, computePoolMean } from "../../src/rules/routing/expectation.ts";
 import { ROUTER_DEFAULTS, route } from "../../src/rules/routing/router.ts";
-import { initialStatistics } from "../../src/rules/routing/statistics.ts";
+import { createStatistics } from "../../src/rules/routing/statistics.ts";
 
 const { poolWeight } = ROUTER_DEFAULTS;
 const row = (samples: number, latencyMs: number): SkillStatistics => ({
-  ...initialStatistics(0.9),
+  ...createStatistics(0.9),
   samples,
   latencyMs,
 });
@@ -30,7 +30,8 @@ const timeOf = (
   all: readonly RoutingCandidate[],
   skill = "write",
 ): number =>
-  expectationOf(candidate, [{ skill, share: 1 }], poolOf(all, poolWeight)!, poolWeight).serviceMs;
+  estimateStep(candidate, [{ skill, share: 1 }], computePoolMean(all, poolWeight)!, poolWeight)
+    .serviceMs;
 
 describe("the expected time of a step", () => {
   test("lies between the shortest and the longest measured time", () => {

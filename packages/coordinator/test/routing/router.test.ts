@@ -14,7 +14,7 @@ import {
   routeEnsemble,
   routeNamed,
 } from "../../src/rules/routing/router.ts";
-import { initialStatistics } from "../../src/rules/routing/statistics.ts";
+import { createStatistics } from "../../src/rules/routing/statistics.ts";
 
 const REQUEST: RoutingRequest = { requires: { write: 1 }, hasText: false, incumbent: undefined };
 const TEXT: RoutingRequest = { requires: undefined, hasText: true, incumbent: undefined };
@@ -298,8 +298,8 @@ test("routing by text lets a queue decide only between agents that fit about equ
 
 test("a new agent is tried in one of twenty decisions, but never instead of an incumbent", () => {
   const veteran = agent("veteran", { skills: { write: known({ quality: 0.95 }) } });
-  const young = agent("young", { skills: { write: { ...initialStatistics(0.5), samples: 4 } } });
-  const newest = agent("newest", { skills: { write: initialStatistics(0.5) } });
+  const young = agent("young", { skills: { write: { ...createStatistics(0.5), samples: 4 } } });
+  const newest = agent("newest", { skills: { write: createStatistics(0.5) } });
   const draw = (explore: number, more: Partial<RoutingRequest> = {}): [string, RouteReason] =>
     chosen({ ...REQUEST, explore, ...more }, [veteran, young, newest]);
   expect(draw(0.049)).toEqual(["newest", "explore"]);
@@ -307,7 +307,7 @@ test("a new agent is tried in one of twenty decisions, but never instead of an i
   expect(chosen(REQUEST, [veteran, young, newest])).toEqual(["veteran", "best"]);
   expect(draw(0.01, { incumbent: "veteran" })).toEqual(["veteran", "best"]);
   expect(chosen({ ...REQUEST, explore: 0 }, [young, newest])[1]).not.toBe("explore");
-  const grown = { ...young, skills: { write: { ...initialStatistics(0.5), samples: 5 } } };
+  const grown = { ...young, skills: { write: { ...createStatistics(0.5), samples: 5 } } };
   expect(chosen({ ...REQUEST, explore: 0 }, [veteran, grown])).toEqual(["veteran", "best"]);
   // If the text decides, exploring would give a wrong answer.
   const [a, b] = [veteran, newest].map((c, i) => ({
@@ -323,7 +323,7 @@ test("an agent that is tried is listed among the candidates, even if eight other
   const result = decided(
     route({ ...REQUEST, explore: 0 }, [
       ...veterans,
-      agent("newest", { skills: { write: initialStatistics(0.1) } }),
+      agent("newest", { skills: { write: createStatistics(0.1) } }),
     ]),
   );
   expect(result.agent).toBe("newest");

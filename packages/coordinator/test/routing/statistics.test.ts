@@ -5,13 +5,13 @@ import type { SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
-  initialStatistics,
+  createStatistics,
   MEMORY_STEPS,
   observeCommitted,
   observeFailed,
   observeQuality,
   PRIOR_WEIGHT,
-  skillShares,
+  toSkillShares,
 } from "../../src/rules/routing/statistics.ts";
 
 const STEP = { serviceMs: 40, costUsd: 0.002 };
@@ -26,7 +26,7 @@ const repeat = (
 };
 
 test("statistics start at the declared quality, with the weight of eight judged steps", () => {
-  expect(initialStatistics(0.7)).toEqual({
+  expect(createStatistics(0.7)).toEqual({
     quality: 0.7,
     qualityWeight: 8,
     done: 1,
@@ -35,13 +35,13 @@ test("statistics start at the declared quality, with the weight of eight judged 
     costUsd: 0,
     samples: 0,
   });
-  expect(initialStatistics(7).quality).toBe(1);
-  expect(initialStatistics(-1).quality).toBe(0);
-  expect(initialStatistics(Number.NaN).quality).toBe(0);
+  expect(createStatistics(7).quality).toBe(1);
+  expect(createStatistics(-1).quality).toBe(0);
+  expect(createStatistics(Number.NaN).quality).toBe(0);
 });
 
 test("a committed step changes reliability, time and price, a failure only reliability, and a judgement only quality", () => {
-  const before = { ...initialStatistics(0.6), done: 0.5 };
+  const before = { ...createStatistics(0.6), done: 0.5 };
   const committed = observeCommitted(before, 1, STEP);
   expect(committed).toMatchObject({
     quality: 0.6,
@@ -65,33 +65,33 @@ test("a committed step changes reliability, time and price, a failure only relia
 
 test("a share is rounded up to sixteenths, and discounts and counts in proportion", () => {
   for (let sixteenths = 1; sixteenths <= 16; sixteenths++) {
-    const after = observeFailed(initialStatistics(1), sixteenths / 16);
+    const after = observeFailed(createStatistics(1), sixteenths / 16);
     expect(after.doneWeight).toBeCloseTo(
       PRIOR_WEIGHT * 0.995 ** (sixteenths / 16) + sixteenths / 16,
       12,
     );
   }
   // A share smaller than a sixteenth counts as one.
-  expect(observeFailed(initialStatistics(1), 1e-9)).toEqual(
-    observeFailed(initialStatistics(1), 1 / 16),
+  expect(observeFailed(createStatistics(1), 1e-9)).toEqual(
+    observeFailed(createStatistics(1), 1 / 16),
   );
-  expect(observeFailed(initialStatistics(1), 0.1)).toEqual(
-    observeFailed(initialStatistics(1), 2 / 16),
+  expect(observeFailed(createStatistics(1), 0.1)).toEqual(
+    observeFailed(createStatistics(1), 2 / 16),
   );
 });
 
 test("means follow new outcomes, and remember about two hundred", () => {
-  const learned = repeat(initialStatistics(0.9), 2_000, (s) => observeQuality(s, 1, 0.3));
+  const learned = repeat(createStatistics(0.9), 2_000, (s) => observeQuality(s, 1, 0.3));
   expect(learned.quality).toBeCloseTo(0.3, 3);
   expect(learned.qualityWeight).toBeCloseTo(MEMORY_STEPS, 1);
   const drifted = repeat(learned, 200, (s) => observeQuality(s, 1, 1));
   expect(drifted.quality).toBeGreaterThan(0.7);
-  const reliable = repeat(initialStatistics(0.9), 20, (s) => observeFailed(s, 1));
+  const reliable = repeat(createStatistics(0.9), 20, (s) => observeFailed(s, 1));
   expect(reliable.done).toBeLessThan(0.35);
 });
 
 test("time and price are plain means at first, and later follow a change", () => {
-  let stats = initialStatistics(1);
+  let stats = createStatistics(1);
   for (const serviceMs of [10, 20, 60])
     stats = observeCommitted(stats, 1 / 16, { serviceMs, costUsd: serviceMs / 1_000 });
   expect(stats.latencyMs).toBeCloseTo(30, 9);
@@ -119,7 +119,7 @@ test("no observation makes the statistics invalid or changes the previous row", 
   );
   fc.assert(
     fc.property(wild, fc.array(observation, { maxLength: 40 }), (declared, observations) => {
-      let stats = initialStatistics(declared);
+      let stats = createStatistics(declared);
       for (const seen of observations) {
         const copy = { ...stats };
         const next =
@@ -146,11 +146,11 @@ test("no observation makes the statistics invalid or changes the previous row", 
 });
 
 test("requirements become shares that add up to 1, sorted by name, without those that are not positive", () => {
-  expect(skillShares({ trains: 1, hotels: 3, taxis: 0, police: -1, other: Number.NaN })).toEqual([
+  expect(toSkillShares({ trains: 1, hotels: 3, taxis: 0, police: -1, other: Number.NaN })).toEqual([
     { skill: "hotels", share: 0.75 },
     { skill: "trains", share: 0.25 },
   ]);
-  expect(skillShares(undefined)).toEqual([]);
-  expect(skillShares({})).toEqual([]);
-  expect(skillShares({ b: 1, a: 1, B: 2 }).map(({ skill }) => skill)).toEqual(["B", "a", "b"]);
+  expect(toSkillShares(undefined)).toEqual([]);
+  expect(toSkillShares({})).toEqual([]);
+  expect(toSkillShares({ b: 1, a: 1, B: 2 }).map(({ skill }) => skill)).toEqual(["B", "a", "b"]);
 });

@@ -11,7 +11,7 @@ import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   Checkpoints,
   isCheckpointDue,
-  stateHashAt,
+  computeStateHash,
 } from "../../src/rules/state/store/checkpoint.ts";
 import { finished, openTask, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 import { move, play } from "../state/random-history.ts";
@@ -52,7 +52,7 @@ function follow(
   const apply = (entry: Entry): void => {
     one.replica.onCommitted([entry]);
     for (const [index, hash] of one.replica.checkpoints) checkpoints.set(index, hash);
-    said.set(entry.index, stateHashAt(one.state.checkpoint, one.state.applied, sha256));
+    said.set(entry.index, computeStateHash(one.state.checkpoint, one.state.applied, sha256));
   };
   for (const entry of entries) {
     apply(entry);

@@ -130,9 +130,10 @@ describe("the leader", () => {
     const before = one.state.applied.index;
     await propose(one, ...Array.from({ length: 8 }, (_, i) => openTask(`t${i}`)));
     expect(one.state.applied.index).toBe(before + 1);
-    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([
-      4, 4,
-    ]);
+    expect([
+      one.replica.index.getAssignedSteps("w1").size,
+      one.replica.index.getAssignedSteps("w2").size,
+    ]).toEqual([4, 4]);
   });
 
   it("keeps tasks waiting while all workers are full, and assigns them when places become free", async () => {
@@ -158,9 +159,10 @@ describe("the leader", () => {
     one.release();
     await Promise.all([freed, late]);
     expect([...one.replica.index.waiting()]).toEqual(["late"]);
-    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([
-      4, 4,
-    ]);
+    expect([
+      one.replica.index.getAssignedSteps("w1").size,
+      one.replica.index.getAssignedSteps("w2").size,
+    ]).toEqual([4, 4]);
   });
 
   it("repeats an assignment that was not committed, even if nothing else happens", async () => {
@@ -490,7 +492,10 @@ describe("the leader's messages to workers", () => {
       worker: "w1",
       message: { kind: "abort", fences: [fence] },
     });
-    expect([one.replica.index.heldBy("w1").size, one.replica.index.waiting().size]).toEqual([0, 0]);
+    expect([
+      one.replica.index.getAssignedSteps("w1").size,
+      one.replica.index.waiting().size,
+    ]).toEqual([0, 0]);
     const verdict = { kind: "done", value: '"this one"' } as const;
     const [result] = await propose(one, {
       type: "EffectResolved",
@@ -661,7 +666,9 @@ describe("timeouts", () => {
       one.clock.advance(200);
       for (const worker of ["w1", "w2"])
         one.replica.heartbeat(
-          heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }),
+          heartbeat(one, worker, {
+            fences: [...one.replica.index.getAssignedSteps(worker).keys()],
+          }),
         );
       one.release();
     };
@@ -684,7 +691,9 @@ describe("a clock that was set back", () => {
       one.clock.advance(ms);
       for (const worker of ["w1", "w2"])
         one.replica.heartbeat(
-          heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }),
+          heartbeat(one, worker, {
+            fences: [...one.replica.index.getAssignedSteps(worker).keys()],
+          }),
         );
       one.release();
     };

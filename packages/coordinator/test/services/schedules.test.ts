@@ -4,7 +4,7 @@
  */
 import type { AddSchedule } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { dueSlots, nextSlot, slotProblem } from "../../src/leader/duties/slots.ts";
+import { findDueSlots, findNextSlot, findCronProblem } from "../../src/leader/duties/slots.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
@@ -196,7 +196,7 @@ describe("a schedule", () => {
 
 describe("the slots of a schedule", () => {
   const next = (cron: string, after: string): string =>
-    new Date(nextSlot(cron, BERLIN, time(after)) ?? 0).toISOString().slice(0, 16);
+    new Date(findNextSlot(cron, BERLIN, time(after)) ?? 0).toISOString().slice(0, 16);
 
   it("come at the end of an hour that the clock skips, and once in an hour that it repeats", () => {
     expect(next("30 2 * * *", "2030-03-30T12:00Z")).toBe("2030-03-31T01:00");
@@ -250,9 +250,9 @@ describe("the slots of a schedule", () => {
   ])("are once each of %s", (_what, cron, midnight, expected) => {
     const found: string[] = [];
     for (
-      let at = nextSlot(cron, BERLIN, time(midnight));
+      let at = findNextSlot(cron, BERLIN, time(midnight));
       at !== undefined && at < time(midnight) + 24 * HOUR_MS;
-      at = nextSlot(cron, BERLIN, at)
+      at = findNextSlot(cron, BERLIN, at)
     )
       found.push(new Date(at).toISOString().slice(11, 16));
     expect(found).toEqual(expected);
@@ -266,7 +266,7 @@ describe("the slots of a schedule", () => {
 
   it("in a zone that changes its clocks by half an hour, and in one that skips a whole day, are found too", () => {
     const at = (cron: string, zone: string, after: string): string =>
-      new Date(nextSlot(cron, zone, time(after)) ?? 0).toISOString();
+      new Date(findNextSlot(cron, zone, time(after)) ?? 0).toISOString();
     expect(at("15 2 * * *", "Australia/Lord_Howe", "2030-10-05T12:00Z")).toBe(
       "2030-10-05T15:30:00.000Z",
     );
@@ -280,7 +280,7 @@ describe("the slots of a schedule", () => {
     const now = time("2031-01-01T00:00:30Z");
     const latest = time("2031-01-01T00:00Z");
     const passed = { count: 100, last: latest - 60_000 };
-    expect(dueSlots("* * * * *", "UTC", first, now)).toEqual({
+    expect(findDueSlots("* * * * *", "UTC", first, now)).toEqual({
       slot: latest,
       passed,
       nextAt: latest + 60_000,
@@ -297,6 +297,6 @@ describe("the slots of a schedule", () => {
     ["2030-01-01T00:00:00", "UTC", "cron"],
     ["", "UTC", "cron"],
   ])("are checked: the invalid field of %j in %s is %s", (cron, zone, field) =>
-    expect(slotProblem(cron, zone)?.field).toBe(field),
+    expect(findCronProblem(cron, zone)?.field).toBe(field),
   );
 });

@@ -51,7 +51,7 @@ class Shop {
   }
 
   get running(): readonly string[] {
-    return [...this.one.replica.index.heldBy("w1").values()].map(({ task }) => task);
+    return [...this.one.replica.index.getAssignedSteps("w1").values()].map(({ task }) => task);
   }
 
   /** Ends the oldest running step so many times, and returns the tasks that began instead. */

@@ -108,7 +108,7 @@ describe("the queue of waiting tasks", () => {
     for (const task of ["a1", "a2", "a3", "b1"]) queue.add(task);
     settle(queue, tryOne);
     const ahead = (task: string, placeFree: boolean) =>
-      ["alice", "bob"].map((agent) => queue.aheadOf(task, agent, placeFree));
+      ["alice", "bob"].map((agent) => queue.countAhead(task, agent, placeFree));
     expect([ahead("new", false), ahead("new", true)]).toEqual([
       [3, 1],
       [3, 1],

@@ -5,7 +5,7 @@
  * serve.
  */
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
-import { changeOf, type MemberMove } from "../../src/rules/state/records/members.ts";
+import { planMemberChange, type MemberMove } from "../../src/rules/state/records/members.ts";
 import { Invariants } from "./invariants.ts";
 import { Nemesis, PAUSE_MS_MAX } from "./nemesis.ts";
 import { SimNode, type SimWorld } from "./sim-node.ts";
@@ -109,7 +109,7 @@ class Changes {
       void leader.driver?.transferLeadership(1_000);
       return;
     }
-    const { record, change } = changeOf(leader.members, move);
+    const { record, change } = planMemberChange(leader.members, move);
     if (leader.driver?.proposeChange(change).ok !== true || move.kind !== "join") return;
     const { raftId } = record.members.at(-1)!;
     // If the proposal is lost, the next one gets the same Raft id, and so the same machine.

@@ -19,10 +19,10 @@ import { RaftDriver, type RaftDriverLimits } from "../../src/log/driver/raft-dri
 import type { Entry, Snapshot } from "../../src/raft/types.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
-  confStateIn,
-  firstMembers,
+  toConfState,
+  createMembersRecord,
   type MembersRecord,
-  memberWrites,
+  readMemberWrites,
 } from "../../src/rules/state/records/members.ts";
 import type { Invariants } from "./invariants.ts";
 import { Promises } from "./promises.ts";
@@ -82,7 +82,7 @@ export class SimNode {
     this.#random = random;
     this.disk = new VirtualDisk({ queue: world.queue, random: random.fork() });
     this.#promises = new Promises(id, world.invariants);
-    this.#members = firstMembers(
+    this.#members = createMembersRecord(
       world.nodes.map((raftId) => ({ id: `c${raftId}`, raftId, node: `n${raftId}`, http: "" })),
     );
     this.#flushedMembers = this.#members;
@@ -165,7 +165,7 @@ export class SimNode {
       applied: this.#flushed,
       limits: this.#world.limits,
       isPeer: () => true,
-      ...(this.#members.change === 0 ? {} : { confState: confStateIn(this.#members) }),
+      ...(this.#members.change === 0 ? {} : { confState: toConfState(this.#members) }),
       callbacks: {
         onCommitted: (entries) => this.#committed(entries),
         // Alternates without a random draw, so that schedules with known seeds stay the same.
@@ -309,7 +309,7 @@ export class SimNode {
       }
       this.#applied = entry.index;
       this.#appliedTerm = entry.term;
-      this.#members = memberWrites(entry).get(keys.members) ?? this.#members;
+      this.#members = readMemberWrites(entry).get(keys.members) ?? this.#members;
       invariants.committedAt(this.id, entry);
       const own = life?.proposed.get(entry.index);
       if (own === undefined) continue;

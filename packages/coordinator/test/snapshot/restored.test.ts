@@ -43,11 +43,13 @@ describe("a coordinator whose state is replaced by a snapshot", () => {
     expect([...behind.replica.index.workingTasks()]).toEqual([
       ...from.replica.index.workingTasks(),
     ]);
-    expect([...behind.replica.index.heldBy("w1")]).toEqual([...from.replica.index.heldBy("w1")]);
+    expect([...behind.replica.index.getAssignedSteps("w1")]).toEqual([
+      ...from.replica.index.getAssignedSteps("w1"),
+    ]);
     // Again, with a state that has no open tasks.
     restore(behind, new SingleCoordinator());
     expect(behind.replica.index.workingTasks().size).toBe(0);
-    expect(behind.replica.index.heldBy("w1").size).toBe(0);
+    expect(behind.replica.index.getAssignedSteps("w1").size).toBe(0);
   });
 
   it("wakes the requests that wait for an index or a task, and tells its listeners", async () => {

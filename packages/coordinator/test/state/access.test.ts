@@ -1,7 +1,7 @@
 /** Keys, spaces with their limits, and the audit log, as the log builds them. */
 import { limits, MEANING_DIM, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { monthOf, spaceAt } from "../../src/rules/state/accounts/spaces.ts";
+import { getMonthStart, readSpace } from "../../src/rules/state/accounts/spaces.ts";
 import { listTexts, readLessons } from "../../src/rules/state/learning/lesson-store.ts";
 import type { AuditRecord } from "../../src/rules/state/records/access-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
@@ -150,7 +150,7 @@ describe("a space's limits", () => {
       terminal: true,
     } as const;
     state.one({ ...failed, error, retryAt: 0, assign: [] }, AT);
-    expect(spaceAt(state.tx, "acme", AT).month.usd).toBe(0.75);
+    expect(readSpace(state.tx, "acme", AT).month.usd).toBe(0.75);
     const retry = {
       type: "RetryTask",
       task: "t1@acme",
@@ -161,11 +161,11 @@ describe("a space's limits", () => {
     expect(state.one(retry, AT)).toMatchObject({ code: "TRIAD_SPACE_LIMIT" });
     state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 1 } }, AT);
     state.one(retry, AT);
-    expect(spaceAt(state.tx, "acme", AT)).toMatchObject({ tasks: 1, month: { usd: 0.75 } });
+    expect(readSpace(state.tx, "acme", AT)).toMatchObject({ tasks: 1, month: { usd: 0.75 } });
     state.one(finished(state, "t1@acme"), AT);
     spend("t2", 0.25);
     state.one(finished(state, "t2@acme"), AT);
-    expect(spaceAt(state.tx, "acme", AT)).toMatchObject({ tasks: 0, month: { usd: 1 } });
+    expect(readSpace(state.tx, "acme", AT)).toMatchObject({ tasks: 0, month: { usd: 1 } });
     expect(state.one(inSpace(state, "t3"), AT)).toMatchObject({ code: "TRIAD_SPACE_LIMIT" });
     expect(state.one(inSpace(state, "t3"), AT + 2 * MINUTE).outcome).toBe("ok");
   });
@@ -173,8 +173,8 @@ describe("a space's limits", () => {
   it("know the beginning of every month", () => {
     for (let month = 0; month < 12 * 140; month++) {
       const from = Date.UTC(1970, month, 1);
-      expect(monthOf(from)).toBe(from);
-      expect(monthOf(from - 1)).toBe(Date.UTC(1970, month - 1, 1));
+      expect(getMonthStart(from)).toBe(from);
+      expect(getMonthStart(from - 1)).toBe(Date.UTC(1970, month - 1, 1));
     }
   });
 });

@@ -6,7 +6,7 @@ import type { Assignment, CallOrder, EffectIntended, StepFailed } from "@triad/p
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { awaitedTasks } from "../../src/api/views/called-tasks.ts";
-import { journalFor } from "../../src/rules/state/store/journal.ts";
+import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import {
   fenceOf,
   finished,
@@ -99,7 +99,7 @@ describe("a call to another agent", () => {
     });
     state.one(end, 1_003);
     expect(member(state)).toMatchObject({ state: "assigned", attempt: 1, start: 2 });
-    const [known] = journalFor(state.tx, "t", 1, member(state)!).effects;
+    const [known] = readKnownEffects(state.tx, "t", 1, member(state)!).effects;
     const value = known?.outcome.kind === "returned" ? JSON.parse(known.outcome.value) : known;
     expect(value).toEqual({
       task: "t-1",
@@ -154,7 +154,7 @@ describe("a call to another agent", () => {
       { type: "StepLost", ...lost, alone: false, assign: [pick(state, "t", 1, "alice", "w2")] },
       1_002,
     );
-    expect(journalFor(state.tx, "t", 1, member(state)!).openEffects).toMatchObject([
+    expect(readKnownEffects(state.tx, "t", 1, member(state)!).openEffects).toMatchObject([
       { n: 1, call: "t-1" },
     ]);
     expect(state.one(calls(state, 1, { task: "t-1b", conversation: "other" }), 1_003).outcome).toBe(

@@ -20,13 +20,13 @@ import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { findBranchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
-import { personOf } from "../../src/rules/state/accounts/person.ts";
-import { chatMessageOf, chatOfTask } from "../../src/rules/state/conversations/chat-store.ts";
-import { factsOf } from "../../src/rules/state/conversations/facts.ts";
-import { fileFor } from "../../src/rules/state/conversations/files.ts";
-import { exchangesOf } from "../../src/rules/state/conversations/user-memory.ts";
+import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
+import { readChatMessage, findTaskChat } from "../../src/rules/state/conversations/chat-store.ts";
+import { readFacts } from "../../src/rules/state/conversations/facts.ts";
+import { findTaskFile } from "../../src/rules/state/conversations/files.ts";
+import { readExchanges } from "../../src/rules/state/conversations/user-memory.ts";
 import type { StateRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
-import { anythingDue } from "../../src/rules/state/retention/retention.ts";
+import { isAnythingDue } from "../../src/rules/state/retention/retention.ts";
 import {
   fenceOf,
   finished,
@@ -138,7 +138,7 @@ class Chats extends MemoryState {
   pass(ms: number): void {
     this.at += ms;
     do this.run({ type: "Tick" });
-    while (anythingDue({ tx: this }, this.at));
+    while (isAnythingDue({ tx: this }, this.at));
   }
 
   left(): readonly string[] {
@@ -150,7 +150,7 @@ class Chats extends MemoryState {
 
 const valuesOf = (state: Chats, conversation: string): object =>
   Object.fromEntries(
-    Object.entries(factsOf(state, conversation)).map(([name, { value }]) => [name, value]),
+    Object.entries(readFacts(state, conversation)).map(([name, { value }]) => [name, value]),
   );
 
 it.each([
@@ -184,7 +184,7 @@ it("a message that was edited away is not remembered beyond its chat", async () 
   for (const task of ["t1", "t2"]) state.say(task);
   await state.branch("u2", "t1");
   state.pass(8 * DAY_MS);
-  const remembered = [...exchangesOf(state, personOf("", "ada"), Number.POSITIVE_INFINITY)];
+  const remembered = [...readExchanges(state, toPersonKey("", "ada"), Number.POSITIVE_INFINITY)];
   expect([state.chat().record(), remembered.map(({ task }) => task)]).toEqual([
     undefined,
     ["u2", "t1"],
@@ -215,7 +215,7 @@ describe("a branch", () => {
     expect(events.slice(1).map((event) => event?.prev)).toEqual(
       events.slice(0, -1).map((event) => event?.id),
     );
-    expect(fileFor(state, state.task("v3") as TaskRecord, file.id)).toBeDefined();
+    expect(findTaskFile(state, state.task("v3") as TaskRecord, file.id)).toBeDefined();
   });
 
   it("is refused above the limit, and if the chat has gone on", async () => {
@@ -319,11 +319,11 @@ it.each([
     state.apply([registerTeam(team), registerWorker("w1", "b2", team)], state.at);
     state.say("t1");
     const { key } = state.chat();
-    const titling = chatMessageOf(state.tx, "t1").titling ?? "";
+    const titling = readChatMessage(state.tx, "t1").titling ?? "";
     if (title !== undefined) state.run({ type: "ChangeChat", chat: key, title });
     state.run({ type: "Assign", assign: [pick(state, titling, 1, SCORING_AGENT, "w1")] });
     state.run(finished(state, titling, { output: "Of the model" }));
-    expect([state.task(titling)?.status, chatOfTask(state.tx, state.task("t1"))?.title]).toEqual([
+    expect([state.task(titling)?.status, findTaskChat(state.tx, state.task("t1"))?.title]).toEqual([
       "completed",
       expected,
     ]);

@@ -6,7 +6,7 @@ import {
   limits,
   type StepFinished,
 } from "@triad/protocol";
-import { entriesAfter } from "../../src/rules/state/records/keys.ts";
+import { listEntriesAfter } from "../../src/rules/state/records/keys.ts";
 import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import {
   fenceOf,
@@ -55,7 +55,7 @@ export class Counted extends MemoryState {
   }
 
   override first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
-    const found = new Map(entriesAfter([...this.find(prefix)], after).slice(0, limit));
+    const found = new Map(listEntriesAfter([...this.find(prefix)], after).slice(0, limit));
     this.reads += 1 + found.size;
     return found;
   }

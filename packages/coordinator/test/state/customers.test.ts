@@ -2,7 +2,7 @@
 import { type Command, encodeLevelEntry, hasShare, limits, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import { addToShare, shareOf } from "../../src/rules/state/accounts/shares.ts";
+import { addToShare, readShare } from "../../src/rules/state/accounts/shares.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { StateMachine } from "../../src/rules/state/state-machine.ts";
 import type { Writes } from "../../src/rules/state/store/transaction.ts";
@@ -148,7 +148,7 @@ describe("a task that waits", () => {
     call(state, "lead@acme", "clerk@acme");
     expect(open(state, "chat@acme")).toBe("TRIAD_SPACE_LIMIT");
     ask(state, "clerk@acme");
-    expect(shareOf(state, "acme")).toEqual({
+    expect(readShare(state, "acme")).toEqual({
       open: 2,
       resting: 2,
       bytes: 0,
@@ -210,7 +210,7 @@ describe("a task that waits", () => {
     index.note(writes);
     expect([
       spent(state),
-      shareOf(state, "acme").forPeople,
+      readShare(state, "acme").forPeople,
       [...index.workingTasks().keys()],
     ]).toEqual([3, 1, ["busy"]]);
     state.apply([ended("lead@acme"), ended("busy")], AT);

@@ -6,7 +6,7 @@ import { type EffectIntended, limits, type OnDoubt, seqOfOwn } from "@triad/prot
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { journalFor } from "../../src/rules/state/store/journal.ts";
+import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import { effectMoves, playEffects, replays } from "./effect-history.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
@@ -122,7 +122,7 @@ describe("a finished effect", () => {
       effect: { round: 0, parked: false },
     });
     expect(state.one(returned(state, 1, "7"), 1_002).outcome).toBe("ok");
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual([]);
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toEqual([]);
     restart(state);
     const told = [
       {
@@ -134,9 +134,9 @@ describe("a finished effect", () => {
         seq: seqOfOwn(1) + 1,
       },
     ];
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual(told);
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toEqual(told);
     nextAttempt(state);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual(told);
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toEqual(told);
     expect(state.one(intended(state), 1_003)).toMatchObject({
       outcome: "refused",
       code: "TRIAD_EFFECT_MISMATCH",
@@ -262,7 +262,7 @@ describe("a step that waits for a person", () => {
       code: "TRIAD_EFFECT_NOT_WAITING",
     });
     assign(state);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toMatchObject([
       { n: 1, outcome: { kind: "returned", value: '"paid"' } },
     ]);
     expect(member(state)).toMatchObject({ state: "assigned", attempt: 1, start: 3 });
@@ -319,7 +319,7 @@ describe("a step that waits for a person", () => {
     expect(state.one(question, 1_001)).toMatchObject({ outcome: "ok", effect: { parked: true } });
     state.one(resolve({ kind: "done", value: '"the blue one"' }), 1_002);
     assign(state);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toMatchObject([
       { name: "ask", outcome: { value: '"the blue one"' } },
     ]);
   });
@@ -572,7 +572,7 @@ describe("a task that failed in a step", () => {
     expect(state.one(retry, 1_003)).toMatchObject({ outcome: "ok", status: "running" });
     expect(state.one(retry, 1_004).outcome).toBe("duplicate");
     state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }, 1_005);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+    expect(readKnownEffects(state.tx, "t", 1, member(state)).effects).toMatchObject([
       { n: 1, outcome: { value: "7" } },
     ]);
     expect(member(state)).toMatchObject({ attempt: 2, forgiven: 1 });

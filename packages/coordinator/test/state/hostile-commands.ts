@@ -5,7 +5,7 @@
  */
 import { type Assignment, type Command, ROUTING_DIM, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
-import { digestOf } from "../../src/rules/state/team/registry.ts";
+import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import { type MemoryState, manifest, registerWorker, sha256 } from "./memory-state.ts";
 
 const of = fc.constantFrom;
@@ -72,7 +72,7 @@ const team = fc
           agents: able,
           negotiation: { ...numbers, ...words },
         };
-        return { type: "RegisterTeam", manifest: all, digest: digestOf(all, sha256) };
+        return { type: "RegisterTeam", manifest: all, digest: hashManifest(all, sha256) };
       }),
   );
 

@@ -6,10 +6,10 @@
 import type { Facts } from "@triad/protocol";
 import { FEATURE_LEVEL, type FileView, type StepFinished } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { personOf } from "../../src/rules/state/accounts/person.ts";
-import { factsAt, factsOf } from "../../src/rules/state/conversations/facts.ts";
+import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
+import { readFactsAt, readFacts } from "../../src/rules/state/conversations/facts.ts";
 import { getPinnedView } from "../../src/rules/state/conversations/pinned-view.ts";
-import { userOf } from "../../src/rules/state/conversations/user-memory.ts";
+import { readUser } from "../../src/rules/state/conversations/user-memory.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   AT,
@@ -165,13 +165,13 @@ describe("an undo before 10,000 rounds that each set facts", () => {
     return built.copy();
   };
   const seat = (state: Counted): unknown =>
-    userOf(state, personOf("", "ada"))?.facts["user:seat"]?.value;
+    readUser(state, toPersonKey("", "ada"))?.facts["user:seat"]?.value;
 
   it("gives them their earlier values back", () => {
     const state = long();
     state.one(cancel("t"));
     ticks(state);
-    expect([valuesOf(factsOf(state, "c")), seat(state), stepOf(state, "t")]).toEqual([
+    expect([valuesOf(readFacts(state, "c")), seat(state), stepOf(state, "t")]).toEqual([
       { round: "kept", other: "kept" },
       "kept",
       2,
@@ -191,7 +191,7 @@ describe("an undo before 10,000 rounds that each set facts", () => {
     const conversation = state.conversation("c");
     if (conversation === undefined) throw new Error("no conversation");
     for (const step of [3, 256, 257, 258, 513, 5_000, ROUNDS])
-      expect(valuesOf(factsAt(state, conversation, step + 1))).toEqual({
+      expect(valuesOf(readFactsAt(state, conversation, step + 1))).toEqual({
         round: step,
         other: step,
         added: step,

@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest";
 import { decodeConfChange, encodeConfChange } from "../../src/raft/conf-change-codec.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
-  changeOf,
-  confStateIn,
+  planMemberChange,
+  toConfState,
   decodeMembers,
-  firstMembers,
+  createMembersRecord,
   type MemberMove,
   type MembersRecord,
-  memberWrites,
+  readMemberWrites,
 } from "../../src/rules/state/records/members.ts";
 
 const member = (n: number) => ({
@@ -19,7 +19,7 @@ const member = (n: number) => ({
   node: `n${n}`,
   http: `http://127.0.0.1:${7070 + n}`,
 });
-const FIRST = firstMembers([member(2), member(1), member(3)]);
+const FIRST = createMembersRecord([member(2), member(1), member(3)]);
 const newcomer = (n: number, replaces?: string) => ({
   id: `c${n}`,
   node: `n${n}`,
@@ -29,9 +29,9 @@ const newcomer = (n: number, replaces?: string) => ({
 
 /** Passes the record through an entry, as the state receives it. */
 function applied(before: MembersRecord, move: MemberMove): MembersRecord {
-  const { record, change } = changeOf(before, move);
+  const { record, change } = planMemberChange(before, move);
   const { type, data } = encodeConfChange(change);
-  const written = memberWrites({ index: 9, term: 2, type, data }).get(keys.members);
+  const written = readMemberWrites({ index: 9, term: 2, type, data }).get(keys.members);
   expect(written).toEqual(record);
   expect(decodeConfChange(type, data)).toMatchObject({
     transition: "ConfChangeTransitionAuto",
@@ -43,9 +43,9 @@ function applied(before: MembersRecord, move: MemberMove): MembersRecord {
 describe("a change of the members", () => {
   it("adds a learner, makes it a voter, removes the member that it replaces, and never reuses a raft id", () => {
     const joined = applied(FIRST, { kind: "join", member: newcomer(4, "c2") });
-    expect(confStateIn(joined)).toMatchObject({ voters: [1, 2, 3], learners: [4] });
+    expect(toConfState(joined)).toMatchObject({ voters: [1, 2, 3], learners: [4] });
     const voting = applied(joined, { kind: "vote", raftId: 4 });
-    expect(confStateIn(voting)).toMatchObject({ voters: [1, 2, 3, 4], learners: [] });
+    expect(toConfState(voting)).toMatchObject({ voters: [1, 2, 3, 4], learners: [] });
     const settled = applied(voting, { kind: "leave", raftId: 2 });
     expect(settled.members.map(({ id, replaces }) => [id, replaces])).toEqual([
       ["c1", undefined],
@@ -62,12 +62,13 @@ describe("a change of the members", () => {
   it("can set a new address without a change of Raft's configuration", () => {
     const moved = applied(FIRST, { kind: "address", raftId: 2, http: "http://10.0.0.2:80" });
     expect(moved.members[1]).toMatchObject({ id: "c2", http: "http://10.0.0.2:80" });
-    expect(confStateIn(moved)).toEqual(confStateIn(FIRST));
+    expect(toConfState(moved)).toEqual(toConfState(FIRST));
   });
 
   it("is not written by any other entry", () => {
     expect(
-      memberWrites({ index: 1, term: 1, type: "EntryNormal", data: new Uint8Array([1, 2]) }).size,
+      readMemberWrites({ index: 1, term: 1, type: "EntryNormal", data: new Uint8Array([1, 2]) })
+        .size,
     ).toBe(0);
   });
 

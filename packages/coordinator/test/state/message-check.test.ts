@@ -6,7 +6,7 @@ import { type Command, encodeRound, FEATURE_LEVEL, type RegisterWorker } from "@
 import { expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
-import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
+import { selectWorkers } from "../../src/rules/state/store/version-choice.ts";
 import {
   fenceOf,
   finished,
@@ -38,14 +38,14 @@ function withWorkers(workers: readonly Command[], level: number = FEATURE_LEVEL)
 it("gives a check only to a worker that knows checks", () => {
   const state = withWorkers([checking, released]);
   state.one(openTask("t"), 2_000);
-  const { own, others } = sidesFor(state, "alice", state.task("t") as TaskRecord, undefined);
+  const { own, others } = selectWorkers(state, "alice", state.task("t") as TaskRecord, undefined);
   expect([...own, ...others].map(({ id }) => id)).toEqual(["new"]);
 });
 
 it("gives a conversation whose rounds are messages only to a worker that can read them", () => {
   const state = withWorkers([{ ...checking, checksMessages: false } as Command, released]);
   const able = (): readonly string[] =>
-    sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
+    selectWorkers(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
   state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
   expect(able()).toEqual(["new", "old"]);
   const round = encodeRound([

@@ -25,7 +25,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "reply built from the proposal",
-    file: `${ENGINE}/proposal-queue.ts`,
+    file: `${ENGINE}/commit/proposal-queue.ts`,
     find: "if (pending.term === term && result !== undefined) item.resolve({ ...result, index });",
     replace:
       'if (pending.term === term && result !== undefined) item.resolve({ outcome: "ok", task: "task" in item.command ? item.command.task : "", index });',
@@ -69,14 +69,15 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "effect with a result called again",
     file: `${STATE}/tasks/effects.ts`,
-    find: "if (before.again !== true)\n        return refused(",
-    replace: "if (before.again !== true) return intend(app, task, before, member) ?? refused(",
+    find: "if (before.again !== true)\n        return refuseCommand(",
+    replace:
+      "if (before.again !== true) return markIntended(app, task, before, member) ?? refuseCommand(",
   },
   {
     name: "no question asked about an effect in doubt",
     file: `${STATE}/tasks/effects.ts`,
-    find: 'case "ask":\n      return park(app, task, member, before, command);',
-    replace: 'case "ask":\n      return intend(app, task, before, member);',
+    find: 'case "ask":\n      return waitForAnswer(app, task, member, before, command);',
+    replace: 'case "ask":\n      return markIntended(app, task, before, member);',
   },
   {
     name: "journal kept after its task is removed",

@@ -14,9 +14,9 @@ import type {
 } from "@triad/protocol";
 import fc from "fast-check";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import { shareOf } from "../../src/rules/state/accounts/shares.ts";
+import { readShare } from "../../src/rules/state/accounts/shares.ts";
 import { applyCommand } from "../../src/rules/state/apply.ts";
-import { factsOf } from "../../src/rules/state/conversations/facts.ts";
+import { readFacts } from "../../src/rules/state/conversations/facts.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type {
   ChunkRecord,
@@ -231,7 +231,7 @@ function checkShare(state: MemoryState, open: readonly TaskRecord[]): void {
   const forPeople = resting.filter(
     ({ rests, parent }) => rests?.isForPerson === true && parent === undefined,
   ).length;
-  assert.deepEqual(shareOf(state, ""), {
+  assert.deepEqual(readShare(state, ""), {
     open: open.length,
     resting: resting.length,
     bytes,
@@ -263,7 +263,7 @@ export function check(state: MemoryState): void {
   for (const conversation of state.list("conv/").values() as Iterable<ConversationRecord>) {
     const events = [...state.list(keys.events(conversation.id)).values()] as TranscriptEvent[];
     assert.deepEqual(verifyChain(events, conversation.root, sha256), { verified: true });
-    assert.deepEqual(valuesOf(factsOf(state.tx, conversation.id)), foldOf(events));
+    assert.deepEqual(valuesOf(readFacts(state.tx, conversation.id)), foldOf(events));
     const running = open
       .filter((task) => task.conversation === conversation.id && task.phase === "open")
       .map((task) => task.id);
@@ -331,7 +331,10 @@ export function play(moves: readonly Move[]): {
     check(state);
     const fresh = LiveIndex.of(state);
     for (const worker of WORKERS)
-      assert.deepEqual([...index.heldBy(worker)].sort(), [...fresh.heldBy(worker)].sort());
+      assert.deepEqual(
+        [...index.getAssignedSteps(worker)].sort(),
+        [...fresh.getAssignedSteps(worker)].sort(),
+      );
     assert.deepEqual(new Set(index.open.of("")), new Set(fresh.open.of("")));
     assert.deepEqual([...index.waiting()].sort(), [...fresh.waiting()].sort());
   }

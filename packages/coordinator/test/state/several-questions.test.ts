@@ -4,8 +4,8 @@
  */
 import { type EffectIntended, limits } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { sleepsUntil } from "../../src/rules/state/conversations/conversation-order.ts";
-import { asked } from "../../src/rules/state/store/journal.ts";
+import { findWakeTime } from "../../src/rules/state/conversations/conversation-order.ts";
+import { listOpenWaits } from "../../src/rules/state/store/journal.ts";
 import { fenceOf, finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 function begun(): MemoryState {
@@ -54,7 +54,7 @@ const again = (state: MemoryState) =>
 const member = (state: MemoryState) => state.tx.task("t")?.step?.members[0];
 const waitsFor = (state: MemoryState): readonly number[] => {
   const step = state.tx.task("t")?.step ?? null;
-  return step === null ? [] : asked(state.tx, "t", step).map(({ effect }) => effect.n);
+  return step === null ? [] : listOpenWaits(state.tx, "t", step).map(({ effect }) => effect.n);
 };
 
 it("a step asks all its questions at once, and those without an answer again", () => {
@@ -97,7 +97,7 @@ it("a question is withdrawn if the step does not ask it again", () => {
   state.one(asks(state, 1), 1_001);
   state.one(sleeps(state, 2, 5_000), 1_001);
   state.one(waits(state), 1_002);
-  expect(sleepsUntil(state.tx.task("t")!)).toBeUndefined();
+  expect(findWakeTime(state.tx.task("t")!)).toBeUndefined();
   state.one(
     {
       type: "EffectResolved",
@@ -118,7 +118,7 @@ it("sleeps of several branches run at the same time", () => {
   const state = begun();
   for (const [n, ms] of [5_000, 3_000, 3_000].entries()) state.one(sleeps(state, n + 1, ms), 1_000);
   state.one(waits(state), 1_001);
-  expect(sleepsUntil(state.tx.task("t")!)).toBe(4_000);
+  expect(findWakeTime(state.tx.task("t")!)).toBe(4_000);
   state.one(
     {
       type: "EffectResolved",

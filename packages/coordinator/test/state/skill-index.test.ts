@@ -24,7 +24,7 @@ test("the skill index finds the agents that have all required skills, the best o
             const declared = agents.find((agent) => agent.name === name)!.capabilities;
             return skills.reduce((product, one) => product * declared[one]!, 1);
           };
-          const found = index.ableTo(skills);
+          const found = index.listAgentsWith(skills);
           expect(found.toSorted()).toEqual(able.map(({ name }) => name).toSorted());
           const promises = found.map(promise);
           expect(promises.every((one, i) => i === 0 || one <= promises[i - 1]! + 1e-9)).toBe(true);
@@ -36,6 +36,6 @@ test("the skill index finds the agents that have all required skills, the best o
 
 test("the skill index returns the same list for the same skills in any order", () => {
   const index = new SkillIndex([{ name: "x", capabilities: { a: 1, b: 1 } }]);
-  expect(index.ableTo(["b", "a"])).toBe(index.ableTo(["a", "b"]));
-  expect(index.ableTo([])).toEqual(["x"]);
+  expect(index.listAgentsWith(["b", "a"])).toBe(index.listAgentsWith(["a", "b"]));
+  expect(index.listAgentsWith([])).toEqual(["x"]);
 });

@@ -7,8 +7,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { partsOf } from "../../../agent-worker/src/authoring/manifest-parts.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { anythingDue } from "../../src/rules/state/retention/retention.ts";
-import { digestOf } from "../../src/rules/state/team/registry.ts";
+import { isAnythingDue } from "../../src/rules/state/retention/retention.ts";
+import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import {
   MemoryState,
   manifest,
@@ -33,7 +33,7 @@ const teamOf = (agents: number, template = "x"): TeamManifest => {
 };
 
 const stagingOf = (team: TeamManifest, bytesMax = 4_000) => {
-  const digest = digestOf(team, sha256);
+  const digest = hashManifest(team, sha256);
   const parts = partsOf(team, bytesMax);
   return parts.map(
     (part, n) =>
@@ -41,7 +41,7 @@ const stagingOf = (team: TeamManifest, bytesMax = 4_000) => {
   );
 };
 const joined = (team: TeamManifest) =>
-  ({ type: "RegisterTeam", digest: digestOf(team, sha256) }) as const;
+  ({ type: "RegisterTeam", digest: hashManifest(team, sha256) }) as const;
 const stagedIn = (state: MemoryState): number => state.list("staged/").size;
 const recordsOf = (state: MemoryState) => [...state.list("")].filter(([key]) => key !== keys.meta);
 
@@ -83,11 +83,11 @@ describe("a team in parts", () => {
     state.apply(parts.slice(1), 1_000);
     expect(state.one(stagingOf(other)[0]!, 1_000).code).toBe("TRIAD_OVERLOADED");
     const late = 1_000 + limits.STAGED_MS;
-    expect([anythingDue(state, late - 1), anythingDue(state, late)]).toEqual([false, true]);
+    expect([isAnythingDue(state, late - 1), isAnythingDue(state, late)]).toEqual([false, true]);
     state.one({ type: "Tick" }, late - 1);
     expect(stagedIn(state)).toBe(parts.length - 1);
     state.one({ type: "Tick" }, late);
-    expect([stagedIn(state), state.tx.meta().staged, anythingDue(state, late)]).toEqual([
+    expect([stagedIn(state), state.tx.meta().staged, isAnythingDue(state, late)]).toEqual([
       0,
       undefined,
       false,

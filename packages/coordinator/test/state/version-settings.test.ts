@@ -1,11 +1,11 @@
 /** What one version of a team declares does not act on the tasks and the data of another one. */
 import { type CommandResult, limits, type OpenTask, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
-import { personOf } from "../../src/rules/state/accounts/person.ts";
-import { userFactsAt } from "../../src/rules/state/conversations/user-facts.ts";
-import { userOf } from "../../src/rules/state/conversations/user-memory.ts";
+import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
+import { readUserFactsAt } from "../../src/rules/state/conversations/user-facts.ts";
+import { readUser } from "../../src/rules/state/conversations/user-memory.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
-import { digestOf } from "../../src/rules/state/team/registry.ts";
+import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import { finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
 
 const DAY_MS = 24 * 3_600_000;
@@ -19,7 +19,7 @@ let tasks: number;
 
 /** Each version has one worker of the same name. */
 function deploy(version: string, team: TeamManifest, share = 1): CommandResult {
-  const digest = digestOf(team, sha256);
+  const digest = hashManifest(team, sha256);
   const result = state.one({ type: "RegisterTeam", manifest: team, digest, version, share }, at);
   state.one(
     {
@@ -63,13 +63,13 @@ function say(version: string, more: Partial<OpenTask> = {}, facts = {}): unknown
     }),
     at,
   );
-  const seen = userFactsAt(state, state.task(id) as TaskRecord, 1);
+  const seen = readUserFactsAt(state, state.task(id) as TaskRecord, 1);
   state.one(finished(state, id, { facts }), at);
   return seen;
 }
 
 function remembered(): { readonly facts: readonly string[]; readonly messages: number } {
-  const { facts = {}, first = 0, next = 0 } = userOf(state, personOf("", "ada")) ?? {};
+  const { facts = {}, first = 0, next = 0 } = readUser(state, toPersonKey("", "ada")) ?? {};
   return { facts: Object.keys(facts), messages: next - first };
 }
 

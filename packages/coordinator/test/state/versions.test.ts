@@ -7,8 +7,8 @@ import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
 import type { Member, TaskRecord } from "../../src/rules/state/records/records.ts";
-import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
-import { digestOf } from "../../src/rules/state/team/registry.ts";
+import { selectWorkers } from "../../src/rules/state/store/version-choice.ts";
+import { hashManifest } from "../../src/rules/state/team/registry.ts";
 import { isVersionFailing } from "../../src/rules/state/team/version-trial.ts";
 import {
   fenceOf,
@@ -33,7 +33,7 @@ function join(
   more: { share?: number; bootId?: string } = {},
 ): void {
   const { share, bootId = `${worker}-${version}` } = more;
-  const digest = digestOf(team, sha256);
+  const digest = hashManifest(team, sha256);
   const registered = state.one(
     {
       type: "RegisterTeam",
@@ -67,7 +67,7 @@ const takes = (task: string, agent = "alice"): readonly string[] => {
     step: null,
     steps: 0,
   } as TaskRecord;
-  const { own, others } = sidesFor(state.tx, agent, state.tx.task(task) ?? unborn, member);
+  const { own, others } = selectWorkers(state.tx, agent, state.tx.task(task) ?? unborn, member);
   return [...own.map(({ id }) => id), ...others.map(({ id }) => `(${id})`)];
 };
 
@@ -199,7 +199,12 @@ describe("a new version", () => {
       })),
     });
     const result = state.one(
-      { type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" },
+      {
+        type: "RegisterTeam",
+        manifest: edited,
+        digest: hashManifest(edited, sha256),
+        version: "two",
+      },
       at,
     );
     expect(result).toMatchObject({ outcome: "ok", message: expect.stringContaining("alice") });
@@ -209,7 +214,12 @@ describe("a new version", () => {
   it("is dropped if its worker never registers", () => {
     const edited = withAgents("alice");
     state.one(
-      { type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" },
+      {
+        type: "RegisterTeam",
+        manifest: edited,
+        digest: hashManifest(edited, sha256),
+        version: "two",
+      },
       at,
     );
     expect(takes("t")).toEqual(["w1"]);
@@ -292,7 +302,7 @@ describe("a version whose steps fail at once", () => {
       expect(waiting).toMatchObject({ state: "waiting", retryAt: 0, forgiven: 1 });
       if (waiting !== undefined)
         expect(
-          sidesFor(state.tx, "alice", state.tx.task(task) as TaskRecord, waiting).own.map(
+          selectWorkers(state.tx, "alice", state.tx.task(task) as TaskRecord, waiting).own.map(
             ({ id }) => id,
           ),
         ).toEqual(["w1"]);
@@ -322,7 +332,7 @@ describe("a version whose steps fail at once", () => {
 
 it("a worker that registered without a version can add it later, and keeps its token", () => {
   const team = manifest();
-  const digest = digestOf(team, sha256);
+  const digest = hashManifest(team, sha256);
   const worker = {
     type: "RegisterWorker",
     worker: "old",

@@ -3,7 +3,7 @@ import { type Command, type EffectIntended, limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
-import { journalFor, questions } from "../../src/rules/state/store/journal.ts";
+import { readKnownEffects, listStepQuestions } from "../../src/rules/state/store/journal.ts";
 import { AT, Counted, cancel, ERROR, intend, placeOf } from "./counted-state.ts";
 import {
   finished,
@@ -81,7 +81,7 @@ describe("a step with a thousand calls", () => {
     }
     expect(reads / IDS.length).toBeLessThan(200);
     state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] });
-    const { effects } = journalFor(state, "t", 1, state.task("t")!.step!.members[0]!);
+    const { effects } = readKnownEffects(state, "t", 1, state.task("t")!.step!.members[0]!);
     expect(effects.map(({ call, outcome }) => outcome.kind === "returned" && call)).toEqual(IDS);
     state.one(createIntent(state, "t", 1_001));
     const outcome = { kind: "returned", value: "1" } as const;
@@ -94,7 +94,9 @@ describe("a step with a thousand calls", () => {
     const state = fanOut();
     expect(state.one(createCall(state, "t", 1_001, "more")).code).toBe("TRIAD_EFFECTS_TOO_MANY");
     intend(state, "t", { n: 1_001, name: "ask", question: "Go on?" });
-    expect(questions(state, "t", state.task("t")!.step!)).toMatchObject([{ effect: { n: 1_001 } }]);
+    expect(listStepQuestions(state, "t", state.task("t")!.step!)).toMatchObject([
+      { effect: { n: 1_001 } },
+    ]);
   });
 
   it("is cancelled in pieces, and meanwhile nothing below it acts or finishes", () => {
@@ -144,7 +146,7 @@ describe("a step with a thousand calls", () => {
       request: "r",
       assign: [pick(state, "t", 1, "alice", "w1")],
     });
-    const { openEffects } = journalFor(state, "t", 1, state.task("t")!.step!.members[0]!);
+    const { openEffects } = readKnownEffects(state, "t", 1, state.task("t")!.step!.members[0]!);
     expect(openEffects.filter(({ isOpen }) => isOpen)).toEqual([]);
     applyPiece(state, { type: "Tick" });
     for (const [i, id] of IDS.entries()) state.one(createCall(state, "t", i + 1, `new-${id}`));

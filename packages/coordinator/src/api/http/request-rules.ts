@@ -77,7 +77,7 @@ export const START_RULE: Rule = {
     "^\\s*(?:[Tt][Oo][A-Za-z]+|\\d{4}-\\d\\d-\\d\\d)\\s+(?:[Aa][Tt]\\s+)?\\d{1,2}(?::\\d\\d)?\\s*[A-Za-z][\\w+/ \\-]*\\s*$",
   ].join("|"),
 };
-/** slotProblem: five fields, or a name. */
+/** findCronProblem: five fields, or a name. */
 export const CRON_RULE: Rule = { pattern: "^\\s*(?:@[A-Za-z]+|\\S+(?:\\s+\\S+){4})\\s*$" };
 /** parseDurationMs */
 export const WAIT_RULE: Rule = {

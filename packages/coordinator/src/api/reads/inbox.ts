@@ -6,12 +6,12 @@ import { labelsOf, type OpenQuestion, type QuestionList, spaceOf } from "@triad/
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { OpenTask } from "../../leader/live/open-index.ts";
-import { waitingView } from "../../leader/questions/waiting-view.ts";
+import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { EffectRecord } from "../../rules/state/records/records.ts";
 import type { ListedQuestion } from "../../rules/state/records/rest-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { listedQuestions } from "../../rules/state/tasks/resting.ts";
+import { listInboxQuestions } from "../../rules/state/tasks/resting.ts";
 import { Pace } from "../views/pace.ts";
 import { beginning } from "../views/task-row.ts";
 import { inputOf } from "../views/task-summary.ts";
@@ -124,7 +124,7 @@ export class Inbox {
     const known = this.known.get(open);
     if (known !== undefined) return known;
     const task = this.state.task(open.id);
-    const read = task === undefined ? [] : listedQuestions(this.state, task);
+    const read = task === undefined ? [] : listInboxQuestions(this.state, task);
     this.known.set(open, read);
     return read;
   }
@@ -144,6 +144,8 @@ export class Inbox {
       input: beginning(inputOf(this.state, task), INPUT_LENGTH),
     };
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
-    return [{ ...about, ...labelsOf(task), ...times, waiting: waitingView(step, member, effect) }];
+    return [
+      { ...about, ...labelsOf(task), ...times, waiting: buildWaitingView(step, member, effect) },
+    ];
   }
 }

@@ -5,7 +5,7 @@
 import { type Command, errorFromBody, pause, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import type { ForgetScope } from "../../rules/state/records/long-task-records.ts";
-import { refusalsAround } from "../../rules/state/retention/forget.ts";
+import { checkTasksEnded } from "../../rules/state/retention/forget.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "../views/pace.ts";
 
@@ -32,7 +32,7 @@ export async function forgetConversation(
   scope: ForgetScope,
 ): Promise<void> {
   const pace = new Pace();
-  for (const busy of refusalsAround(state, conversation)) {
+  for (const busy of checkTasksEnded(state, conversation)) {
     if (busy !== undefined)
       throw errorFromBody({
         code: busy.code ?? "",

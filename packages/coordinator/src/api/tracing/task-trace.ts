@@ -21,7 +21,7 @@ import {
   TOOL_PREFIX,
 } from "@triad/protocol";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
-import { heardInput } from "../../rules/state/records/input-records.ts";
+import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
 import { Pace } from "../views/pace.ts";
@@ -102,7 +102,7 @@ export async function taskTrace(
         link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) },
       }),
       attributes: {
-        ...content?.ofTask(heardInput(history.input(task.id)), output),
+        ...content?.ofTask(getAgentInput(history.input(task.id)), output),
         // Without an operation, a viewer takes a span with messages for a model call.
         "gen_ai.operation.name": "invoke_workflow",
         "triad.task.id": task.id,

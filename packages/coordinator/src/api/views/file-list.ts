@@ -2,8 +2,8 @@
 import { type FileList, limits } from "@triad/protocol";
 import type { HistoryReader } from "../../ports.ts";
 import { UPLOAD } from "../../rules/state/accounts/owners.ts";
-import { nameKey } from "../../rules/state/accounts/person.ts";
-import { fileOf } from "../../rules/state/conversations/files.ts";
+import { toNameKey } from "../../rules/state/accounts/person.ts";
+import { readFileRecord } from "../../rules/state/conversations/files.ts";
 import type { FileMark } from "../../rules/state/records/file-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { OwnedRecord } from "../../rules/state/records/user-records.ts";
@@ -16,7 +16,7 @@ export type FileHolder =
 export function listFiles(state: HistoryReader, holder: FileHolder, after?: string): FileList {
   const prefix =
     "user" in holder
-      ? keys.ownedFiles(nameKey(holder.user), holder.space)
+      ? keys.ownedFiles(toNameKey(holder.user), holder.space)
       : keys.heldFiles(holder.conversation);
   const entries = [
     ...state.last(prefix, limits.FILE_PAGE_MAX, after === undefined ? undefined : prefix + after),
@@ -27,7 +27,7 @@ export function listFiles(state: HistoryReader, holder: FileHolder, after?: stri
       "user" in holder
         ? key.slice(key.lastIndexOf(" ") + 1).split("/")
         : [key.slice(prefix.length), holder.conversation];
-    const file = fileOf(state, id);
+    const file = readFileRecord(state, id);
     if (file === undefined) return [];
     const { name = "file" } = record as OwnedRecord | FileMark;
     return {

@@ -1,7 +1,7 @@
 /** Joins the rounds of an agent's model, so that a view of thousands of them stays small. Pure. */
 import type { JoinedView } from "@triad/protocol";
 import type { StepRecord } from "../../rules/state/records/records.ts";
-import { added } from "../../rules/state/store/usage.ts";
+import { sumUsage } from "../../rules/state/store/usage.ts";
 
 export type Joined<Step extends StepRecord> = Step & { readonly joined?: JoinedView };
 
@@ -18,7 +18,7 @@ export function join<Step extends StepRecord>(
     attempt: Math.max(first.attempt, second.attempt),
     facts:
       Object.keys(second.facts).length === 0 ? first.facts : { ...first.facts, ...second.facts },
-    usage: added(first.usage, second.usage),
+    usage: sumUsage(first.usage, second.usage),
   };
 }
 

@@ -5,7 +5,7 @@
 import { BoundedMap, CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
 import { evidenceOf, NegotiatingTeam } from "@triad/protocol/negotiation";
 import type { AgentRecord, StepRecord } from "../../rules/state/records/records.ts";
-import { eventText } from "../../rules/state/store/bodies.ts";
+import { toEventText } from "../../rules/state/store/bodies.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "./pace.ts";
 
@@ -136,7 +136,7 @@ function replay(negotiated: Negotiated, step: StepRecord): void {
  * The text of the step's event. A step whose answers are joined has its output only in its members.
  */
 function textOf({ agent, output, members }: StepRecord): string {
-  return eventText(
+  return toEventText(
     output === "" ? (members?.find((member) => member.agent === agent)?.output ?? "") : output,
   ).text;
 }

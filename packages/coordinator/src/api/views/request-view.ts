@@ -14,7 +14,7 @@ import {
   type StoredBody,
 } from "@triad/protocol";
 import type { EffectRecord } from "../../rules/state/records/records.ts";
-import { sentText } from "../../rules/state/store/sent-texts.ts";
+import { readSentText } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "./pace.ts";
 
@@ -28,7 +28,9 @@ export async function requestView(
   if (request === undefined) return undefined;
   const [selected, ...digests] = request;
   const selection = JSON.parse(selected) as Selection;
-  const [instructions = "", setup = "", known] = digests.map((digest) => sentText(state, digest));
+  const [instructions = "", setup = "", known] = digests.map((digest) =>
+    readSentText(state, digest),
+  );
   const {
     settings = {},
     tools = [],

@@ -19,7 +19,7 @@ import {
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
-import { journalsOf } from "../../rules/state/store/check-state.ts";
+import { listJournalSteps } from "../../rules/state/store/check-state.ts";
 import { readCalls } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
@@ -62,7 +62,7 @@ export async function stepWork(
   const room = { bytes: VALUES_BYTES_MAX };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
-  const places = journalsOf(task, step).flatMap((n) =>
+  const places = listJournalSteps(task, step).flatMap((n) =>
     Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })),
   );
   for (const { n, member } of places) {

@@ -12,10 +12,10 @@ import {
   type WaitingView,
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import { waitingView } from "../../leader/questions/waiting-view.ts";
-import { sleepsUntil } from "../../rules/state/conversations/conversation-order.ts";
+import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
+import { findWakeTime } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { questions } from "../../rules/state/store/journal.ts";
+import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { showOwnOutage } from "./outage-view.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
@@ -73,7 +73,7 @@ export function endingOf({
 
 export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
   const awaitedSignals = listOwnSignalWaits(state, task);
-  const until = sleepsUntil(task);
+  const until = findWakeTime(task);
   const outage = showOwnOutage(task);
   return {
     ...(outage && { outage }),
@@ -89,8 +89,8 @@ export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
 /** What the task waits for a person to decide. */
 export function waitingOf(state: StateReader, { id, step }: TaskRecord): readonly WaitingView[] {
   if (step === null) return [];
-  return questions(state, id, step).map(({ member, effect }) =>
-    waitingView(step.n, member, effect),
+  return listStepQuestions(state, id, step).map(({ member, effect }) =>
+    buildWaitingView(step.n, member, effect),
   );
 }
 

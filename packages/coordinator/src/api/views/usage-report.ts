@@ -2,7 +2,7 @@
 import type { ToolUsageRow, UsageReport, UsageRow } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import { DAY_MS, NO_SUMS, summed } from "../../rules/state/accounts/usage-sums.ts";
+import { DAY_MS, NO_SUMS, addSums } from "../../rules/state/accounts/usage-sums.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
   ToolUsageRecord,
@@ -36,7 +36,7 @@ async function* readSums<T extends UsageRecord | ToolUsageRecord>(
 }
 
 function add(rows: Map<string, UsageRow>, name: string, usage: UsageRecord): void {
-  rows.set(name, summed(rows.get(name) ?? { name, ...NO_SUMS }, usage));
+  rows.set(name, addSums(rows.get(name) ?? { name, ...NO_SUMS }, usage));
 }
 
 const byCost = (rows: ReadonlyMap<string, UsageRow>): readonly UsageRow[] =>
@@ -84,7 +84,7 @@ export async function usageReport(
   let total = NO_SUMS;
   for await (const usage of readSums<UsageRecord>(history, keys.allUsage, firstDay, query)) {
     if ((model ?? usage.model) !== usage.model) continue;
-    total = summed(total, usage);
+    total = addSums(total, usage);
     add(days, dateOf(usage.day), usage);
     add(agents, usage.agent, usage);
     if (usage.calls + usage.tokensIn + usage.tokensOut + usage.costUsd > 0)

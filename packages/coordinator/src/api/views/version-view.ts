@@ -8,7 +8,7 @@ import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { RolloutRecord, VersionFigures } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { versionOf } from "../../rules/state/store/version-choice.ts";
+import { getWorkerVersion } from "../../rules/state/store/version-choice.ts";
 import { figuresView } from "./agent-view.ts";
 import { Pace } from "./pace.ts";
 import { versionScoreViews } from "./score-view.ts";
@@ -51,7 +51,7 @@ function versionView(
 ): VersionView {
   const workers = state
     .workers()
-    .filter((worker) => worker.state !== "down" && versionOf(state, worker) === id);
+    .filter((worker) => worker.state !== "down" && getWorkerVersion(state, worker) === id);
   const record = state.version(id);
   const { takenBack } = rollout;
   return {
@@ -59,7 +59,7 @@ function versionView(
     share: id === rollout.current ? rollout.share : id === rollout.before ? 1 - rollout.share : 0,
     current: id === rollout.current,
     workers: workers.map((worker) => worker.id),
-    running: workers.reduce((sum, worker) => sum + index.heldBy(worker.id).size, 0),
+    running: workers.reduce((sum, worker) => sum + index.getAssignedSteps(worker.id).size, 0),
     ...figuresView(figures),
     ...(id === rollout.current && rollout.trial !== undefined ? { unproven: true } : {}),
     ...(record === undefined ? {} : { since: iso(record.at) }),

@@ -26,7 +26,7 @@ export interface PeerAddress {
   readonly role?: "voter" | "learner";
 }
 
-interface Heard {
+interface ReceivedStatus {
   readonly status: CoordinatorStatus;
   readonly atMs: number;
 }
@@ -51,7 +51,7 @@ export interface ClusterViewPorts {
 
 export class ClusterKnowledge {
   private readonly ports: ClusterViewPorts;
-  private readonly heard = new Map<string, Heard>();
+  private readonly heard = new Map<string, ReceivedStatus>();
   /** Coordinator id → the index of its last counted difference. */
   private readonly differedAt = new Map<string, number>();
   private readonly lags = new Map<string, { readonly lagMs: number; readonly atMs: number }>();
@@ -73,7 +73,7 @@ export class ClusterKnowledge {
   }
 
   /** The statuses of coordinators that are still members. */
-  private others(): readonly (readonly [string, Heard])[] {
+  private listPeerStatuses(): readonly (readonly [string, ReceivedStatus])[] {
     const members = new Set(this.ports.peers.map(({ id }) => id));
     return [...this.heard].filter(([id]) => members.has(id));
   }
@@ -88,7 +88,7 @@ export class ClusterKnowledge {
   health(): HealthView {
     const nowMs = this.ports.clock.monotonicMs();
     const own = this.ports.own();
-    const known = [own, ...this.others().map(([, { status }]) => status)];
+    const known = [own, ...this.listPeerStatuses().map(([, { status }]) => status)];
     const fresh = [...this.lags].filter(([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS);
     return {
       checks: Object.fromEntries(
@@ -104,7 +104,7 @@ export class ClusterKnowledge {
    * @param ownChecks index → own hash.
    */
   divergesFromMajority(ownChecks: ReadonlyMap<number, string>): boolean {
-    const reports = this.others()
+    const reports = this.listPeerStatuses()
       .map(([, { status }]) => status)
       .filter((status) => status.checkIndex > 0);
     for (const [index, own] of ownChecks) {
@@ -127,7 +127,7 @@ export class ClusterKnowledge {
    */
   newDifferences(ownChecks: ReadonlyMap<number, string>): number {
     let found = 0;
-    for (const [id, { status }] of this.others()) {
+    for (const [id, { status }] of this.listPeerStatuses()) {
       const { checkIndex, checkHash } = status;
       const own = checkIndex > 0 ? ownChecks.get(checkIndex) : undefined;
       if (own === undefined || own === checkHash || this.differedAt.get(id) === checkIndex)
@@ -169,7 +169,7 @@ export class ClusterKnowledge {
   view(): ClusterView {
     const nowMs = this.ports.clock.monotonicMs();
     const own = this.ports.own();
-    const known = new Map<string, Heard>(this.others());
+    const known = new Map<string, ReceivedStatus>(this.listPeerStatuses());
     known.set(own.id, { status: own, atMs: nowMs });
     const fresh = [...known.values()]
       .filter(({ atMs }) => nowMs - atMs <= STATUS_FRESH_MS)
@@ -207,10 +207,10 @@ export class ClusterKnowledge {
         : {}),
       term,
       coordinators: this.ports.peers.map((peer) =>
-        this.coordinator(peer, known.get(peer.id), nowMs, leader),
+        this.describeCoordinator(peer, known.get(peer.id), nowMs, leader),
       ),
-      workers: this.workers(),
-      tasks: this.tasks(),
+      workers: this.describeWorkers(),
+      tasks: this.countTasks(),
       ...describePools(state, leaderStatus),
       ...(models.length === 0 ? {} : { models }),
       ...(outages.length === 0 ? {} : { outages }),
@@ -220,9 +220,9 @@ export class ClusterKnowledge {
     };
   }
 
-  private coordinator(
+  private describeCoordinator(
     peer: PeerAddress,
-    heard: Heard | undefined,
+    heard: ReceivedStatus | undefined,
     nowMs: number,
     leader: string,
   ): CoordinatorView {
@@ -259,7 +259,7 @@ export class ClusterKnowledge {
     };
   }
 
-  private workers(): ClusterView["workers"] {
+  private describeWorkers(): ClusterView["workers"] {
     const tx = this.ports.state;
     const agents = tx.team()?.agents.length ?? 0;
     return tx.workers().map(({ id, pid, state, threads, http, version, pools, down }) => ({
@@ -268,7 +268,7 @@ export class ClusterKnowledge {
       state,
       threads,
       agents,
-      inFlight: this.ports.index.heldBy(id).size,
+      inFlight: this.ports.index.getAssignedSteps(id).size,
       http,
       ...(version === undefined ? {} : { version }),
       ...(pools && { pools: [...pools] }),
@@ -276,7 +276,7 @@ export class ClusterKnowledge {
     }));
   }
 
-  private tasks(): ClusterView["tasks"] {
+  private countTasks(): ClusterView["tasks"] {
     const { running, ended } = this.ports.state.meta();
     return { running, ...ended };
   }

@@ -57,7 +57,7 @@ export class ClusterTime {
 
   #report(): void {
     const [ownMs, nowMs] = [this.#clock.wallMs(), this.#clock.monotonicMs()];
-    const offsetMs = ownMs - this.#agreed(ownMs);
+    const offsetMs = ownMs - this.#chooseTime(ownMs);
     this.#offSinceMs = offsetMs === 0 ? undefined : (this.#offSinceMs ?? nowMs);
     const isOff = this.#offSinceMs !== undefined && nowMs - this.#offSinceMs >= LASTING_MS;
     if (isOff === this.#isReported) return;
@@ -67,10 +67,10 @@ export class ClusterTime {
 
   /** Compared at each call, because somebody may set this machine's clock at any time. */
   wallMs(): number {
-    return this.#agreed(this.#clock.wallMs());
+    return this.#chooseTime(this.#clock.wallMs());
   }
 
-  #agreed(own: number): number {
+  #chooseTime(own: number): number {
     if (this.#middle === undefined) return own;
     const agreed = Math.round(this.#middle + this.#clock.monotonicMs());
     return Math.abs(own - agreed) <= TOLERANCE_MS ? own : agreed;

@@ -83,7 +83,7 @@ export class LevelKeeper {
     const { clock, level } = this.ports;
     if (level() < SERVED_LEVEL_MIN) return false;
     if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.startedMs >= SETTLE_MS) return true;
-    return this.heard().some(({ holds, supports }) => holds || supports <= level());
+    return this.listReportedLevels().some(({ holds, supports }) => holds || supports <= level());
   }
 
   /** What this coordinator reports about its own feature levels. */
@@ -108,7 +108,7 @@ export class LevelKeeper {
   pass(): void {
     const { clock, level, raise } = this.ports;
     if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.askedMs < AGAIN_MS) return;
-    const target = this.target();
+    const target = this.chooseTargetLevel();
     if (target <= level()) this.explain();
     else if (raise(target)) this.askedMs = clock.monotonicMs();
   }
@@ -129,10 +129,10 @@ export class LevelKeeper {
         withinMs: RAISE_MS,
         ask: async () => {
           if (level() >= wanted) return { kind: "answer", value: level() };
-          const behind = this.behind();
-          const isBlocked = behind.length > 0 && this.target() <= level();
+          const behind = this.listBlockers();
+          const isBlocked = behind.length > 0 && this.chooseTargetLevel() <= level();
           if (isBlocked && clock.monotonicMs() - startedMs > HEARD_MS)
-            throw blocked(level(), behind);
+            throw createBlockedError(level(), behind);
           return { kind: "again" };
         },
         late: () => new TriadError("TRIAD_NO_LEADER", "no leader raised the feature level in time"),
@@ -146,14 +146,14 @@ export class LevelKeeper {
     return this.ports.level() < SERVED_LEVEL_MIN && this.ports.isCaughtUp();
   }
 
-  private heard(): readonly LevelStatus[] {
+  private listReportedLevels(): readonly LevelStatus[] {
     return this.ports.coordinators().flatMap(({ levels }) => levels ?? []);
   }
 
   /** The level that the cluster may have now. */
-  private target(): number {
+  private chooseTargetLevel(): number {
     const { level, isEmpty, coordinators } = this.ports;
-    const heard = this.heard();
+    const heard = this.listReportedLevels();
     const all = coordinators().length;
     const supported = Math.min(...heard.map(({ supports }) => supports));
     if (supported < SERVED_LEVEL_MIN || heard.length * 2 <= all) return level();
@@ -178,7 +178,7 @@ export class LevelKeeper {
     const holders = coordinators().flatMap(({ id, levels }) =>
       levels?.holds === true ? [id] : [],
     );
-    if (old.length > 0) stop(tooFarBack(old));
+    if (old.length > 0) stop(createTooOldError(old));
     else if (holders.length > 0 && !this.ports.isEmpty())
       stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
     else if (clock.monotonicMs() - this.startedMs > HEARD_MS) {
@@ -189,7 +189,7 @@ export class LevelKeeper {
   }
 
   /** The coordinators that block the next level, each with the reason. */
-  private behind(): readonly string[] {
+  private listBlockers(): readonly string[] {
     const next = this.ports.level() + 1;
     return this.ports.coordinators().flatMap(({ id, levels }) => {
       if (levels === undefined) return [`${id} does not answer`];
@@ -198,12 +198,12 @@ export class LevelKeeper {
   }
 }
 
-function blocked(level: number, behind: readonly string[]): TriadError {
+function createBlockedError(level: number, behind: readonly string[]): TriadError {
   const message = `The cluster stays at feature level ${level}: ${behind.join(", ")}. Every coordinator must run a version that supports level ${level + 1}.`;
   return new TriadError("TRIAD_LEVEL_BLOCKED", message, { level, behind });
 }
 
-function tooFarBack(old: readonly string[]): TriadError {
+function createTooOldError(old: readonly string[]): TriadError {
   const message =
     `The version on ${old.join(" and ")} is more than one release older than this one, so they can't work together. ` +
     "Stop all coordinators once, and start them with this version. To upgrade without a pause, go one release at a time.";

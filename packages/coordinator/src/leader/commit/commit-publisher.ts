@@ -8,7 +8,7 @@ import type { Clock, Messenger } from "../../ports.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
 
 /** Entries applied in this iteration and not yet published. */
-interface Unpublished {
+interface UnpublishedEntries {
   readonly index: number;
   readonly term: number;
   readonly commands: number;
@@ -18,7 +18,7 @@ interface Unpublished {
 export class CommitPublisher {
   private readonly clock: Clock;
   private readonly messenger: Messenger;
-  private unpublished: Unpublished | undefined;
+  private unpublished: UnpublishedEntries | undefined;
 
   constructor(clock: Clock, messenger: Messenger) {
     this.clock = clock;
@@ -36,7 +36,7 @@ export class CommitPublisher {
   ): void {
     const before = this.unpublished;
     const decisions = events.flatMap((event) =>
-      event.kind === "routed" ? [decisionOf(event.pick, event.fence)] : [],
+      event.kind === "routed" ? [toDecision(event.pick, event.fence)] : [],
     );
     this.unpublished = {
       index,
@@ -58,7 +58,7 @@ export class CommitPublisher {
   }
 }
 
-function decisionOf(pick: Assignment, fence: number) {
+function toDecision(pick: Assignment, fence: number) {
   const { task, step, member, agent, worker, routing } = pick;
   return {
     task,

@@ -15,21 +15,21 @@ import {
 } from "@triad/protocol";
 import type { Sha256 } from "../../ports.ts";
 import { tooEarly } from "../../rules/released/older-levels.ts";
-import { waitsForMoney } from "../../rules/state/accounts/spaces.ts";
-import { askerOf } from "../../rules/state/learning/candidates.ts";
+import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
+import { getAsker } from "../../rules/state/learning/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { rules as newestRules, type Rules } from "../../rules/state/rules.ts";
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
-import { nextSlot, slotProblem } from "../duties/slots.ts";
+import { findNextSlot, findCronProblem } from "../duties/slots.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
-import { partyOf } from "../live/turns.ts";
+import { getParty } from "../live/turns.ts";
 import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
-import { chatAnswer } from "../questions/chat-answer.ts";
+import { toChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
-import { askedPauseMs } from "./asked-pause.ts";
+import { readRetryAfterMs } from "./asked-pause.ts";
 
 export type Plan =
   /** Answered from the applied state, because the command would change nothing. */
@@ -92,10 +92,10 @@ export class Planner {
   plan(proposed: Command, nowMs: number): Plan {
     const early = tooEarly(proposed, this.state.level());
     if (early !== undefined) return { kind: "answer", result: early };
-    const command = this.answering(this.timed(proposed, nowMs));
+    const command = this.attachQuestion(this.resolveTimes(proposed, nowMs));
     const { result, events, after } = this.rules().rehearse(
       this.state,
-      withPicks(command, []),
+      attachPicks(command, []),
       nowMs,
       this.sha256,
     );
@@ -106,7 +106,7 @@ export class Planner {
           ? NEEDS_LOG.has(result.code ?? "")
           : isOfLaterEntry(tx, command);
       return viaLog
-        ? { kind: "append", command: withPicks(command, []), picks: [] }
+        ? { kind: "append", command: attachPicks(command, []), picks: [] }
         : { kind: "answer", result };
     }
     // A repeated request and an answer in a chat open no task, so they pass. A schedule tries again
@@ -126,7 +126,7 @@ export class Planner {
       };
     const refusal =
       command.type === "OpenTask"
-        ? (this.unroutable(tx, command) ?? this.tooLate(tx, command, result, nowMs))
+        ? (this.checkRoutable(tx, command) ?? this.checkQueueWait(tx, command, result, nowMs))
         : undefined;
     if (refusal !== undefined) return { kind: "answer", result: refusal };
     if (!("assign" in command)) return { kind: "append", command, picks: [] };
@@ -143,7 +143,7 @@ export class Planner {
     // waiting steps instead.
     if (picks.reduce((bytes, pick) => bytes + estimateBytes(pick), 0) > limits.ENTRY_BYTES_MAX)
       picks.length = 0;
-    return { kind: "append", command: withPicks(command, picks), picks };
+    return { kind: "append", command: attachPicks(command, picks), picks };
   }
 
   /**
@@ -158,8 +158,8 @@ export class Planner {
     const tryOne = (id: string): TryResult => {
       const task: TaskRecord | undefined = tx.task(id);
       if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
-      const party = partyOf(task);
-      if (waitsForMoney(tx, task, at))
+      const party = getParty(task);
+      if (waitsForBudget(tx, task, at))
         return { kind: "full", agent: "", wants: `money of ${party.space}`, party };
       if (this.router.newTasks?.holdsBack(task) === true)
         return { kind: "full", agent: "", wants: LEADER, party };
@@ -198,7 +198,7 @@ export class Planner {
   }
 
   /** Refuses a request that no agent can ever take, instead of letting it wait. */
-  private unroutable(
+  private checkRoutable(
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
   ): CommandResult | undefined {
@@ -222,7 +222,7 @@ export class Planner {
   }
 
   /** A message that answers a question or repeats a request opens no task, so it is not refused. */
-  private tooLate(
+  private checkQueueWait(
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
     result: CommandResult,
@@ -242,18 +242,18 @@ export class Planner {
   }
 
   /** Adds the question that this message answers, if there is one. */
-  private answering(command: Command): Command {
-    const answers = command.type === "OpenTask" ? chatAnswer(this.state, command) : undefined;
+  private attachQuestion(command: Command): Command {
+    const answers = command.type === "OpenTask" ? toChatAnswer(this.state, command) : undefined;
     return answers === undefined ? command : ({ ...command, answers } as Command);
   }
 
   /** Replaces durations with absolute times from the leader's clock. */
-  private timed(command: Command, nowMs: number): Command {
+  private resolveTimes(command: Command, nowMs: number): Command {
     if (command.type === "StepFailed") return { ...command, retryAt: this.retryAt(command, nowMs) };
     if (command.type === "AddSchedule") {
       const nextAt =
-        slotProblem(command.cron, command.zone) === undefined
-          ? nextSlot(command.cron, command.zone, nowMs)
+        findCronProblem(command.cron, command.zone) === undefined
+          ? findNextSlot(command.cron, command.zone, nowMs)
           : undefined;
       return { ...command, ...(nextAt === undefined ? {} : { nextAt }) };
     }
@@ -287,7 +287,7 @@ export class Planner {
       2 ** Math.min(30, (member?.attempt ?? 1) - 1);
     const waitMs = Math.max(
       Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs),
-      askedPauseMs(command.error.details),
+      readRetryAfterMs(command.error.details),
     );
     return Math.round(nowMs + waitMs * (1 + 0.25 * this.rng()));
   }
@@ -318,7 +318,7 @@ function describeNeeds(task: TaskRecord): string {
     kept,
     Object.keys(step.requires ?? {}).sort(),
     step.members.length,
-    askerOf(task),
+    getAsker(task),
     task.rounds !== undefined,
     step.members.some(isSuspect),
   ]);
@@ -330,7 +330,7 @@ function estimateBytes(pick: Assignment): number {
   return bytes;
 }
 
-function withPicks(command: Command, picks: readonly Assignment[]): Command {
+function attachPicks(command: Command, picks: readonly Assignment[]): Command {
   return "assign" in command && command.type !== "Assign" ? { ...command, assign: picks } : command;
 }
 

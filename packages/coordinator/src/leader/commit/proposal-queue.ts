@@ -40,13 +40,13 @@ export class ProposalError extends Error {
   }
 }
 
-interface Waiting {
+interface Proposal {
   readonly command: Command;
   readonly resolve: (result: CommandResult) => void;
   readonly reject: (error: ProposalError) => void;
 }
 
-interface Planned extends Waiting {
+interface PlannedProposal extends Proposal {
   readonly planned: Command;
   readonly picks: readonly Assignment[];
   /**
@@ -56,11 +56,11 @@ interface Planned extends Waiting {
   readonly isPlain: boolean;
 }
 
-interface Pending {
+interface PendingEntry {
   readonly term: number;
   /** The log time. */
   readonly at: number;
-  readonly items: readonly Planned[];
+  readonly items: readonly PlannedProposal[];
 }
 
 export interface ProposalQueuePorts {
@@ -96,18 +96,18 @@ const BEHIND_MS = 5_000;
  */
 const REMEMBERED_MS = 1_000;
 
-type Queued = Waiting & { readonly sinceMs: number };
+type QueuedProposal = Proposal & { readonly sinceMs: number };
 
 export class ProposalQueue {
   private readonly ports: ProposalQueuePorts;
-  private readonly running: Queued[] = [];
-  private readonly opening: Queued[] = [];
+  private readonly running: QueuedProposal[] = [];
+  private readonly opening: QueuedProposal[] = [];
   /**
    * The waits of the latest passes, without those that a later one has exceeded. So the first is
    * the longest.
    */
   private waits: readonly { readonly waitedMs: number; readonly atMs: number }[] = [];
-  private readonly pending = new Map<number, Pending>();
+  private readonly pending = new Map<number, PendingEntry>();
   private inFlight = 0;
   private scheduled = false;
   private stopped = false;
@@ -145,7 +145,7 @@ export class ProposalQueue {
   }
 
   /** Q4, Q5 */
-  private *takePass(): Generator<Queued> {
+  private *takePass(): Generator<QueuedProposal> {
     const atMs = this.ports.clock.monotonicMs();
     const waitedMs = atMs - (this.running[0]?.sinceMs ?? atMs);
     this.waits = [
@@ -164,7 +164,7 @@ export class ProposalQueue {
     }
   }
 
-  private takeAll(): readonly Queued[] {
+  private takeAll(): readonly QueuedProposal[] {
     return [...this.running.splice(0), ...this.opening.splice(0)];
   }
 
@@ -188,7 +188,7 @@ export class ProposalQueue {
       return;
     }
     const nowMs = this.ports.clock.wallMs();
-    const planned: Planned[] = [];
+    const planned: PlannedProposal[] = [];
     for (const item of this.takePass()) {
       const plan = this.ports.plan(item.command, nowMs);
       if (plan.kind === "answer") {
@@ -225,7 +225,7 @@ export class ProposalQueue {
   }
 
   /** Appends one entry, or splits the items in halves if it would be too large. */
-  private append(items: readonly Planned[], nowMs: number): void {
+  private append(items: readonly PlannedProposal[], nowMs: number): void {
     if (items.length === 0) return;
     const at = this.logTime(nowMs);
     const commands = items.map((item) => item.planned);
@@ -274,7 +274,7 @@ export class ProposalQueue {
    * The content of an entry of plain commands that was proposed here, so that it need not be
    * decoded.
    */
-  contentOf({
+  findProposedContent({
     index,
     term,
   }: {

@@ -15,7 +15,7 @@ export interface StateMetricsPorts {
   readonly warn: (message: string, details: object) => void;
 }
 
-interface Measured {
+interface AgentCounters {
   readonly agreements: readonly number[];
   readonly rejected: string | null;
   readonly secantSquare: number;
@@ -28,25 +28,27 @@ export class StateMetrics {
 
   constructor(ports: StateMetricsPorts) {
     this.ports = ports;
-    this.team();
+    this.reportTeam();
   }
 
   /** A snapshot replaced the state. */
   restored(index: number): void {
-    this.team();
-    this.running();
+    this.reportTeam();
+    this.reportRunningTasks();
     this.ports.metrics.applied(index);
   }
 
   applied(index: number, events: readonly StateEvent[], replayed: boolean): void {
     this.ports.metrics.applied(index);
-    if (events.some(({ kind }) => kind === "team")) this.team();
+    if (events.some(({ kind }) => kind === "team")) this.reportTeam();
     if (!replayed) for (const event of events) this.count(event);
-    this.running();
+    this.reportRunningTasks();
   }
 
   /** The negotiation of the last committed step is computed only when the metrics are read. */
-  async measureLastStep(negotiate: (task: string, n: number) => Promise<Measured>): Promise<void> {
+  async measureLastStep(
+    negotiate: (task: string, n: number) => Promise<AgentCounters>,
+  ): Promise<void> {
     const { lastStep } = this;
     if (lastStep === undefined) return;
     this.lastStep = undefined;
@@ -106,11 +108,11 @@ export class StateMetrics {
     }
   }
 
-  private running(): void {
+  private reportRunningTasks(): void {
     this.ports.metrics.tasksRunning(this.ports.state.meta().running);
   }
 
-  private team(): void {
+  private reportTeam(): void {
     const team = this.ports.state.team();
     if (team === undefined) return;
     // Its secant belongs to the bound of the team before.

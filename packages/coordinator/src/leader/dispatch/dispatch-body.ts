@@ -8,30 +8,30 @@ import {
   limits,
   type TranscriptEvent,
 } from "@triad/protocol";
-import { leftOf, tightestBudget } from "../../rules/state/accounts/budget.ts";
+import { getRemainingUsd, findTightestBudget } from "../../rules/state/accounts/budget.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
-import { hasOthersAnswer, userFactsAt } from "../../rules/state/conversations/user-facts.ts";
-import { heardInput } from "../../rules/state/records/input-records.ts";
+import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
+import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type {
   InputRecord,
   Member,
   OpenStep,
   TaskRecord,
 } from "../../rules/state/records/records.ts";
-import { isInCheck } from "../../rules/state/store/check-state.ts";
-import { journalFor, readJournalChanges } from "../../rules/state/store/journal.ts";
-import { contextOf } from "../../rules/state/store/runtime-context.ts";
+import { isInGuardrailStep } from "../../rules/state/store/check-state.ts";
+import { readKnownEffects, readJournalChanges } from "../../rules/state/store/journal.ts";
+import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { paidInStep } from "../../rules/state/store/usage.ts";
-import { answersToJoin } from "../../rules/state/tasks/joined-answer.ts";
+import { sumStepUsage } from "../../rules/state/store/usage.ts";
+import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
 import { isResumed } from "../../rules/state/tasks/kept-steps.ts";
-import { stepToUndo } from "../../rules/state/tasks/undoable.ts";
+import { findStepToUndo } from "../../rules/state/tasks/undoable.ts";
 import { describeChoice } from "../router/doubt.ts";
 import { buildContextFields } from "./dispatched-context.ts";
-import { endOfView } from "./end-of-view.ts";
-import { factsByAge } from "./facts-by-age.ts";
-import { scoredOf } from "./scored-dispatch.ts";
+import { readEndOfView } from "./end-of-view.ts";
+import { sortFactsByAge } from "./facts-by-age.ts";
+import { buildScoringFields } from "./scored-dispatch.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 
@@ -42,7 +42,7 @@ export function readWholeTranscript(
 ): SentTranscript {
   return {
     since: 0,
-    facts: factsByAge(tx, facts()),
+    facts: sortFactsByAge(tx, facts()),
     events: readLastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX),
   };
 }
@@ -71,14 +71,14 @@ export function buildDispatch(
   const resumes = mayResume && isResumed(member);
   const { effects, openEffects, undos } = resumes
     ? readJournalChanges(tx, { task: id, step, member: k }, member)
-    : journalFor(tx, id, step, member);
-  const userFacts = userFactsAt(tx, task, step);
-  const runtimeContext = contextOf(tx, task);
+    : readKnownEffects(tx, id, step, member);
+  const userFacts = readUserFactsAt(tx, task, step);
+  const runtimeContext = readRuntimeContext(tx, task);
   const body: DispatchBody = {
-    input: heardInput(input),
+    input: getAgentInput(input),
     requires: member.requires,
     ...transcriptOf(member, view),
-    ...endOfView(tx, view),
+    ...readEndOfView(tx, view),
     ...buildContextFields(tx, {
       agent,
       transcript: () => readLastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
@@ -94,7 +94,7 @@ export function buildDispatch(
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
     ...buildBudgetFields(tx, task, task.step),
-    ensemble: task.strategy.kind === "ensemble" && !isInCheck(task),
+    ensemble: task.strategy.kind === "ensemble" && !isInGuardrailStep(task),
     ...buildCheckFields(task, input),
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
@@ -106,7 +106,7 @@ export function buildDispatch(
     ...buildJoinFields(tx, task),
     ...describeChoice(tx, task.id, member.routing),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
-    ...(task.scores === undefined ? {} : scoredOf(tx, task)),
+    ...(task.scores === undefined ? {} : buildScoringFields(tx, task)),
   };
   return {
     head: {
@@ -132,7 +132,7 @@ function describeUndo(
     const called = call === undefined ? undefined : tx.task(call);
     // The search through a task without an index has no bound.
     const isKnown = called?.status === "completed" && called.isIndexed === true;
-    return isKnown && stepToUndo(tx, called) === undefined ? [n] : [];
+    return isKnown && findStepToUndo(tx, called) === undefined ? [n] : [];
   });
   return {
     undoes: true,
@@ -153,7 +153,7 @@ function buildCheckFields(
   task: TaskRecord,
   input: InputRecord,
 ): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
-  if (isInCheck(task))
+  if (isInGuardrailStep(task))
     return {
       check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
     };
@@ -173,7 +173,7 @@ function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<DispatchBody, 
   return {
     joins: {
       aggregate: strategy.aggregate,
-      agents: answersToJoin({ tx }, task).map(({ agent }) => agent),
+      agents: listAnswersToJoin({ tx }, task).map(({ agent }) => agent),
     },
   };
 }
@@ -187,9 +187,9 @@ function buildBudgetFields(
   task: TaskRecord,
   step: OpenStep,
 ): Pick<DispatchBody, "budgetLeftUsd"> {
-  const budget = tightestBudget(tx, task);
+  const budget = findTightestBudget(tx, task);
   if (budget === undefined) return {};
-  const leftUsd = leftOf(budget) + (paidInStep(tx, task.id, step)?.costUsd ?? 0);
+  const leftUsd = getRemainingUsd(budget) + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
   return { budgetLeftUsd: Math.min(budget.limitUsd, Math.max(0, leftUsd)) / step.members.length };
 }
 

@@ -3,7 +3,7 @@
  * computes it from the transcript if one does.
  */
 import type { DispatchBody, TranscriptEvent } from "@triad/protocol";
-import { termsOf, trustOf } from "../../rules/state/learning/learning.ts";
+import { buildNegotiationTerms, computeTrust } from "../../rules/state/learning/learning.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -21,9 +21,9 @@ export function buildContextFields(
   const { agent, transcript } = receiver;
   const team = state.team();
   if (team === undefined) return { context: NO_BYTES };
-  const terms = termsOf(team, state.agent(agent));
+  const terms = buildNegotiationTerms(team, state.agent(agent));
   if (team.negotiation.weights === "uniform") return { context: NO_BYTES, terms };
   const agents = new Set(transcript().flatMap(({ type, by }) => (type === "step" ? [by] : [])));
-  const trust = [...agents].map((name) => [name, trustOf(state.agent(name))] as const);
+  const trust = [...agents].map((name) => [name, computeTrust(state.agent(name))] as const);
   return { context: NO_BYTES, terms, trust };
 }

@@ -19,7 +19,7 @@ import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts"
 import { keys } from "../../rules/state/records/keys.ts";
 import type { Member } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import type { Held, LiveIndex } from "../live/live-index.ts";
+import type { AssignedStep, LiveIndex } from "../live/live-index.ts";
 import {
   buildDispatch,
   readLastEvents,
@@ -28,7 +28,7 @@ import {
 } from "./dispatch-body.ts";
 import { SentTranscripts } from "./sent-transcripts.ts";
 
-interface Sent {
+interface SentDispatch {
   readonly no: number;
   readonly atMs: number;
 }
@@ -67,7 +67,7 @@ export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
   private readonly numbers = new Map<string, number>();
-  private readonly sent = new Map<number, Sent>();
+  private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
   private readonly due = new Map<string, Set<number>>();
   private forgetAt = SENT_MIN;
@@ -110,7 +110,7 @@ export class Dispatcher {
 
   abort(worker: string, fences: readonly number[]): void {
     for (const fence of fences) this.sent.delete(fence);
-    if (fences.length > 0) this.send(worker, { kind: "abort", ...this.header(), fences });
+    if (fences.length > 0) this.send(worker, { kind: "abort", ...this.buildHeader(), fences });
   }
 
   tell(
@@ -121,10 +121,10 @@ export class Dispatcher {
       | { readonly kind: "versionVerdict"; readonly isFailing: boolean }
       | { readonly kind: "drain" },
   ): void {
-    this.send(worker, { ...this.header(), ...message });
+    this.send(worker, { ...this.buildHeader(), ...message });
   }
 
-  private header(): { readonly term: number; readonly leader: string } {
+  private buildHeader(): { readonly term: number; readonly leader: string } {
     return { term: this.ports.term(), leader: this.ports.self };
   }
 
@@ -138,7 +138,7 @@ export class Dispatcher {
    * whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
-    const held = this.ports.index.heldBy(heartbeat.worker);
+    const held = this.ports.index.getAssignedSteps(heartbeat.worker);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
     const sameTerm = heartbeat.echoTerm === this.ports.term();
@@ -163,12 +163,12 @@ export class Dispatcher {
   }
 
   private flushWorker(worker: string, fences: ReadonlySet<number>, endMs: number): void {
-    const held = this.ports.index.heldBy(worker);
+    const held = this.ports.index.getAssignedSteps(worker);
     let isLate = false;
     let items: DispatchItem[] = [];
     let bytes = 0;
     const ship = (): void => {
-      if (items.length > 0) this.send(worker, { kind: "dispatch", ...this.header(), items });
+      if (items.length > 0) this.send(worker, { kind: "dispatch", ...this.buildHeader(), items });
       items = [];
       bytes = 0;
     };
@@ -217,13 +217,18 @@ export class Dispatcher {
     this.forgetAt = Math.max(SENT_MIN, 2 * this.sent.size);
   }
 
-  private build(worker: string, held: Held, fence: number, no: number): DispatchItem | undefined {
+  private build(
+    worker: string,
+    held: AssignedStep,
+    fence: number,
+    no: number,
+  ): DispatchItem | undefined {
     const tx = this.ports.state;
     const dispatch = buildDispatch(
       tx,
       held.task,
       held.member,
-      (member, view) => this.transcriptFor(tx, worker, held, fence, member, view),
+      (member, view) => this.selectTranscript(tx, worker, held, fence, member, view),
       !this.sent.has(fence),
     );
     return dispatch && { no, ...dispatch.head, body: encodeDispatchBody(dispatch.body) };
@@ -234,10 +239,10 @@ export class Dispatcher {
    * Returns the whole recent transcript for a repeated dispatch, for a check, and for a member that
    * runs alone.
    */
-  private transcriptFor(
+  private selectTranscript(
     tx: StateReader,
     worker: string,
-    held: Held,
+    held: AssignedStep,
     fence: number,
     member: Member,
     view: PinnedView,

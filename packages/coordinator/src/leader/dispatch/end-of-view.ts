@@ -6,7 +6,7 @@ import { type DispatchBody, eventBytes, limits, type TranscriptEvent } from "@tr
 import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-export function endOfView(
+export function readEndOfView(
   tx: StateReader,
   view: PinnedView,
 ): Pick<DispatchBody, "eventsTotal" | "root" | "newer" | "unpinned"> {
@@ -17,12 +17,12 @@ export function endOfView(
   return {
     eventsTotal: sees,
     root: tx.event(id, sees)?.id ?? "",
-    newer: { seq: events, root, answered: answersOf(tx, view) },
+    newer: { seq: events, root, answered: listNewestAnswers(tx, view) },
   };
 }
 
 /** The newest questions and answers that fit a dispatch. The last pair is always there. */
-function answersOf(
+function listNewestAnswers(
   tx: StateReader,
   { conversation, answered }: PinnedView,
 ): readonly TranscriptEvent[] {

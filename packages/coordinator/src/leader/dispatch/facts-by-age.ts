@@ -7,7 +7,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
  * Values by name, oldest first. The worker can't tell the age of facts whose events are not part of
  * the dispatch.
  */
-export function factsByAge(tx: StateReader, all: Facts): FactsDelta {
+export function sortFactsByAge(tx: StateReader, all: Facts): FactsDelta {
   const facts = Object.entries(all);
   const places = new Map<string, number>();
   for (const [, { task }] of facts) {

@@ -7,7 +7,7 @@ import {
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
-import { heardInput } from "../../rules/state/records/input-records.ts";
+import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
@@ -18,7 +18,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 const CALLS_LENGTH_MAX = 48_000;
 const RESULT_LENGTH_MAX = 8_000;
 
-export function scoredOf(
+export function buildScoringFields(
   tx: StateReader,
   { scores }: TaskRecord,
 ): Partial<Pick<DispatchBody, "input" | "user" | "variant" | "scored">> {
@@ -31,12 +31,12 @@ export function scoredOf(
     output: task.output ?? "",
     ...(error === null ? {} : { error: { code: error.code, message: error.message } }),
     ...(refusal === undefined ? {} : { refusal }),
-    ...workOf(tx, task),
+    ...describeWork(tx, task),
     costUsd: task.usage?.costUsd ?? 0,
     durationMs: Math.max(0, (task.endedAt ?? 0) - task.openedAt),
   };
   return {
-    input: heardInput(tx.input(id)),
+    input: getAgentInput(tx.input(id)),
     ...(user === undefined ? {} : { user }),
     variant: scores.name,
     scored,
@@ -47,7 +47,7 @@ export function scoredOf(
  * Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are
  * not among them.
  */
-function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
+function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
   let room = task.strategy.kind === "single" ? CALLS_LENGTH_MAX : 0;
@@ -62,7 +62,7 @@ function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents
         effect.undoes !== undefined
       )
         continue;
-      const call = callOf(agent, effect);
+      const call = describeCall(agent, effect);
       room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
     }
@@ -70,7 +70,7 @@ function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents
   return { agents, calls };
 }
 
-function callOf(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
+function describeCall(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
   const { input = "", outcome } = effect;
   const call = { agent, name: calledName(effect), input };
   if (outcome?.kind !== "returned")

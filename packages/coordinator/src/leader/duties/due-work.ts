@@ -4,18 +4,18 @@
  */
 import type { Command } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { asked } from "../../rules/state/store/journal.ts";
+import { listOpenWaits } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** The log times at which something of the task is due, except for its deadline. */
-export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
+export function listDueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
   const times = task.startAt === undefined ? [] : [task.startAt];
   if (task.step === null) return times;
   for (const { state, retryAt, outage } of task.step.members) {
     if (state === "waiting" && retryAt > 0) times.push(retryAt);
     if (state === "waiting" && outage !== undefined) times.push(outage.until);
   }
-  for (const { effect } of asked(tx, task.id, task.step))
+  for (const { effect } of listOpenWaits(tx, task.id, task.step))
     if (effect.until !== undefined) times.push(effect.until);
   return times;
 }
@@ -24,7 +24,7 @@ export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
  * The commands that are due at this log time. A step whose next attempt is due needs none: it only
  * has to be assigned.
  */
-export function dueCommands(
+export function listDueCommands(
   tx: StateReader,
   { id: task, deadlineAt, startAt, step }: TaskRecord,
   at: number,
@@ -35,7 +35,7 @@ export function dueCommands(
   }
   if (startAt !== undefined && startAt <= at) return [{ type: "StartTask", task, assign: [] }];
   if (step === null) return [];
-  return asked(tx, task, step).flatMap(
+  return listOpenWaits(tx, task, step).flatMap(
     ({ member: { member }, effect: { n, until } }): readonly Command[] =>
       until === undefined || until > at
         ? []

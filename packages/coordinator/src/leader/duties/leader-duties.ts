@@ -8,16 +8,16 @@
 import { type Command, type CommandResult, type Heartbeat, limits } from "@triad/protocol";
 import { schedulePass } from "../../passes.ts";
 import type { Clock, Messenger } from "../../ports.ts";
-import { monthOf } from "../../rules/state/accounts/spaces.ts";
+import { getMonthStart } from "../../rules/state/accounts/spaces.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
 import type { ConfigRecord, TaskRecord, WorkerRecord } from "../../rules/state/records/records.ts";
-import { anythingDue } from "../../rules/state/retention/retention.ts";
+import { isAnythingDue } from "../../rules/state/retention/retention.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
-import { canCheck } from "../../rules/state/store/check-state.ts";
+import { canRunGuardrails } from "../../rules/state/store/check-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Writes } from "../../rules/state/store/transaction.ts";
-import { versionOf } from "../../rules/state/store/version-choice.ts";
+import { getWorkerVersion } from "../../rules/state/store/version-choice.ts";
 import { isVersionFailing } from "../../rules/state/team/version-trial.ts";
 import type { WaitingPlan } from "../commit/planner.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
@@ -26,7 +26,7 @@ import type { NewTasks } from "../live/new-tasks.ts";
 import type { WaitingQueue } from "../live/waiting-queue.ts";
 import type { WorkerDirectory } from "../live/worker-directory.ts";
 import { WorkerWatch } from "../live/worker-watch.ts";
-import { dueCommands, dueTimes } from "./due-work.ts";
+import { listDueCommands, listDueTimes } from "./due-work.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
 import { SpaceTimers } from "./timer-queue.ts";
@@ -122,7 +122,7 @@ export class LeaderDuties {
     for (const worker of this.ports.state.workers()) this.dismissIfOutdated(worker);
     for (const task of index.waiting()) this.assigner.changed(task);
     for (const task of index.workingTasks().values()) {
-      this.remind(task);
+      this.setTimers(task);
       if (task.deadlineAt !== null) this.timers.add({ at: task.deadlineAt, task: task.id });
     }
     for (const { id, dueAt } of index.open.of(""))
@@ -219,7 +219,7 @@ export class LeaderDuties {
         if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
         return;
       }
-      this.remind(task);
+      this.setTimers(task);
       if (writes.has(keys.open(task.id)) && task.deadlineAt !== null)
         this.timers.add({ at: task.deadlineAt, task: task.id });
     });
@@ -227,8 +227,8 @@ export class LeaderDuties {
     this.assigner.applied(freed);
   }
 
-  private remind(task: TaskRecord): void {
-    for (const at of dueTimes(this.ports.state, task)) this.timers.add({ at, task: task.id });
+  private setTimers(task: TaskRecord): void {
+    for (const at of listDueTimes(this.ports.state, task)) this.timers.add({ at, task: task.id });
   }
 
   /** Call this with each heartbeat, also at a follower. */
@@ -265,7 +265,7 @@ export class LeaderDuties {
     this.noteUnrecorded(worker, message);
     if (worker.state === "draining") dispatcher.tell(worker.id, { kind: "drain" });
     // A worker of 0.6.0 does not report this, and would not understand the message.
-    const isFailing = isVersionFailing(tx, versionOf(tx, worker));
+    const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
     if ((message.isVersionFailing ?? isFailing) !== isFailing)
       dispatcher.tell(worker.id, { kind: "versionVerdict", isFailing });
     dispatcher.compare(message, (tx.meta().seq + 1) * limits.FENCE_STRIDE);
@@ -288,7 +288,7 @@ export class LeaderDuties {
    */
   private noteUnrecorded(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
     const { id: worker, bootId, digest, pid, threads, http } = record;
-    const checks = checksMessages !== undefined && !canCheck(record);
+    const checks = checksMessages !== undefined && !canRunGuardrails(record);
     if (version === undefined || (record.version !== undefined && !checks)) return;
     this.send({
       type: "RegisterWorker",
@@ -337,7 +337,7 @@ export class LeaderDuties {
     this.connected = messenger.connected;
     const at = Math.max(this.ports.state.meta().at, clock.wallMs());
     this.assigner.pass(at);
-    if (waitsForTicks(this.ports.state.meta())) this.goOnInPieces();
+    if (waitsForTicks(this.ports.state.meta())) this.continueBatchedWork();
     this.runTimers(at);
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
@@ -357,12 +357,12 @@ export class LeaderDuties {
    * that expired records are removed and the last changes get a checkpoint.
    */
   private tick(tx: StateReader): void {
-    if (this.goOnInPieces()) return;
+    if (this.continueBatchedWork()) return;
     const { at: before } = tx.meta();
     const at = Math.max(before, this.ports.clock.wallMs());
     // Each tick removes only some records. So while more are due, the next tick comes soon.
     const isTime = at - this.lastTickAt >= (this.isBehind ? CATCH_UP_MS : limits.TICK_MS);
-    const isDue = isTime && anythingDue({ tx }, at);
+    const isDue = isTime && isAnythingDue({ tx }, at);
     if (isTime) this.isBehind = isDue;
     const isQuiet =
       at - Math.max(before, this.lastTickAt) >= limits.CHECKPOINT_MS && this.ports.unsaved();
@@ -375,7 +375,7 @@ export class LeaderDuties {
    * Work that is done in pieces, such as a long removal, takes hundreds of ticks. A pause follows
    * each, which leaves most of the time to running tasks. Returns whether one is on its way.
    */
-  private goOnInPieces(): boolean {
+  private continueBatchedWork(): boolean {
     const { clock, state, propose, warn } = this.ports;
     const meta = state.meta();
     const hasWork = meta.isRemoving === true || meta.oldestTask === 0 || waitsForTicks(meta);
@@ -388,7 +388,7 @@ export class LeaderDuties {
           Math.min(PAUSE_MS_MAX, PAUSE_BY_TICK * (clock.monotonicMs() - sinceMs)),
           () => {
             this.isTicking = false;
-            this.goOnInPieces();
+            this.continueBatchedWork();
           },
         ),
       (error: unknown) => {
@@ -403,14 +403,14 @@ export class LeaderDuties {
     const { index } = this.ports;
     this.schedules.pass(at);
     // Spaces that had spent their money go on.
-    if (monthOf(at) !== this.month) this.assigner.applied(true);
-    this.month = monthOf(at);
+    if (getMonthStart(at) !== this.month) this.assigner.applied(true);
+    this.month = getMonthStart(at);
     for (const item of this.timers.takeDue(at)) {
       const task =
         index.workingTasks().get(item.task) ??
         (index.open.get(item.task) && this.ports.state.task(item.task));
       if (task === undefined) continue;
-      const due = dueCommands(this.ports.state, task, at);
+      const due = listDueCommands(this.ports.state, task, at);
       // The task stays due until these entries are applied. If a proposal is lost, a later pass
       // makes another.
       if (due.length > 0) this.timers.add({ at: at + 1000, task: task.id });

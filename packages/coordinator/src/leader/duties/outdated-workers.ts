@@ -18,7 +18,7 @@ const REGISTRATIONS: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
   "RegisterWorker",
 ]);
 
-const messageFor = (worker: string): string =>
+const describeOutdatedWorker = (worker: string): string =>
   `The worker ${worker} runs a version of Triad that is more than one release older than the coordinators'. It gets no steps. Restart it with their version.`;
 
 export class OutdatedWorkers {
@@ -34,7 +34,7 @@ export class OutdatedWorkers {
     const isOutdated = level < SERVED_LEVEL_MIN;
     if (isOutdated === this.has(worker)) return;
     this.outdated.set(worker, isOutdated, 1);
-    if (isOutdated) this.warn(messageFor(worker), { worker });
+    if (isOutdated) this.warn(describeOutdatedWorker(worker), { worker });
   }
 
   has(worker: string): boolean {
@@ -44,6 +44,10 @@ export class OutdatedWorkers {
   /** The answer to a command that this worker must not give. The worker logs the message. */
   refusal(worker: string, { type }: Command): CommandResult | undefined {
     if (!REGISTRATIONS.has(type) || !this.has(worker)) return undefined;
-    return { outcome: "refused", code: "TRIAD_LEVEL_TOO_LOW", message: messageFor(worker) };
+    return {
+      outcome: "refused",
+      code: "TRIAD_LEVEL_TOO_LOW",
+      message: describeOutdatedWorker(worker),
+    };
   }
 }

@@ -8,7 +8,7 @@ import type { ScheduleRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Writes } from "../../rules/state/store/transaction.ts";
 import { sha256 } from "../../sha256.ts";
-import { dueSlots } from "./slots.ts";
+import { findDueSlots } from "./slots.ts";
 
 /** If no answer arrives, the slot is proposed again after this time. */
 const AGAIN_MS = 1_000;
@@ -67,7 +67,7 @@ export class ScheduleDuty {
     from: number,
     at: number,
   ): void {
-    const found = dueSlots(cron, zone, from, at);
+    const found = findDueSlots(cron, zone, from, at);
     if (found.passed !== undefined)
       this.ports.warn(
         "a schedule missed some of its times, because the cluster had no leader or no room on its disks",
@@ -77,7 +77,7 @@ export class ScheduleDuty {
         },
       );
     const embedding = order.to === undefined ? this.ports.embed(order) : undefined;
-    const task = taskOf(id, found.slot);
+    const task = createTaskId(id, found.slot);
     this.ports.send({
       type: "StartSlot",
       schedule: id,
@@ -95,7 +95,7 @@ export class ScheduleDuty {
  * The id names the schedule and the slot: `nightly-20301224T0700Z`. It is a part of NATS subjects,
  * so a digest stands for a name with `@`.
  */
-function taskOf(id: string, slot: number): string {
+function createTaskId(id: string, slot: number): string {
   const name = nameIn(id);
   const start = isToken(name) ? name : `s-${sha256(new TextEncoder().encode(name)).slice(0, 32)}`;
   return idIn(

@@ -23,7 +23,7 @@ export interface DueSlots {
 }
 
 /** Returns what is wrong with a pattern or a time zone, or undefined. */
-export function slotProblem(
+export function findCronProblem(
   cron: string,
   zone: string,
 ): { readonly field: "cron" | "zone"; readonly message: string } | undefined {
@@ -41,7 +41,7 @@ export function slotProblem(
   if (!/^\s*(?:@[a-z]+|\S+(?:\s+\S+){4})\s*$/i.test(cron))
     return { field: "cron", message: `"${cron}" must be ${wanted}` };
   try {
-    patternOf(cron, zone);
+    parseCron(cron, zone);
     return undefined;
   } catch (error) {
     const why =
@@ -50,7 +50,7 @@ export function slotProblem(
   }
 }
 
-const patternOf = (cron: string, zone: string): Cron =>
+const parseCron = (cron: string, zone: string): Cron =>
   new Cron(cron, { mode: "5-part", timezone: zone });
 
 const HOUR_MS = 3_600_000;
@@ -59,17 +59,17 @@ function isEveryHour(cron: string): boolean {
   const [, hour] = cron.trim().split(/\s+/);
   if (hour === undefined) return cron.trim().toLowerCase() === "@hourly";
   return (
-    patternOf(`0 ${hour} * * *`, "UTC").nextRuns(24, new Date(0)).at(-1)?.getTime() === 24 * HOUR_MS
+    parseCron(`0 ${hour} * * *`, "UTC").nextRuns(24, new Date(0)).at(-1)?.getTime() === 24 * HOUR_MS
   );
 }
 
 /** Returns the function that finds the first slot after a time. */
-function slotsOf(cron: string, zone: string): (afterMs: number) => number | undefined {
+function createSlotFinder(cron: string, zone: string): (afterMs: number) => number | undefined {
   if (isEveryHour(cron)) {
-    const pattern = patternOf(cron, zone);
+    const pattern = parseCron(cron, zone);
     return (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
   }
-  const pattern = patternOf(cron, "UTC");
+  const pattern = parseCron(cron, "UTC");
   return (afterMs) => {
     let local = pattern.nextRun(new Date(localOf(afterMs, zone)));
     while (local !== null && momentOf(local.getTime(), zone) <= afterMs)
@@ -79,20 +79,20 @@ function slotsOf(cron: string, zone: string): (afterMs: number) => number | unde
 }
 
 /** The first slot after this time. */
-export function nextSlot(cron: string, zone: string, afterMs: number): number | undefined {
-  return slotsOf(cron, zone)(afterMs);
+export function findNextSlot(cron: string, zone: string, afterMs: number): number | undefined {
+  return createSlotFinder(cron, zone)(afterMs);
 }
 
 /** The due slots of a schedule whose next slot was `first`, which must not be after `nowMs`. */
-export function dueSlots(cron: string, zone: string, first: number, nowMs: number): DueSlots {
-  const after = slotsOf(cron, zone);
-  let due = [first, ...slotsUntil(after, first, nowMs, COUNTED_MAX)];
+export function findDueSlots(cron: string, zone: string, first: number, nowMs: number): DueSlots {
+  const after = createSlotFinder(cron, zone);
+  let due = [first, ...listSlotsUntil(after, first, nowMs, COUNTED_MAX)];
   const count = due.length - 1;
   // There are more. The latest two are looked for in a period before now, which becomes longer
   // until it has them.
   if (count === COUNTED_MAX) {
     for (let periodMs = HOUR_MS / 60; ; periodMs *= 2) {
-      const late = slotsUntil(after, nowMs - periodMs, nowMs, Number.POSITIVE_INFINITY);
+      const late = listSlotsUntil(after, nowMs - periodMs, nowMs, Number.POSITIVE_INFINITY);
       if (late.length < 2) continue;
       due = late;
       break;
@@ -107,7 +107,7 @@ export function dueSlots(cron: string, zone: string, first: number, nowMs: numbe
   };
 }
 
-function slotsUntil(
+function listSlotsUntil(
   after: (atMs: number) => number | undefined,
   fromMs: number,
   endMs: number,

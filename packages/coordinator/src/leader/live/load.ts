@@ -9,8 +9,13 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
-import { NOBODY, partyOf } from "./turns.ts";
-import { holdingsAt, leadOf, type Running, type WaitingQueue } from "./waiting-queue.ts";
+import { NOBODY, getParty } from "./turns.ts";
+import {
+  countPlaces,
+  comparePlaceCounts,
+  type RunningSteps,
+  type WaitingQueue,
+} from "./waiting-queue.ts";
 
 export class Load {
   private readonly index: LiveIndex;
@@ -34,21 +39,21 @@ export class Load {
   add(picks: readonly Assignment[]): void {
     for (const pick of picks) {
       this.remove(
-        this.picksOf(pick.task).filter(
+        this.listPicks(pick.task).filter(
           ({ step, member }) => step === pick.step && member === pick.member,
         ),
       );
-      this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
+      this.picked.set(pick.task, [...this.listPicks(pick.task), pick]);
       this.counts.add(pick.agent, pick.worker, 1);
       addTo(this.bySpace, spaceOf(pick.task), 1);
-      const before = this.workerBefore(pick);
+      const before = this.findPreviousWorker(pick);
       if (before === undefined) continue;
       this.workersBefore.set(pick, before);
       addTo(this.endedByWorker, before, 1);
     }
   }
 
-  private workerBefore(pick: Assignment): string | undefined {
+  private findPreviousWorker(pick: Assignment): string | undefined {
     const step = this.index.workingTasks().get(pick.task)?.step;
     const member = step != null && step.n < pick.step ? step.members[pick.member] : undefined;
     return member?.state === "assigned" ? member.worker : undefined;
@@ -57,7 +62,7 @@ export class Load {
   /** Call this when the picks' entry was applied or can no longer be. */
   remove(picks: readonly Assignment[]): void {
     for (const pick of picks) {
-      const all = this.picksOf(pick.task);
+      const all = this.listPicks(pick.task);
       if (!all.includes(pick)) continue;
       this.counts.add(pick.agent, pick.worker, -1);
       addTo(this.bySpace, spaceOf(pick.task), -1);
@@ -69,7 +74,7 @@ export class Load {
     }
   }
 
-  private picksOf(task: string): readonly Assignment[] {
+  private listPicks(task: string): readonly Assignment[] {
     return this.picked.get(task) ?? [];
   }
 
@@ -85,49 +90,52 @@ export class Load {
   }
 
   isPicked(task: string, step: number, member: number): boolean {
-    return this.picksOf(task).some((pick) => pick.step === step && pick.member === member);
+    return this.listPicks(task).some((pick) => pick.step === step && pick.member === member);
   }
 
-  stepsOf(agent: string, extra: readonly Assignment[]): number {
+  countAgentSteps(agent: string, extra: readonly Assignment[]): number {
     return (
-      this.index.stepsOf(agent) +
+      this.index.countAgentSteps(agent) +
       this.counts.ofAgent(agent) +
-      count(extra, (pick) => pick.agent === agent)
+      countPicks(extra, (pick) => pick.agent === agent)
     );
   }
 
   /** The number of waiting tasks that compete with this one for the agent. */
-  waitingAhead(task: TaskRecord | undefined, agent: string, placeFree: boolean): number {
-    return this.waiting.aheadOf(
+  countWaitingAhead(task: TaskRecord | undefined, agent: string, placeFree: boolean): number {
+    return this.waiting.countAhead(
       task?.id ?? "",
       agent,
       placeFree,
-      task === undefined ? NOBODY : partyOf(task),
+      task === undefined ? NOBODY : getParty(task),
     );
   }
 
   /** Whether the worker has a step that may kill it (suspects.ts). */
   hasSuspect(tx: StateReader, worker: string, extra: readonly Assignment[]): boolean {
     const picks = [...this.picked.values(), extra].flat().filter((pick) => pick.worker === worker);
-    return [...this.index.heldBy(worker).values(), ...picks].some(({ task, member }) =>
+    return [...this.index.getAssignedSteps(worker).values(), ...picks].some(({ task, member }) =>
       isSuspect(tx.task(task)?.step?.members[member] ?? {}),
     );
   }
 
   /** How many more steps the space may run. */
-  roomOf(tx: StateReader, space: string, extra: readonly Assignment[]): number {
+  countFreePlaces(tx: StateReader, space: string, extra: readonly Assignment[]): number {
     const most = space === "" ? undefined : tx.space(space)?.limits.steps;
     if (most === undefined) return Number.POSITIVE_INFINITY;
     return (
       most -
-      this.index.stepsOfSpace(space) -
+      this.index.countSpaceSteps(space) -
       (this.bySpace.get(space) ?? 0) -
-      count(extra, ({ task }) => spaceOf(task) === space)
+      countPicks(extra, ({ task }) => spaceOf(task) === space)
     );
   }
 
-  running(tx: StateReader, extra: readonly Assignment[]): Running {
-    return { steps: this.index.parties, isFull: (space) => this.roomOf(tx, space, extra) <= 0 };
+  running(tx: StateReader, extra: readonly Assignment[]): RunningSteps {
+    return {
+      steps: this.index.parties,
+      isFull: (space) => this.countFreePlaces(tx, space, extra) <= 0,
+    };
   }
 
   /**
@@ -135,21 +143,23 @@ export class Load {
    * has the place already gives it up only to a party that has at least two places less.
    */
   mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
-    const next = this.waiting.nextAt(agent, this.running(tx, []));
+    const next = this.waiting.findNextParty(agent, this.running(tx, []));
     if (next === undefined || !hasPlace) return next !== undefined;
     return (
-      leadOf(
-        partyOf(task),
+      comparePlaceCounts(
+        getParty(task),
         next,
-        holdingsAt(agent, { steps: this.index.parties, isFull: () => false }),
+        countPlaces(agent, { steps: this.index.parties, isFull: () => false }),
       ) > 1
     );
   }
 
-  stepsIn(agent: string, worker: string, extra: readonly Assignment[]): number {
+  countAgentStepsOnWorker(agent: string, worker: string, extra: readonly Assignment[]): number {
     const there = (pick: Assignment): boolean => pick.agent === agent && pick.worker === worker;
     return (
-      this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there)
+      this.index.countAgentStepsOnWorker(agent, worker) +
+      this.counts.ofBoth(agent, worker) +
+      countPicks(extra, there)
     );
   }
 
@@ -157,13 +167,16 @@ export class Load {
    * A task counts once. If its ended step counted too, a worker that reports many ends at once
    * would look twice as busy, and lose its conversations.
    */
-  stepsOfWorker(worker: string, extra: readonly Assignment[]): number {
-    const running = this.index.heldBy(worker).size - (this.endedByWorker.get(worker) ?? 0);
-    return running + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);
+  countWorkerSteps(worker: string, extra: readonly Assignment[]): number {
+    const running =
+      this.index.getAssignedSteps(worker).size - (this.endedByWorker.get(worker) ?? 0);
+    return (
+      running + this.counts.ofWorker(worker) + countPicks(extra, (pick) => pick.worker === worker)
+    );
   }
 }
 
-function count(picks: readonly Assignment[], matches: (pick: Assignment) => boolean): number {
+function countPicks(picks: readonly Assignment[], matches: (pick: Assignment) => boolean): number {
   let found = 0;
   for (const pick of picks) if (matches(pick)) found++;
   return found;

@@ -16,7 +16,7 @@ export interface OpenTask {
   readonly questions: readonly ListedQuestion[] | undefined;
 }
 
-export function restingTask(
+export function toRestingTask(
   id: string,
   openedAt: number,
   { dueAt, questions, isForSignal, isForUser }: Rest,

@@ -16,7 +16,7 @@ const RETURNING_SHARE = 0.1;
 /** Starts that a late pass of the leader has missed are made up for this long. */
 const BURST_SECONDS = 0.25;
 
-interface Line {
+interface OutageLine {
   readonly tasks: Set<string>;
   latest: OutageWait;
   since: number;
@@ -35,7 +35,7 @@ export interface LineSummary
 
 export class OutageLines {
   /** By the services that their tasks wait for. */
-  private readonly lines = new Map<string, Line>();
+  private readonly lines = new Map<string, OutageLine>();
   private readonly lineNames = new Map<string, string>();
 
   get size(): number {
@@ -109,7 +109,7 @@ export class OutageLines {
   /** Returns the name of the task's line if it may not start yet. */
   holdBack(task: string, at: number): string | undefined {
     const line = this.findLine(task);
-    if (line === undefined || refill(line, at) >= 1) return undefined;
+    if (line === undefined || refillAllowance(line, at) >= 1) return undefined;
     line.hasHeldBack = true;
     return this.lineNames.get(task);
   }
@@ -124,13 +124,13 @@ export class OutageLines {
   /** True once after a task was held back, as soon as one of its line may start. */
   hasOpened(at: number): boolean {
     const opened = [...this.lines.values()].filter(
-      (line) => line.hasHeldBack && refill(line, at) >= 1,
+      (line) => line.hasHeldBack && refillAllowance(line, at) >= 1,
     );
     for (const line of opened) line.hasHeldBack = false;
     return opened.length > 0;
   }
 
-  private findLine(task: string): Line | undefined {
+  private findLine(task: string): OutageLine | undefined {
     const name = this.lineNames.get(task);
     return name === undefined ? undefined : this.lines.get(name);
   }
@@ -144,7 +144,7 @@ export class OutageLines {
 }
 
 /** Returns how many tasks of the line may start now. */
-function refill(line: Line, at: number): number {
+function refillAllowance(line: OutageLine, at: number): number {
   const returnsPerSecond = Math.max(RETURNS_PER_SECOND, line.tasks.size * RETURNING_SHARE);
   const perSecond = line.earned > 0 ? returnsPerSecond : PROBES_PER_SECOND;
   const most = Math.max(1, Math.min(line.earned, perSecond * BURST_SECONDS));

@@ -18,7 +18,7 @@ export class PartyCounts {
   }
 
   /** How many of the next level have anything, except for this one. */
-  others(name: string): number {
+  countOthers(name: string): number {
     return (this.parts?.size ?? 0) - (this.parts?.has(name) === true ? 1 : 0);
   }
 

@@ -16,7 +16,7 @@ const TARGETS_SHOWN = 10;
 const CALLS_JUDGED = 10;
 const FAILURES_MIN = 3;
 
-interface Count {
+interface CallCount {
   readonly at: number;
   calls: number;
   failedCalls: number;
@@ -24,8 +24,8 @@ interface Count {
 
 interface TargetCalls {
   readonly target: CallTarget;
-  minutes: Count[];
-  latest: Count[];
+  minutes: CallCount[];
+  latest: CallCount[];
   lastFailure?: { readonly task: string; readonly at: number };
 }
 
@@ -41,7 +41,7 @@ export class RecentCalls {
     if (this.targets.size > TARGETS_KEPT)
       this.targets.delete(this.targets.keys().next().value ?? "");
 
-    const call: Count = { at, calls: 1, failedCalls: hasFailed ? 1 : 0 };
+    const call: CallCount = { at, calls: 1, failedCalls: hasFailed ? 1 : 0 };
     known.latest = [...known.latest.slice(1 - CALLS_JUDGED), call];
     if (hasFailed) known.lastFailure = { task, at };
     const minute = known.minutes.at(-1);
@@ -76,11 +76,11 @@ export class RecentCalls {
   }
 }
 
-function keepRecent(counts: readonly Count[], nowMs: number): Count[] {
+function keepRecent(counts: readonly CallCount[], nowMs: number): CallCount[] {
   return counts.filter(({ at }) => at > nowMs - WINDOW_MS);
 }
 
-function sumCounts(counts: readonly Count[]): Omit<Count, "at"> {
+function sumCounts(counts: readonly CallCount[]): Omit<CallCount, "at"> {
   return {
     calls: counts.reduce((sum, { calls }) => sum + calls, 0),
     failedCalls: counts.reduce((sum, { failedCalls }) => sum + failedCalls, 0),

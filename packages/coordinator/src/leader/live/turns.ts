@@ -13,7 +13,7 @@ export interface Party {
 
 export const NOBODY: Party = { space: "", user: "" };
 
-export function partyOf({
+export function getParty({
   id,
   user = "",
 }: {
@@ -27,13 +27,13 @@ export function partyOf({
  * The places that each party has now. Whoever has the fewest comes first, so slow steps earn no
  * larger share than quick ones.
  */
-export interface Holdings {
+export interface PlaceCounts {
   /** Infinity: the space may not have another place. */
   ofSpace(space: string): number;
   ofUser(party: Party): number;
 }
 
-const EQUAL: Holdings = { ofSpace: () => 0, ofUser: () => 0 };
+const EQUAL: PlaceCounts = { ofSpace: () => 0, ofUser: () => 0 };
 
 /**
  * So that a choice takes the same time with any number of parties. The others move up in the
@@ -42,7 +42,10 @@ const EQUAL: Holdings = { ofSpace: () => 0, ofUser: () => 0 };
 const COMPARED_MAX = 16;
 
 /** Of the first few, the earliest one that has the least. Those with Infinity are passed over. */
-function least(names: Iterable<string>, held: (name: string) => number): string | undefined {
+function findLeastServed(
+  names: Iterable<string>,
+  held: (name: string) => number,
+): string | undefined {
   let best: string | undefined;
   let fewest = Number.POSITIVE_INFINITY;
   let compared = 0;
@@ -61,7 +64,7 @@ export function moveToEnd<V>(map: Map<string, V>, key: string): void {
   map.set(key, value);
 }
 
-export class Turns {
+export class FairQueue {
   private readonly spaces = new Map<string, Map<string, Set<string>>>();
   private readonly parties = new Map<string, Party>();
 
@@ -69,7 +72,7 @@ export class Turns {
     return this.parties.size;
   }
 
-  partyOf(item: string): Party | undefined {
+  findParty(item: string): Party | undefined {
     return this.parties.get(item);
   }
 
@@ -96,18 +99,21 @@ export class Turns {
   }
 
   /** The party has had its turn. */
-  served({ space, user }: Party): void {
+  markServed({ space, user }: Party): void {
     const users = this.spaces.get(space);
     if (users !== undefined) moveToEnd(users, user);
     moveToEnd(this.spaces, space);
   }
 
   /** The item whose turn it is. It stays in the queue. */
-  next(holdings: Holdings = EQUAL): { readonly item: string; readonly party: Party } | undefined {
-    const space = least(this.spaces.keys(), (name) => holdings.ofSpace(name));
+  next(
+    holdings: PlaceCounts = EQUAL,
+  ): { readonly item: string; readonly party: Party } | undefined {
+    const space = findLeastServed(this.spaces.keys(), (name) => holdings.ofSpace(name));
     const users = space === undefined ? undefined : this.spaces.get(space);
     if (space === undefined || users === undefined) return undefined;
-    const user = least(users.keys(), (name) => holdings.ofUser({ space, user: name })) ?? "";
+    const user =
+      findLeastServed(users.keys(), (name) => holdings.ofUser({ space, user: name })) ?? "";
     const [item] = users.get(user) ?? [];
     return item === undefined ? undefined : { item, party: { space, user } };
   }

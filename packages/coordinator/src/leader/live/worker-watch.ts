@@ -24,7 +24,7 @@ interface WatchPorts {
   readonly silenceMs?: number | undefined;
 }
 
-interface Watched {
+interface WorkerLiveness {
   /** The monotonic time of its last sign of life. */
   readonly heardMs: number;
   isProbing?: boolean;
@@ -33,7 +33,7 @@ interface Watched {
 
 export class WorkerWatch {
   private readonly ports: WatchPorts;
-  private readonly watched = new Map<string, Watched>();
+  private readonly watched = new Map<string, WorkerLiveness>();
   /** Silence before this time does not count. */
   private countFromMs = 0;
 
@@ -73,7 +73,7 @@ export class WorkerWatch {
     return silentMs > leastMs && (watched.isDisconnected === true || silentMs > silenceMs);
   }
 
-  private probe(worker: string, watched: Watched): void {
+  private probe(worker: string, watched: WorkerLiveness): void {
     if (watched.isProbing) return;
     watched.isProbing = true;
     this.ports.messenger.probeWorker(worker, (isDisconnected) => {

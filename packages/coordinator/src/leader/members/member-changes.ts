@@ -30,7 +30,7 @@ import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
 import {
-  changeOf,
+  planMemberChange,
   type MemberMove,
   type MembersRecord,
 } from "../../rules/state/records/members.ts";
@@ -99,14 +99,14 @@ export class MemberChanges {
     }
     if (!replica.leads) return { kind: "notLeader", leader: replica.leader };
     try {
-      const move = this.judge(question);
+      const move = this.planMove(question);
       if (move === "handOver") {
         await this.handOver();
         return { kind: "notLeader", leader: replica.leader };
       }
       const isMade = move === undefined || (await this.make(move));
       return isMade && (await this.settle())
-        ? this.reply()
+        ? this.buildReply()
         : { kind: "notLeader", leader: replica.leader };
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
@@ -118,14 +118,14 @@ export class MemberChanges {
    * Returns the next move for this request, or undefined if there is nothing to do. Throws if the
    * change is not allowed.
    */
-  private judge(question: MembersQuestion): MemberMove | "handOver" | undefined {
+  private planMove(question: MembersQuestion): MemberMove | "handOver" | undefined {
     switch (question.ask) {
       case "list":
         return undefined;
       case "join":
         return this.join(question);
       case "vote":
-        return this.vote(question.node, question.outputsLeft);
+        return this.planPromotion(question.node, question.outputsLeft);
       case "remove":
         return this.remove(question.id, question.force);
     }
@@ -149,7 +149,7 @@ export class MemberChanges {
     }
     this.assertNothingUnderWay();
     if (replaces !== undefined && !members.some((member) => member.id === replaces))
-      throw notFound(replaces);
+      throw createNotFoundError(replaces);
     if (members.length - (replaces === undefined ? 0 : 1) >= limits.COORDINATORS_MAX)
       throw new TriadError(
         "TRIAD_MEMBERS_MAX",
@@ -161,12 +161,12 @@ export class MemberChanges {
     };
   }
 
-  private vote(node: string, outputsLeft: number): MemberMove | undefined {
+  private planPromotion(node: string, outputsLeft: number): MemberMove | undefined {
     const member = this.ports.directory.applied.members.find((one) => one.node === node);
-    if (member === undefined) throw notFound(node);
+    if (member === undefined) throw createNotFoundError(node);
     if (member.role === "voter") return undefined;
     this.outputsLeft.set(member.raftId, outputsLeft);
-    const progress = this.progressOf(member);
+    const progress = this.findProgress(member);
     const isClose =
       progress !== undefined &&
       this.ports.driver.status().lastIndex - progress.match <= CLOSE_ENTRIES;
@@ -178,9 +178,9 @@ export class MemberChanges {
   private remove(id: string, force: boolean): MemberMove | "handOver" {
     const { members } = this.ports.directory.applied;
     const leaving = members.find((member) => member.id === id);
-    if (leaving === undefined) throw notFound(id);
+    if (leaving === undefined) throw createNotFoundError(id);
     if (leaving.role === "learner") return { kind: "leave", raftId: leaving.raftId };
-    if (leaving !== this.replaced()) this.assertNothingUnderWay();
+    if (leaving !== this.findReplacedMember()) this.assertNothingUnderWay();
     const rest = members.filter((member) => member.role === "voter" && member !== leaving);
     if (rest.length === 0)
       throw new TriadError(
@@ -209,7 +209,7 @@ export class MemberChanges {
         `${joining.id} is joining the cluster; ${advice}`,
       );
     }
-    const leaving = this.replaced();
+    const leaving = this.findReplacedMember();
     if (leaving !== undefined)
       throw new TriadError(
         "TRIAD_MEMBERS_CHANGING",
@@ -218,7 +218,7 @@ export class MemberChanges {
   }
 
   /** The member whose replacement is a voter already. */
-  private replaced(): ClusterMember | undefined {
+  private findReplacedMember(): ClusterMember | undefined {
     const { members } = this.ports.directory.applied;
     return members.find(({ id }) =>
       members.some(({ role, replaces }) => role === "voter" && replaces === id),
@@ -227,7 +227,8 @@ export class MemberChanges {
 
   /** Completes a change in progress (C4). */
   private async finish(): Promise<void> {
-    const leaving = this.ports.replica.leads && !this.finishing ? this.replaced() : undefined;
+    const leaving =
+      this.ports.replica.leads && !this.finishing ? this.findReplacedMember() : undefined;
     if (leaving === undefined) return;
     this.finishing = true;
     try {
@@ -256,7 +257,7 @@ export class MemberChanges {
    */
   private async make(move: MemberMove): Promise<boolean> {
     const { driver, directory, replica, log } = this.ports;
-    const { change, record } = changeOf(directory.applied, move);
+    const { change, record } = planMemberChange(directory.applied, move);
     const outcome: ProposeOutcome = driver.proposeChange(change);
     if (!outcome.ok && outcome.reason === "busy") throw new TriadError("TRIAD_MEMBERS_CHANGING");
     if (!outcome.ok) return false;
@@ -286,19 +287,19 @@ export class MemberChanges {
     return replica.leads;
   }
 
-  private progressOf({ raftId }: ClusterMember): PeerProgress | undefined {
+  private findProgress({ raftId }: ClusterMember): PeerProgress | undefined {
     return this.ports.driver.peers().find(({ id }) => id === raftId);
   }
 
   private isUp(member: ClusterMember): boolean {
-    return member.raftId === this.ports.raftId || isLive(this.progressOf(member));
+    return member.raftId === this.ports.raftId || isLive(this.findProgress(member));
   }
 
   private hasLiveMajority(voters: readonly ClusterMember[]): boolean {
     return voters.filter((member) => this.isUp(member)).length >= majoritySize(voters.length);
   }
 
-  private reply(): MembersReply {
+  private buildReply(): MembersReply {
     const { cluster, replica, directory, firstVoters } = this.ports;
     const { change, nextRaftId, members } = directory.applied;
     const view: ClusterMembersView = {
@@ -306,7 +307,7 @@ export class MemberChanges {
       leader: replica.leader,
       change,
       coordinators: members.map((member) => {
-        const catchUp = member.role === "learner" ? this.catchUpOf(member) : undefined;
+        const catchUp = member.role === "learner" ? this.describeCatchUp(member) : undefined;
         return {
           ...member,
           live: this.isUp(member),
@@ -317,12 +318,12 @@ export class MemberChanges {
     return { kind: "membersAre", view, nextRaftId, firstVoters };
   }
 
-  private catchUpOf(member: ClusterMember): CatchUpView {
+  private describeCatchUp(member: ClusterMember): CatchUpView {
     const { driver, transfer } = this.ports;
     const { bytes, bytesTotal } = transfer(member.raftId) ?? { bytes: 0, bytesTotal: 0 };
     const entriesLeft = Math.max(
       0,
-      driver.status().lastIndex - (this.progressOf(member)?.match ?? 0),
+      driver.status().lastIndex - (this.findProgress(member)?.match ?? 0),
     );
     return {
       entriesLeft,
@@ -336,5 +337,5 @@ export class MemberChanges {
 const isLive = (progress: PeerProgress | undefined): boolean =>
   progress !== undefined && progress.silentMs <= LIVE_MS;
 
-const notFound = (id: string): TriadError =>
+const createNotFoundError = (id: string): TriadError =>
   new TriadError("TRIAD_COORDINATOR_NOT_FOUND", `the cluster has no coordinator ${id}`);

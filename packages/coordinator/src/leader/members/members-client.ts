@@ -77,7 +77,7 @@ export class MembersClient implements MembersApi {
           wasMember &&
           answer?.kind === "refused" &&
           answer.code === "TRIAD_COORDINATOR_NOT_FOUND";
-        return isDone ? { kind: "answer", value: "removed" } : attemptOf(answer);
+        return isDone ? { kind: "answer", value: "removed" } : toAttempt(answer);
       },
     });
     return reply === "removed" ? this.ask({ ask: "list" }) : reply;
@@ -85,7 +85,7 @@ export class MembersClient implements MembersApi {
 }
 
 /** @throws TriadError with the leader's reason for refusing */
-export function attemptOf(answer: MembersAnswer | undefined): Attempt<MembersReply> {
+export function toAttempt(answer: MembersAnswer | undefined): Attempt<MembersReply> {
   switch (answer?.kind) {
     case "membersAre":
       return { kind: "answer", value: answer };

@@ -13,7 +13,7 @@ import { type ModelLoad, ModelPlaces } from "./model-places.ts";
 /** Shorter than a worker's timeout for the reply. */
 const HOLD_MS = 1_500;
 
-interface Held {
+interface PendingRequest {
   readonly answer: (reply: GateReply) => void;
   readonly cancel: () => void;
 }
@@ -21,7 +21,7 @@ interface Held {
 interface Gate {
   readonly places: ModelPlaces;
   /** Worker → its last request, while none of its calls may begin. */
-  readonly held: Map<string, Held>;
+  readonly held: Map<string, PendingRequest>;
   wake: (() => void) | undefined;
 }
 
@@ -80,7 +80,7 @@ export class ModelGate {
       const cancel = this.clock.schedule(HOLD_MS, () => this.answer(gate, worker));
       gate.held.set(worker, { answer, cancel });
       if (waiting.length === 0) this.answer(gate, worker);
-      this.look(gate);
+      this.admitWaitingCalls(gate);
     });
   }
 
@@ -103,7 +103,7 @@ export class ModelGate {
   /**
    * Answers workers whose calls may begin now, and schedules the next look if only time is missing.
    */
-  private look(gate: Gate): void {
+  private admitWaitingCalls(gate: Gate): void {
     const nowMs = this.clock.monotonicMs();
     for (const worker of [...gate.held.keys()])
       if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
@@ -111,7 +111,7 @@ export class ModelGate {
     gate.wake = undefined;
     const nextMs = gate.places.nextMs(nowMs);
     if (gate.held.size > 0 && nextMs <= HOLD_MS)
-      gate.wake = this.clock.schedule(nextMs, () => this.look(gate));
+      gate.wake = this.clock.schedule(nextMs, () => this.admitWaitingCalls(gate));
   }
 
   private answer(gate: Gate, worker: string): void {

@@ -10,7 +10,7 @@
  * T4: A call's estimated tokens are reserved when it begins. Its real ones replace them at its end.
  */
 import type { GateRequest, ModelLimits } from "@triad/protocol";
-import { Turns } from "../live/turns.ts";
+import { FairQueue } from "../live/turns.ts";
 
 /** Workers report every two seconds while they have a running or waiting call. */
 const SILENT_MS = 8_000;
@@ -23,7 +23,7 @@ const MINUTE_MS = 60_000;
 const TRY_MORE_MS = 5_000;
 const MORE_GROWTH = 4;
 
-interface Worker {
+interface WorkerCalls {
   calls: ReadonlySet<number>;
   /** Calls that may begin but have not been reported as running yet. */
   readonly begun: Set<number>;
@@ -34,7 +34,7 @@ interface Worker {
 }
 
 /** A token bucket. It refills evenly over a minute and holds at most one minute's worth. */
-class Allowance {
+class TokenBucket {
   /** Below 0 if more was used than allowed. */
   left: number = Number.POSITIVE_INFINITY;
   private atMs: number;
@@ -67,13 +67,13 @@ export interface ModelLoad {
 }
 
 export class ModelPlaces {
-  private readonly workers = new Map<string, Worker>();
+  private readonly workers = new Map<string, WorkerCalls>();
   /** Its items are `worker number`. */
-  private readonly order = new Turns();
+  private readonly order = new FairQueue();
   /** Workers that have reported before (T3). */
   private readonly met = new Set<string>();
-  private readonly perMinute: Allowance;
-  private readonly tokens: Allowance;
+  private readonly perMinute: TokenBucket;
+  private readonly tokens: TokenBucket;
   private limits: ModelLimits = {};
   private heardAtMs: number;
   private pausedUntilMs = 0;
@@ -89,8 +89,8 @@ export class ModelPlaces {
 
   constructor(nowMs: number) {
     this.heardAtMs = nowMs;
-    this.perMinute = new Allowance(nowMs);
-    this.tokens = new Allowance(nowMs);
+    this.perMinute = new TokenBucket(nowMs);
+    this.tokens = new TokenBucket(nowMs);
   }
 
   get waiting(): number {
@@ -116,7 +116,7 @@ export class ModelPlaces {
     this.heardAtMs = nowMs;
     this.refill(nowMs);
     this.forgetSilent(nowMs);
-    const known: Worker = this.workers.get(worker) ?? {
+    const known: WorkerCalls = this.workers.get(worker) ?? {
       calls: new Set(),
       begun: new Set(),
       waiting: new Map(),
@@ -147,7 +147,7 @@ export class ModelPlaces {
     this.met.add(worker);
     this.perMinute.left -= isNew ? lately.calls : 0;
     this.tokens.left -= isNew ? lately.tokens : tokens;
-    if (pauseMs > 0) this.refused(pauseMs, nowMs);
+    if (pauseMs > 0) this.noteRefusal(pauseMs, nowMs);
   }
 
   /**
@@ -158,15 +158,15 @@ export class ModelPlaces {
     this.refill(nowMs);
     this.learn(nowMs);
     let reserved = this.reservedTokens;
-    for (let free = this.freeAt(nowMs); free > 0; free--) {
+    for (let free = this.countFreePlaces(nowMs); free > 0; free--) {
       const next = this.order.next();
       if (next === undefined) break;
       const { item, party } = next;
       const { owner, call, tokens } = this.findCall(item);
-      if (this.tokens.left < reserved + this.tokensToBegin(tokens)) break;
+      if (this.tokens.left < reserved + this.countRequiredTokens(tokens)) break;
       reserved += tokens;
       this.order.delete(item);
-      this.order.served(party);
+      this.order.markServed(party);
       // If the call is another worker's, that worker will ask soon.
       owner?.begun.add(call);
       this.perMinute.left--;
@@ -180,7 +180,7 @@ export class ModelPlaces {
     const { perMinute, tokensPerMinute } = this.limits;
     const next = this.order.next();
     const needed =
-      this.reservedTokens + this.tokensToBegin(next && this.findCall(next.item).tokens);
+      this.reservedTokens + this.countRequiredTokens(next && this.findCall(next.item).tokens);
     return (
       Math.max(this.perMinute.waitMs(perMinute), this.tokens.waitMs(tokensPerMinute, needed)) ||
       Number.POSITIVE_INFINITY
@@ -204,18 +204,18 @@ export class ModelPlaces {
   }
 
   /** A call that is larger than the limit begins when a whole minute's tokens are free. */
-  private tokensToBegin(estimate = 0): number {
+  private countRequiredTokens(estimate = 0): number {
     return Math.max(1, Math.min(estimate, this.limits.tokensPerMinute ?? 0));
   }
 
-  private findCall(item: string): { owner: Worker | undefined; call: number; tokens: number } {
+  private findCall(item: string): { owner: WorkerCalls | undefined; call: number; tokens: number } {
     const gap = item.lastIndexOf(" ");
     const owner = this.workers.get(item.slice(0, gap));
     const call = Number(item.slice(gap + 1));
     return { owner, call, tokens: owner?.waiting.get(call) ?? 0 };
   }
 
-  private freeAt(nowMs: number): number {
+  private countFreePlaces(nowMs: number): number {
     if (nowMs < this.pausedUntilMs) return 0;
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
     return Math.min(
@@ -230,7 +230,7 @@ export class ModelPlaces {
   }
 
   /** Calls that were sent together are refused together. That counts as one refusal. */
-  private refused(pauseMs: number, nowMs: number): void {
+  private noteRefusal(pauseMs: number, nowMs: number): void {
     if (nowMs >= this.pausedUntilMs) this.endedSincePause = 0;
     this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + pauseMs);
     this.learned ??= Number.POSITIVE_INFINITY;

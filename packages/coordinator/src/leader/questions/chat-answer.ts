@@ -10,10 +10,10 @@ import type {
   EffectRecord,
   TaskRecord,
 } from "../../rules/state/records/records.ts";
-import { checksMessages } from "../../rules/state/store/check-state.ts";
-import { asked, type Place } from "../../rules/state/store/journal.ts";
+import { hasInputGuardrails } from "../../rules/state/store/check-state.ts";
+import { listOpenWaits, type JournalAddress } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { spokenValue } from "./answer-check.ts";
+import { parseChatText } from "./answer-check.ts";
 
 /** Only the latest tasks of the conversation are searched. */
 const TASKS_LOOKED_AT = 8;
@@ -22,7 +22,7 @@ const TASKS_LOOKED_AT = 8;
  * Returns undefined if the message is a task of its own. That includes a message that the question
  * does not allow as an answer.
  */
-export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
+export function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
   const { opened = 0 } = tx.conversation(command.conversation) ?? {};
   if (opened === 0 || !isPlain(command)) return undefined;
   for (let place = opened; place > Math.max(0, opened - TASKS_LOOKED_AT); place--) {
@@ -30,16 +30,16 @@ export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | und
       | ConversationTaskRecord
       | undefined;
     const task = record === undefined ? undefined : tx.task(record.task);
-    const question = task === undefined ? undefined : chatQuestion(tx, task);
+    const question = task === undefined ? undefined : findChatQuestion(tx, task);
     if (question === undefined) continue;
     const { effect, ...asker } = question;
     // An answer enters the transcript as it is. Only a task's message is checked before that.
-    if (kindOf(effect) === "browser" && checksMessages(tx)) continue;
+    if (kindOf(effect) === "browser" && hasInputGuardrails(tx)) continue;
     // With `byUser`, the sender could not follow another person's task.
     if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined)
       continue;
     try {
-      return { ...asker, n: effect.n, value: spokenValue(effect, command.input) };
+      return { ...asker, n: effect.n, value: parseChatText(effect, command.input) };
     } catch (error) {
       if (error instanceof TriadError) return undefined;
       throw error;
@@ -51,19 +51,19 @@ export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | und
 /**
  * The open question of a task that may be answered in the chat, or of the agents that it called.
  */
-function chatQuestion(
+function findChatQuestion(
   tx: StateReader,
   { id: task, step }: TaskRecord,
-): (Place & { readonly effect: EffectRecord }) | undefined {
+): (JournalAddress & { readonly effect: EffectRecord }) | undefined {
   if (step === null) return undefined;
-  const own = asked(tx, task, step).find(({ effect }) => effect.answer?.inChat === true);
+  const own = listOpenWaits(tx, task, step).find(({ effect }) => effect.answer?.inChat === true);
   if (own !== undefined)
     return { task, step: step.n, member: own.member.member, effect: own.effect };
   for (const { member } of step.members) {
     if ((tx.journal(task, step.n, member)?.calls ?? 0) === 0) continue;
     for (const { call, outcome } of tx.effects(task, step.n, member)) {
       const called = call === undefined || outcome !== null ? undefined : tx.task(call);
-      const question = called === undefined ? undefined : chatQuestion(tx, called);
+      const question = called === undefined ? undefined : findChatQuestion(tx, called);
       if (question !== undefined) return question;
     }
   }

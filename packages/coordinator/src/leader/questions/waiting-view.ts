@@ -1,7 +1,7 @@
 /** Builds the view of what a task waits for a person to decide. */
 import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
-import { questionId } from "../../rules/state/records/question-id.ts";
+import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
 import { describeState } from "../../rules/state/tasks/call-states.ts";
 
@@ -25,17 +25,17 @@ export function warnOfEarlierCalls({
 export const addWarning = (question: string, warning: string | undefined): string =>
   warning === undefined ? question : `${question}\n\n${warning}`;
 
-export function waitingView(
+export function buildWaitingView(
   step: number,
   { member, agent }: Pick<Member, "member" | "agent">,
   effect: EffectRecord,
 ): WaitingView {
   const { n, name, question, answer, until, input } = effect;
-  const schema = answer?.schema === undefined ? undefined : schemaOf(answer.schema);
+  const schema = answer?.schema === undefined ? undefined : parseSchema(answer.schema);
   const tool = answer?.tool;
   return {
     n,
-    questionId: questionId(effect),
+    questionId: formatQuestionId(effect),
     name,
     step,
     member,
@@ -51,8 +51,8 @@ export function waitingView(
       : {
           tool: {
             name: tool.name,
-            arguments: schemaOf(tool.arguments) ?? null,
-            schema: schemaOf(tool.schema) ?? {},
+            arguments: parseSchema(tool.arguments) ?? null,
+            schema: parseSchema(tool.schema) ?? {},
           },
         }),
     ...(approvesTool(effect) ? { approval: true } : {}),
@@ -64,7 +64,7 @@ export function waitingView(
 }
 
 /** Returns undefined if the text is not JSON. The question can be answered anyway. */
-export function schemaOf(text: string): Json | undefined {
+export function parseSchema(text: string): Json | undefined {
   try {
     return JSON.parse(text) as Json;
   } catch {

@@ -8,7 +8,7 @@ import { type AgentManifest, getDefaults } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
 import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../rules/routing/router.ts";
 import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.ts";
-import { neededSkills } from "../../rules/state/learning/candidates.ts";
+import { listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { hashJob, OWN_JOB, readMatrixRows } from "../../rules/state/learning/capability-matrix.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ModelLoad } from "../model-limits/model-places.ts";
@@ -42,7 +42,7 @@ export function chooseWithinJob(
   models: ModelStates,
 ): RoutedAgent {
   if (candidates.length < 2 || !getDefaults(tx.team()).drawsAmongAgents) return routed;
-  const skills = neededSkills(request.requires ?? {});
+  const skills = listRequiredSkills(request.requires ?? {});
   const allowed = candidates.filter(({ agent }) => request.exclude?.includes(agent) !== true);
   const able =
     skills.length === 0

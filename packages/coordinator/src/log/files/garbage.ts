@@ -7,8 +7,8 @@
  *   again later.
  */
 import { type Command, limits, messageOf, TriadError } from "@triad/protocol";
-import { withBranches } from "../../rules/state/conversations/chat-store.ts";
-import { fileOf } from "../../rules/state/conversations/files.ts";
+import { listBranches } from "../../rules/state/conversations/chat-store.ts";
+import { readFileRecord } from "../../rules/state/conversations/files.ts";
 import type { GarbageRecord, UploadRecord } from "../../rules/state/records/file-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -96,13 +96,13 @@ export class Garbage {
    */
   async after(conversation: string, removal: () => Promise<void>): Promise<void> {
     const { state } = this.ports;
-    const prefixes = withBranches(state, conversation).map(keys.heldFiles);
+    const prefixes = listBranches(state, conversation).map(keys.heldFiles);
     const ids = new Set(
       prefixes.flatMap((prefix) =>
         Array.from(state.list(prefix).keys(), (key) => key.slice(prefix.length)),
       ),
     );
-    const objects = new Set([...ids].map((id) => fileOf(state, id)?.object));
+    const objects = new Set([...ids].map((id) => readFileRecord(state, id)?.object));
     await removal();
     await this.removeBytes(ids, objects);
   }

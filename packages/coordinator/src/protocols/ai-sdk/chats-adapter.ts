@@ -19,8 +19,8 @@ import { sendFile } from "../../api/http/routes/file-routes.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import { Pace } from "../../api/views/pace.ts";
 import { iso } from "../../iso-time.ts";
-import { chatAt } from "../../rules/state/conversations/chat-store.ts";
-import { fileOf } from "../../rules/state/conversations/files.ts";
+import { readChat } from "../../rules/state/conversations/chat-store.ts";
+import { readFileRecord } from "../../rules/state/conversations/files.ts";
 import type { ChatRecord, ListedChat } from "../../rules/state/records/chat-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -153,7 +153,7 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
   ];
   const page = listed.slice(0, query.limit);
   const chats = page
-    .flatMap(([, one]) => chatAt(ports.state, (one as ListedChat).key) ?? [])
+    .flatMap(([, one]) => readChat(ports.state, (one as ListedChat).key) ?? [])
     .map(toChatView);
   return {
     chats,
@@ -242,14 +242,14 @@ async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall)
   const { file: name } = request.params as { readonly file: string };
   const { grant = "", ...query } = read(fileQuery, request.query, "query");
   const chat = hasOnlyGrant(request)
-    ? chatAt(state, verifyGrant(ports, grant, name))
+    ? readChat(state, verifyGrant(ports, grant, name))
     : getStoredChat(ports, request, query).found();
   const { branches = [], head = "" } = chat ?? {};
   const id = idIn(spaceOf(head), nameIn(name));
   const isOwn =
     isFileId(name) &&
     branches.some(({ conversation }) => state.get(keys.heldFile(conversation, id)) !== undefined);
-  const file = isOwn ? fileOf(state, id) : undefined;
+  const file = isOwn ? readFileRecord(state, id) : undefined;
   if (file === undefined)
     throw new TriadError("TRIAD_FILE_NOT_FOUND", "This chat has no such file.");
   return sendFile(reply, file, await ports.files.read(file));

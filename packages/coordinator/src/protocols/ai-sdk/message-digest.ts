@@ -3,7 +3,7 @@
  * and repeat work. So only the text and the files count, as they first arrived.
  */
 import { createHash } from "node:crypto";
-import { heardInput } from "../../rules/state/records/input-records.ts";
+import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { readUiMessage, type SentMessage } from "./ui-messages.ts";
 
@@ -33,5 +33,5 @@ export function isSameMessage(
   if (firstBytes && bytes ? firstBytes !== bytes : firstNames !== names) return false;
   if (text === firstText) return true;
   const input = state.input(task);
-  return input?.rewritten !== undefined && text === hash(heardInput(input).trim());
+  return input?.rewritten !== undefined && text === hash(getAgentInput(input).trim());
 }

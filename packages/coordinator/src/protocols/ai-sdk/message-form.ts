@@ -11,7 +11,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { UIMessage } from "ai";
-import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { wrapImported } from "../chats/history.ts";
@@ -91,7 +91,7 @@ export const listLaterAnswers = ({ question, form, complaint }: ChatReply): read
 ];
 
 export const getUserMessageId = (state: StateReader, task: string): string =>
-  chatMessageOf(state, task).message ?? `message-${task}`;
+  readChatMessage(state, task).message ?? `message-${task}`;
 
 /** The message that has opened the task. */
 export function readUserMessage(state: StateReader, task: string): UIMessage {
@@ -103,7 +103,7 @@ export function readUserMessage(state: StateReader, task: string): UIMessage {
     url: FILE_URL_PREFIX + nameIn(id),
   }));
   const { form = JSON.stringify({ parts: [...attached, { type: "text", text: input.length }] }) } =
-    chatMessageOf(state, task);
+    readChatMessage(state, task);
   return decodeMessageForm(getUserMessageId(state, task), form, input);
 }
 
@@ -111,7 +111,7 @@ export function readUserMessage(state: StateReader, task: string): UIMessage {
 export function readImportedMessages(state: StateReader, task: string): readonly EarlierSaid[] {
   const { observations = [], imported = [] } = state.input(task) ?? {};
   if (observations.length + imported.length === 0) return [];
-  const { earlier = [] } = JSON.parse(chatMessageOf(state, task).form ?? "{}") as Partial<Form>;
+  const { earlier = [] } = JSON.parse(readChatMessage(state, task).form ?? "{}") as Partial<Form>;
   const observed = observations.map(({ by, text }, n) => ({
     by,
     text,

@@ -5,7 +5,7 @@
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../api/views/pace.ts";
-import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -131,7 +131,7 @@ async function readExchange(
   { id }: TaskRecord,
   reader: PageReader,
 ): Promise<Joined> {
-  const { notice, replies = [] } = chatMessageOf(ports.state, id);
+  const { notice, replies = [] } = readChatMessage(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
     ...(

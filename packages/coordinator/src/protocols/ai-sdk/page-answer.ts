@@ -5,7 +5,7 @@
 import { getDefaults, type Json, limits, TriadError } from "@triad/protocol";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { checksMessages } from "../../rules/state/store/check-state.ts";
+import { hasInputGuardrails } from "../../rules/state/store/check-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
@@ -164,6 +164,6 @@ function toAnswerValue(state: StateReader, question: Question, given: GivenAnswe
 /** A model reads the reason, so it must not get around the team's guardrails. */
 function takesReason(state: StateReader, { task, asked, member, n }: Question): boolean {
   const effect = state.effect(task, asked, member, n);
-  const isSafe = getDefaults(state.team()).checksReasons || !checksMessages(state);
+  const isSafe = getDefaults(state.team()).checksReasons || !hasInputGuardrails(state);
   return isSafe && effect !== undefined && approvesTool(effect);
 }

@@ -10,9 +10,9 @@
  */
 import { limits } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
-import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { checksMessages, isUnheard } from "../../rules/state/store/check-state.ts";
+import { hasInputGuardrails, endedBeforeAnyAgent } from "../../rules/state/store/check-state.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { wrapImported } from "../chats/history.ts";
 import { readTaskParts } from "../parts/task-parts.ts";
@@ -54,7 +54,7 @@ export async function compareHistory(
   const fitting = new Map<number, TaskRecord>();
   const pace = new Pace();
   for (const task of [...chat.tasks()].reverse()) {
-    const { replies = [] } = chatMessageOf(state, task.id);
+    const { replies = [] } = readChatMessage(state, task.id);
     const { input = "", imported = [] } = state.input(task.id) ?? {};
     const own = [
       readUserMessage(state, task.id),
@@ -70,7 +70,7 @@ export async function compareHistory(
     // Follows H1.
     if (changed.has(chat.parentOf(task)?.id) || all.some(hasChanged)) changed.add(task.id);
     // What came with an unheard message is not in the conversation, and must be imported again.
-    else if (chat.shows(task) && !(isUnheard(task) && imported.length > 0))
+    else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
       for (const at of own.flatMap(({ id }) => places.get(id) ?? []))
         if (!shownBranch.has(fitting.get(at)?.id ?? "")) fitting.set(at, task);
     if (pace.took(input.length)) await pace.rest();
@@ -96,7 +96,7 @@ export async function importLacking(
 ): Promise<readonly EarlierSaid[]> {
   if (lacking.length === 0) return [];
   const recorded = await readRecordedCalls(ports, chat, lacking);
-  const hasGuardrails = checksMessages(ports.state);
+  const hasGuardrails = hasInputGuardrails(ports.state);
   const corrected = lacking.map((message) => ({
     ...message,
     parts: message.parts.map(

@@ -7,10 +7,10 @@ import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
 import { listOtherVersions } from "../../rules/state/conversations/chat-branches.ts";
 import {
-  chatAt,
-  chatMessageOf,
-  chatOfTask,
-  taskAt,
+  readChat,
+  readChatMessage,
+  findTaskChat,
+  readTaskAt,
 } from "../../rules/state/conversations/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -88,7 +88,7 @@ export class StoredChat {
   }
 
   record(): ChatRecord | undefined {
-    return chatAt(this.ports.state, this.key);
+    return readChat(this.ports.state, this.key);
   }
 
   /** @throws TriadError TRIAD_CHAT_NOT_FOUND */
@@ -111,12 +111,12 @@ export class StoredChat {
   /** Undefined if it is a task of another chat. */
   task(id: string): TaskRecord | undefined {
     const task = this.ports.state.task(id);
-    return chatOfTask(this.ports.state, task)?.key === this.key ? task : undefined;
+    return findTaskChat(this.ports.state, task)?.key === this.key ? task : undefined;
   }
 
   parentOf({ conversation, place }: TaskRecord): TaskRecord | undefined {
     const { state } = this.ports;
-    const before = taskAt(state, conversation, place - 1);
+    const before = readTaskAt(state, conversation, place - 1);
     if (before !== undefined) return before;
     const after = this.record()?.branches.find(
       (branch) => branch.conversation === conversation,
@@ -164,7 +164,7 @@ export class StoredChat {
       for (
         let task = this.leafOf(conversation);
         task !== undefined;
-        task = taskAt(state, conversation, task.place - 1)
+        task = readTaskAt(state, conversation, task.place - 1)
       )
         yield task;
     }
@@ -178,7 +178,7 @@ export class StoredChat {
     const parent = this.parentOf(task);
     const goesOn = (conversation: string): boolean =>
       conversation === parent?.conversation &&
-      taskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
+      readTaskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
     const forks = branches.filter(
       ({ conversation, after }) => after === parent?.id || goesOn(conversation),
     );
@@ -213,7 +213,7 @@ export class StoredChat {
 
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
     const { state } = this.ports;
-    const { replies = [] } = chatMessageOf(state, task.id);
+    const { replies = [] } = readChatMessage(state, task.id);
     if (
       id === getUserMessageId(state, task.id) ||
       id === createAnswerId({ task: task.id, mark: "" })
@@ -233,6 +233,6 @@ export class StoredChat {
 
   private leafOf(conversation: string): TaskRecord | undefined {
     const { state } = this.ports;
-    return taskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);
+    return readTaskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);
   }
 }

@@ -16,7 +16,7 @@
  */
 import { type ChatPlace, type ChatReply, getDefaults, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
-import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { type AskedBefore, listQuestions } from "../chats/asked-before.ts";
@@ -186,7 +186,7 @@ class StoredMessage {
       ({ id }) => this.chat.task(id) !== undefined,
     );
     for (const task of [named?.task, head, ...known].filter((one) => one !== undefined)) {
-      const reply = chatMessageOf(state, task.id).replies?.find(
+      const reply = readChatMessage(state, task.id).replies?.find(
         ({ message }) => message === sent.id,
       );
       if (reply !== undefined) return this.repeatReply(task, reply);
@@ -209,7 +209,7 @@ class StoredMessage {
     const { state } = ports;
     const session = new Session(ports, this.caller);
     const { repeated, after, lacking, isEdit } = await compareHistory(ports, chat, asked.messages);
-    const reply = chatMessageOf(state, repeated?.id ?? "").replies?.find(
+    const reply = readChatMessage(state, repeated?.id ?? "").replies?.find(
       ({ message }) => message === sent.id,
     );
     if (repeated !== undefined && reply !== undefined) return this.repeatReply(repeated, reply);
@@ -281,7 +281,7 @@ class StoredMessage {
       return this.before({ ...parent, earlier: parent.earlier + 1 });
     if (
       parent.reply?.message !==
-      chatMessageOf(this.ports.state, parent.task.id).replies?.at(-1)?.message
+      readChatMessage(this.ports.state, parent.task.id).replies?.at(-1)?.message
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
     return { after: parent.task, history: [] };
@@ -321,7 +321,7 @@ class StoredMessage {
    * cancelled its task, a new one runs.
    */
   private async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
-    const { notice } = chatMessageOf(this.ports.state, task.id);
+    const { notice } = readChatMessage(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
     if (isEdit && getDefaults(this.ports.state.team()).editReplacesTasks) {
       if (task.status === "cancelled" || task.undoing !== undefined)
@@ -339,7 +339,7 @@ class StoredMessage {
     const tries = [...known.filter(({ id }) => id !== task.id), task];
     const { task: same, notice } = planRegeneration(state, tries);
     if (same !== undefined)
-      return this.showAgain(same, notice ?? chatMessageOf(state, same).notice);
+      return this.showAgain(same, notice ?? readChatMessage(state, same).notice);
     return this.open(this.before({ task }), tries.map(({ id }) => id).join(), notice);
   }
 
@@ -453,7 +453,7 @@ class StoredMessage {
     const { state } = this.ports;
     if (
       reply.text !== this.said.text ||
-      chatMessageOf(state, task.id).replies?.at(-1)?.message !== reply.message
+      readChatMessage(state, task.id).replies?.at(-1)?.message !== reply.message
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
     if (this.named !== undefined)

@@ -2,7 +2,7 @@
  * Compares what a chat shows as an agent's last message with what a task has asked and answered.
  */
 import { bodyHead, TriadError } from "@triad/protocol";
-import { spokenValue } from "../../leader/questions/answer-check.ts";
+import { parseChatText } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type Question, toQuestion } from "../parts/questions.ts";
@@ -37,7 +37,7 @@ export function gotAnswer(
   const effect = state.effect(task, asked, member, n);
   try {
     return (
-      effect?.outcome?.kind === "returned" && effect.outcome.value === spokenValue(effect, text)
+      effect?.outcome?.kind === "returned" && effect.outcome.value === parseChatText(effect, text)
     );
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;

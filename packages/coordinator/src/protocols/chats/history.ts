@@ -7,7 +7,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { isUnheard } from "../../rules/state/store/check-state.ts";
+import { endedBeforeAnyAgent } from "../../rules/state/store/check-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
@@ -21,7 +21,7 @@ const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
 export function readHistory(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
     const task = state.task(id);
-    if (task === undefined || task.place > last.place || isUnheard(task)) return [];
+    if (task === undefined || task.place > last.place || endedBeforeAnyAgent(task)) return [];
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
     return [
@@ -36,7 +36,7 @@ export function readHistory(state: StateReader, last: TaskRecord): readonly Said
  * The earlier messages that came with one that no agent has heard. The conversation lacks them too.
  */
 export function findUnheardMessages(state: StateReader, task: TaskRecord): readonly Said[] {
-  if (!isUnheard(task)) return [];
+  if (!endedBeforeAnyAgent(task)) return [];
   const { observations = [], imported = [] } = state.input(task.id) ?? {};
   return [
     ...imported.map(wrapImported),

@@ -5,7 +5,7 @@ import { type AnyPart, type FileView, isId, TriadError } from "@triad/protocol";
 import { mayAsk } from "../../api/access/chat-rules.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
-import { ableAgents } from "../../rules/state/learning/candidates.ts";
+import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { followChatParts } from "../chats/chat-parts.ts";
 import { type ChatRequest, readChatHeaders, type Said } from "../chats/chat-request.ts";
@@ -55,7 +55,7 @@ class OpenAiAdapter {
 
   async models({ request }: AdapterCall): Promise<object> {
     await this.ports.reads.current();
-    const agents = ableAgents(this.ports.state, [], "user")
+    const agents = listCapableAgents(this.ports.state, [], "user")
       .filter((name) => mayAsk(request.caller, name))
       .slice(0, MODELS_MAX);
     const ids = ["triad", ...agents.map((name) => `triad/${name}`)];

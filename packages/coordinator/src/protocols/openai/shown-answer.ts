@@ -10,7 +10,7 @@ import type {
   Usage,
   WaitsPart,
 } from "@triad/protocol";
-import { added, NO_USAGE } from "../../rules/state/store/usage.ts";
+import { sumUsage, NO_USAGE } from "../../rules/state/store/usage.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import { TaskFailed } from "./errors.ts";
 
@@ -45,9 +45,9 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
       if (isOurs || open.has(answered ?? ""))
         return { ...part, usage: without(part.usage, before), questions };
     } else if (isOurs) yield part;
-    else if (part.type === "stepEnd") before = added(before, part.usage);
+    else if (part.type === "stepEnd") before = sumUsage(before, part.usage);
     else if (part.type === "answer" && part.id === answered) {
-      before = added(before, part.usage);
+      before = sumUsage(before, part.usage);
       isOurs = true;
     }
   }

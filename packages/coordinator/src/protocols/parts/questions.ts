@@ -1,9 +1,13 @@
 /** The questions of a task, and of the tasks that it has called. */
 import { kindOf, type QuestionPart } from "@triad/protocol";
-import { addWarning, schemaOf, warnOfEarlierCalls } from "../../leader/questions/waiting-view.ts";
-import { questionId } from "../../rules/state/records/question-id.ts";
+import {
+  addWarning,
+  parseSchema,
+  warnOfEarlierCalls,
+} from "../../leader/questions/waiting-view.ts";
+import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
-import { questions } from "../../rules/state/store/journal.ts";
+import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Who asks. */
@@ -17,9 +21,9 @@ export type Question = Omit<QuestionPart, "type" | "step" | "call">;
 
 export function toQuestion({ task, step, member }: Asker, effect: EffectRecord): Question {
   const { n, name, question, answer = {} } = effect;
-  const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
+  const schema = answer.schema === undefined ? undefined : parseSchema(answer.schema);
   const warning = warnOfEarlierCalls(effect);
-  const own = questionId(effect);
+  const own = formatQuestionId(effect);
   return {
     id: `question-${task}-${step}-${member}-${n}-${own}`,
     task,
@@ -67,7 +71,7 @@ function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Qu
   return findAskingTasks(state, task).flatMap(({ id, step }) =>
     step === null
       ? []
-      : questions(state, id, step).map(({ member, effect }) =>
+      : listStepQuestions(state, id, step).map(({ member, effect }) =>
           toQuestion({ task: id, step: step.n, member: member.member }, effect),
         ),
   );

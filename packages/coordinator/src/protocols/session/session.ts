@@ -26,9 +26,9 @@ import { effectBodySchema } from "../../api/http/shapes/requests.ts";
 import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { SubmitOptions } from "../../api/requests/commands.ts";
-import { ableAgents } from "../../rules/state/learning/candidates.ts";
+import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { versionFor } from "../../rules/state/store/version-choice.ts";
+import { chooseVersion } from "../../rules/state/store/version-choice.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
 import { listOpenQuestions, type Question } from "../parts/questions.ts";
@@ -112,7 +112,7 @@ export class Session {
   /** What the version of the team declares that runs this task, or else the current one. */
   team(task?: TaskRecord): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
     const { state } = this.ports;
-    const own = task === undefined ? undefined : state.version(versionFor(state, task) ?? "");
+    const own = task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
     return (own ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
   }
 
@@ -123,7 +123,7 @@ export class Session {
   agents(only?: string): readonly ShownAgent[] {
     const { state } = this.ports;
     if (!this.may("read")) return [];
-    const names = ableAgents(state, [], "user").filter(
+    const names = listCapableAgents(state, [], "user").filter(
       (name) => name === (only ?? name) && mayAsk(this.caller, name),
     );
     const seesAll = this.caller.space === "" && this.caller.user === undefined;

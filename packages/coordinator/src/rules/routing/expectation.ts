@@ -21,26 +21,26 @@ export interface Expectation {
   readonly costUsd: number;
 }
 
-interface Measured extends Expectation {
+interface Measurements extends Expectation {
   /** The number of measured steps. */
   readonly steps: number;
 }
 
-const NOTHING: Measured = { steps: 0, serviceMs: 0, costUsd: 0 };
+const NOTHING: Measurements = { steps: 0, serviceMs: 0, costUsd: 0 };
 
 /**
  * Cached by an agent's statistics, which are immutable, because each decision needs those of the
  * whole pool.
  */
-const measured = new WeakMap<RoutingCandidate["skills"], Measured>();
+const measured = new WeakMap<RoutingCandidate["skills"], Measurements>();
 
 /** All measurements of the agent, over all skills. */
-export function measuredOf({ skills }: RoutingCandidate): Measured {
+export function sumMeasurements({ skills }: RoutingCandidate): Measurements {
   const known = measured.get(skills);
   if (known !== undefined) return known;
   let [steps, serviceMs, costUsd] = [0, 0, 0];
   for (const skill in skills) {
-    const row = rowOf(skills[skill]);
+    const row = toMeasurements(skills[skill]);
     steps += row.steps;
     serviceMs += row.steps * row.serviceMs;
     costUsd += row.steps * row.costUsd;
@@ -51,7 +51,7 @@ export function measuredOf({ skills }: RoutingCandidate): Measured {
   return found;
 }
 
-function rowOf(row: SkillStatistics | undefined): Measured {
+function toMeasurements(row: SkillStatistics | undefined): Measurements {
   if (row === undefined) return NOTHING;
   return {
     steps: Math.min(row.samples, MEMORY_STEPS),
@@ -61,7 +61,7 @@ function rowOf(row: SkillStatistics | undefined): Measured {
 }
 
 /** The measurements from the agent's other skills, so that the row itself does not count twice. */
-function without(all: Measured, row: Measured): Measured {
+function subtractMeasurements(all: Measurements, row: Measurements): Measurements {
   const steps = all.steps - row.steps;
   if (steps <= 0) return NOTHING;
   return {
@@ -72,7 +72,7 @@ function without(all: Measured, row: Measured): Measured {
 }
 
 /** Combines `own` with the mean of the level above, which counts as `weight` steps. */
-function drawn(own: Measured, above: Expectation, weight: number): Expectation {
+function shrinkTowards(own: Measurements, above: Expectation, weight: number): Expectation {
   const steps = own.steps + weight;
   if (steps === 0) return above;
   return {
@@ -82,13 +82,13 @@ function drawn(own: Measured, above: Expectation, weight: number): Expectation {
 }
 
 /** The mean over all candidates, or undefined if none was measured. */
-export function poolOf(
+export function computePoolMean(
   candidates: readonly RoutingCandidate[],
   poolWeight: number,
 ): Expectation | undefined {
   let [total, serviceMs, costUsd] = [0, 0, 0];
   for (const candidate of candidates) {
-    const own = measuredOf(candidate);
+    const own = sumMeasurements(candidate);
     if (own.steps === 0) continue;
     const weight = own.steps / (own.steps + poolWeight);
     total += weight;
@@ -101,18 +101,22 @@ export function poolOf(
 /**
  * The estimate for a step that needs these skills. Without skills, uses the agent's overall mean.
  */
-export function expectationOf(
+export function estimateStep(
   candidate: RoutingCandidate,
   shares: readonly SkillShare[],
   pool: Expectation,
   poolWeight: number,
 ): Expectation {
-  const all = measuredOf(candidate);
-  if (shares.length === 0) return drawn(all, pool, poolWeight);
+  const all = sumMeasurements(candidate);
+  if (shares.length === 0) return shrinkTowards(all, pool, poolWeight);
   let [serviceMs, costUsd] = [0, 0];
   for (const { skill, share } of shares) {
-    const row = rowOf(candidate.skills[skill]);
-    const expected = drawn(row, drawn(without(all, row), pool, poolWeight), poolWeight);
+    const row = toMeasurements(candidate.skills[skill]);
+    const expected = shrinkTowards(
+      row,
+      shrinkTowards(subtractMeasurements(all, row), pool, poolWeight),
+      poolWeight,
+    );
     serviceMs += share * expected.serviceMs;
     costUsd += share * expected.costUsd;
   }

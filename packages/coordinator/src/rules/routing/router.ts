@@ -16,10 +16,15 @@
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
 import type { RoutingCandidate } from "./candidate.ts";
-import { measuredOf, poolOf } from "./expectation.ts";
+import { sumMeasurements, computePoolMean } from "./expectation.ts";
 import { ROUTER_DEFAULTS, type RouterSettings } from "./router-settings.ts";
-import { type SkillShare, skillShares } from "./statistics.ts";
-import { geometricMean, type Scored, scoreCandidate, sharesOf } from "./utility.ts";
+import { type SkillShare, toSkillShares } from "./statistics.ts";
+import {
+  computeGeometricMean,
+  type ScoredCandidate,
+  scoreCandidate,
+  selectSkillShares,
+} from "./utility.ts";
 
 export type { RoutingCandidate } from "./candidate.ts";
 export { ROUTER_DEFAULTS, type RouterSettings } from "./router-settings.ts";
@@ -67,7 +72,7 @@ export function route(
   candidates: readonly RoutingCandidate[],
   settings: RouterSettings = ROUTER_DEFAULTS,
 ): RoutedAgent | { readonly refused: "noCandidate" } {
-  const required = skillShares(request.requires);
+  const required = toSkillShares(request.requires);
   const ranked = rankCandidates(request, required, candidates, settings);
   const choice = chooseCandidate(request, ranked, required.length > 0, settings);
   if (choice === null) return { refused: "noCandidate" };
@@ -110,7 +115,7 @@ export function routeEnsemble(
 ):
   | { readonly picks: readonly EnsemblePick[] }
   | { readonly refused: "tooSmall"; readonly available: number } {
-  const required = skillShares(request.requires);
+  const required = toSkillShares(request.requires);
   const ranked = rankCandidates(
     { ...request, incumbent: undefined },
     required,
@@ -120,17 +125,21 @@ export function routeEnsemble(
   if (ranked.length < n || n < 1) return { refused: "tooSmall", available: ranked.length };
   const picks = ranked.slice(0, n).map((scored) => ({
     ...describePick(scored, ranked, "ensemble", required),
-    voteWeight: weightOfVote(scored.candidate, request.requires),
+    voteWeight: computeVoteWeight(scored.candidate, request.requires),
   }));
   return { picks };
 }
 
-export function weightOfVote(
+export function computeVoteWeight(
   candidate: RoutingCandidate,
   requires: Requirements | undefined,
 ): number {
   return voteWeight(
-    geometricMean(candidate, sharesOf(candidate, skillShares(requires)), (skill) => skill.quality),
+    computeGeometricMean(
+      candidate,
+      selectSkillShares(candidate, toSkillShares(requires)),
+      (skill) => skill.quality,
+    ),
   );
 }
 
@@ -139,7 +148,7 @@ export function weightOfVote(
  * text only: those with example texts, if there are any, because an affinity of 0 says nothing
  * about the others. Otherwise all.
  */
-function eligible(
+function listEligible(
   request: RoutingRequest,
   required: readonly SkillShare[],
   candidates: readonly RoutingCandidate[],
@@ -161,9 +170,9 @@ export function rankCandidates(
   required: readonly SkillShare[],
   candidates: readonly RoutingCandidate[],
   settings: RouterSettings,
-): readonly Scored[] {
-  const able = eligible(request, required, candidates);
-  const pool = poolOf(able, settings.poolWeight) ?? {
+): readonly ScoredCandidate[] {
+  const able = listEligible(request, required, candidates);
+  const pool = computePoolMean(able, settings.poolWeight) ?? {
     serviceMs: settings.serviceMsPrior,
     costUsd: 0,
   };
@@ -180,20 +189,20 @@ export function rankCandidates(
 
 export function chooseCandidate(
   request: RoutingRequest,
-  ranked: readonly Scored[],
+  ranked: readonly ScoredCandidate[],
   comparable: boolean,
   settings: RouterSettings,
-): { readonly picked: Scored; readonly reason: RouteReason } | null {
+): { readonly picked: ScoredCandidate; readonly reason: RouteReason } | null {
   const best = ranked[0];
   if (best === undefined) return null;
   if (ranked.length === 1) return { picked: best, reason: "only" };
   const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
   const newcomer =
-    incumbent === undefined && comparable ? newcomerToTry(request, ranked, settings) : undefined;
+    incumbent === undefined && comparable ? pickNewcomer(request, ranked, settings) : undefined;
   if (newcomer !== undefined)
     return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
 
-  const least = leastLoaded(
+  const least = findLeastLoaded(
     best,
     ranked.filter((scored) => best.score - scored.score <= settings.nearTie),
   );
@@ -211,7 +220,7 @@ export function chooseCandidate(
  * Of the candidates close to the best, the one that uses the smallest share of its capacity. `near`
  * is sorted, so the better one wins a tie.
  */
-function leastLoaded(best: Scored, near: readonly Scored[]): Scored {
+function findLeastLoaded(best: ScoredCandidate, near: readonly ScoredCandidate[]): ScoredCandidate {
   return near.reduce(
     (least, scored) => (scored.utilisation < least.utilisation ? scored : least),
     best,
@@ -224,16 +233,16 @@ function leastLoaded(best: Scored, near: readonly Scored[]): Scored {
  * subject teaches nothing and costs a wrong answer. Not used if the agent's other skills show that
  * it takes much longer, because we would only learn that it is slow.
  */
-function newcomerToTry(
+function pickNewcomer(
   request: RoutingRequest,
-  ranked: readonly Scored[],
+  ranked: readonly ScoredCandidate[],
   settings: RouterSettings,
-): Scored | undefined {
+): ScoredCandidate | undefined {
   if (request.explore === undefined || request.explore >= settings.exploreShare) return undefined;
   if (ranked.every((scored) => scored.samples < settings.newBelowSamples)) return undefined;
-  const [best] = ranked as readonly [Scored];
-  const worthIt = ({ candidate, expectedMs }: Scored): boolean =>
-    measuredOf(candidate).steps < settings.newBelowSamples ||
+  const [best] = ranked as readonly [ScoredCandidate];
+  const worthIt = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
+    sumMeasurements(candidate).steps < settings.newBelowSamples ||
     expectedMs <= settings.exploreSlowdown * best.expectedMs;
   const newest = ranked.reduce(
     (least, scored) => (scored.samples < least.samples && worthIt(scored) ? scored : least),
@@ -243,8 +252,8 @@ function newcomerToTry(
 }
 
 export function describePick(
-  picked: Scored,
-  ranked: readonly Scored[],
+  picked: ScoredCandidate,
+  ranked: readonly ScoredCandidate[],
   reason: RouteReason,
   required: readonly SkillShare[],
 ): RoutedAgent {
@@ -265,7 +274,7 @@ export function describePick(
       reason,
     },
     requires: Object.fromEntries(
-      sharesOf(picked.candidate, required).map(({ skill, share }) => [skill, share]),
+      selectSkillShares(picked.candidate, required).map(({ skill, share }) => [skill, share]),
     ),
   };
 }

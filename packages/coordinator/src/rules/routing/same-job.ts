@@ -21,8 +21,8 @@ import {
   rankCandidates,
 } from "./router.ts";
 import { ROUTER_DEFAULTS } from "./router-settings.ts";
-import { skillShares } from "./statistics.ts";
-import type { Scored } from "./utility.ts";
+import { toSkillShares } from "./statistics.ts";
+import type { ScoredCandidate } from "./utility.ts";
 
 export interface JobCandidate extends RoutingCandidate {
   /** Only those at this job. */
@@ -48,7 +48,7 @@ export function routeWithinJob(
   const updated = candidates.map((candidate, i) =>
     updateRows(candidate, summaries[i]!, bestKnown!),
   );
-  const required = skillShares(request.requires);
+  const required = toSkillShares(request.requires);
   const ranked = rankCandidates(request, required, updated, SETTINGS);
   const choice = chooseCandidate(request, ranked, true, SETTINGS);
   if (choice === null) return undefined;
@@ -59,7 +59,7 @@ export function routeWithinJob(
     explore < 1 &&
     candidates.every(({ agent }) => agent !== incumbent) &&
     candidates.some(({ attempts }) => attempts.length >= SETTINGS.newBelowSamples);
-  const picked = isDrawn ? draw(choice.picked, ranked, summaries, explore) : choice.picked;
+  const picked = isDrawn ? drawCandidate(choice.picked, ranked, summaries, explore) : choice.picked;
   return describePick(
     picked,
     ranked,
@@ -91,13 +91,13 @@ function updateRows(
 }
 
 /** @param random uniform in [0, 1) */
-function draw(
-  best: Scored,
-  ranked: readonly Scored[],
+function drawCandidate(
+  best: ScoredCandidate,
+  ranked: readonly ScoredCandidate[],
   summaries: readonly RecentSummary[],
   random: number,
-): Scored {
-  const getEvidence = ({ order }: Scored): number => summaries[order]?.evidence ?? 0;
+): ScoredCandidate {
+  const getEvidence = ({ order }: ScoredCandidate): number => summaries[order]?.evidence ?? 0;
   const others = ranked.filter(
     (one) => one !== best && one.candidate.inFlight < one.candidate.capacity,
   );

@@ -42,9 +42,9 @@ export interface StepMeasure {
 }
 
 /** The row before any observation: quality as declared, and every step assumed to be committed. */
-export function initialStatistics(declared: number): SkillStatistics {
+export function createStatistics(declared: number): SkillStatistics {
   return {
-    quality: unit(declared),
+    quality: clampToUnit(declared),
     qualityWeight: PRIOR_WEIGHT,
     done: 1,
     doneWeight: PRIOR_WEIGHT,
@@ -55,7 +55,7 @@ export function initialStatistics(declared: number): SkillStatistics {
 }
 
 /** Converts requirements to shares, sorted by skill name. Omits weights that are not positive. */
-export function skillShares(requires: Requirements | undefined): readonly SkillShare[] {
+export function toSkillShares(requires: Requirements | undefined): readonly SkillShare[] {
   const wanted: SkillShare[] = [];
   for (const skill in requires) {
     const weight = requires[skill]!;
@@ -76,7 +76,7 @@ export function observeCommitted(
   share: number,
   measure: StepMeasure,
 ): SkillStatistics {
-  const done = discountedMean(stats.done, stats.doneWeight, share, 1);
+  const done = updateDiscountedMean(stats.done, stats.doneWeight, share, 1);
   const samples = stats.samples + 1;
   // Time and price belong to the whole step, whatever the share. Weighting them by the share would
   // pull the first means towards zero.
@@ -86,15 +86,18 @@ export function observeCommitted(
     done: done.mean,
     doneWeight: done.weight,
     latencyMs:
-      stats.latencyMs + (measured(measure.serviceMs, stats.latencyMs) - stats.latencyMs) / memory,
-    costUsd: stats.costUsd + (measured(measure.costUsd, stats.costUsd) - stats.costUsd) / memory,
+      stats.latencyMs +
+      (sanitizeMeasurement(measure.serviceMs, stats.latencyMs) - stats.latencyMs) / memory,
+    costUsd:
+      stats.costUsd +
+      (sanitizeMeasurement(measure.costUsd, stats.costUsd) - stats.costUsd) / memory,
     samples,
   };
 }
 
 /** Records an attempt that threw or timed out. */
 export function observeFailed(stats: SkillStatistics, share: number): SkillStatistics {
-  const done = discountedMean(stats.done, stats.doneWeight, share, 0);
+  const done = updateDiscountedMean(stats.done, stats.doneWeight, share, 0);
   return { ...stats, done: done.mean, doneWeight: done.weight };
 }
 
@@ -106,12 +109,17 @@ export function observeQuality(
   share: number,
   quality: number,
 ): SkillStatistics {
-  const judged = discountedMean(stats.quality, stats.qualityWeight, share, unit(quality));
+  const judged = updateDiscountedMean(
+    stats.quality,
+    stats.qualityWeight,
+    share,
+    clampToUnit(quality),
+  );
   return { ...stats, quality: judged.mean, qualityWeight: judged.weight };
 }
 
 /** n ← γ^r n + r;  mean ← mean + (r / n)(y − mean), with r in sixteenths, at least one. */
-function discountedMean(
+function updateDiscountedMean(
   mean: number,
   weight: number,
   share: number,
@@ -120,15 +128,15 @@ function discountedMean(
   const sixteenths = share >= 1 ? 16 : share > 0.0625 ? Math.floor(share * 16 + 0.5) : 1;
   const r = sixteenths / 16;
   const after = (DISCOUNT_BY_SIXTEENTHS[sixteenths] ?? 1) * weight + r;
-  return { mean: unit(mean + (r / after) * (outcome - mean)), weight: after };
+  return { mean: clampToUnit(mean + (r / after) * (outcome - mean)), weight: after };
 }
 
 /** NaN counts as 0, so that no input can spread NaN through the state. */
-function unit(value: number): number {
+function clampToUnit(value: number): number {
   return value > 0 ? Math.min(value, 1) : 0;
 }
 
 /** Ignores an invalid measurement by returning the current mean. */
-function measured(value: number, otherwise: number): number {
+function sanitizeMeasurement(value: number, otherwise: number): number {
   return value >= 0 && value <= Number.MAX_VALUE ? value : otherwise;
 }

@@ -8,7 +8,7 @@ import { chargeSpace } from "./accounts/spaces.ts";
 import { keys } from "./records/keys.ts";
 import type { TaskRecord } from "./records/records.ts";
 import type { Transaction } from "./store/transaction.ts";
-import { paidInStep } from "./store/usage.ts";
+import { sumStepUsage } from "./store/usage.ts";
 import { settleRest } from "./tasks/resting.ts";
 
 export function raiseToLevel3(tx: Transaction): void {
@@ -21,11 +21,11 @@ export function raiseToLevel3(tx: Transaction): void {
   for (const task of open) {
     addToShare(tx, spaceOf(task.id), { open: 1, bytes: tx.input(task.id)?.bytes ?? 0 });
     // Level 2 would have charged this at the task's end.
-    chargeSpace({ tx, at }, spaceOf(task.id), spentSoFar(tx, task));
+    chargeSpace({ tx, at }, spaceOf(task.id), sumSpentUsd(tx, task));
   }
   for (const { id } of open) settleRest(tx, id);
 }
 
-function spentSoFar(tx: Transaction, { id, usage, step }: TaskRecord): number {
-  return (usage?.costUsd ?? 0) + (step === null ? 0 : (paidInStep(tx, id, step)?.costUsd ?? 0));
+function sumSpentUsd(tx: Transaction, { id, usage, step }: TaskRecord): number {
+  return (usage?.costUsd ?? 0) + (step === null ? 0 : (sumStepUsage(tx, id, step)?.costUsd ?? 0));
 }

@@ -4,7 +4,7 @@
  * frozen in `released/`.
  */
 import type { Command, CommandResult } from "@triad/protocol";
-import { type Applied, applyCommand, applyEntry } from "./apply.ts";
+import { type ApplyResult, applyCommand, applyEntry } from "./apply.ts";
 import type { Sha256, StateEvent } from "./store/application.ts";
 import { isCheckpointDue, type SinceCheckpoint } from "./store/checkpoint.ts";
 import type { StateSource } from "./store/state-reader.ts";
@@ -23,7 +23,7 @@ export interface Rules {
     commands: readonly Command[],
     at: number,
     sha256: Sha256,
-  ) => Applied;
+  ) => ApplyResult;
   /**
    * Used by the leader before it routes and appends. Skips everything that neither its answer nor
    * its routing reads.

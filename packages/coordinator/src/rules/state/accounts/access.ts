@@ -13,7 +13,7 @@ import {
 } from "@triad/protocol";
 import type { AccessKeyRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 
 export function addKey(
   app: Application,
@@ -30,9 +30,9 @@ export function addKey(
     };
   const own = known.filter((key) => spaceOf(key.id) === spaceOf(id)).length;
   if (!hasShare(own, known.length, limits.ACCESS_KEYS_MAX))
-    return refused("TRIAD_KEYS_MAX", `there are ${own} keys`);
+    return refuseCommand("TRIAD_KEYS_MAX", `there are ${own} keys`);
   if (maker !== undefined && app.tx.accessKey(maker) === undefined)
-    return refused("TRIAD_UNAUTHORIZED", "your key was revoked");
+    return refuseCommand("TRIAD_UNAUTHORIZED", "your key was revoked");
   const ends = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter(
     (at) => at !== undefined,
   );
@@ -54,7 +54,7 @@ export function addKey(
 export function removeKey(app: Application, { key: id }: RemoveKey): CommandResult {
   const known = app.tx.accessKeys();
   const key = known.find((one) => one.id === id);
-  if (key === undefined) return refused("TRIAD_KEY_NOT_FOUND", `there is no key ${id}`);
+  if (key === undefined) return refuseCommand("TRIAD_KEY_NOT_FOUND", `there is no key ${id}`);
   const revoked = [key];
   for (const { digest } of revoked) {
     app.tx.remove(keys.accessKey(digest));

@@ -11,9 +11,9 @@
 import { keys } from "../records/keys.ts";
 import type { Budget, SpentRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { withCallers } from "../store/callers.ts";
+import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { paidInStep } from "../store/usage.ts";
+import { sumStepUsage } from "../store/usage.ts";
 
 /**
  * Follows B1. Call this before the cost is written anywhere else. A called task has a budget if its
@@ -23,50 +23,57 @@ export function chargeBudgets({ tx }: Application, id: string, usd: number): voi
   const task = usd === 0 ? undefined : tx.task(id);
   if (task?.budget === undefined) return;
   // Callers come first, because the sum of one from level 3 is made from those of its calls.
-  for (const one of withCallers(tx, task).toReversed())
-    if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: spentBy(tx, one) + usd });
+  for (const one of listCallChain(tx, task).toReversed())
+    if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: readSpentUsd(tx, one) + usd });
 }
 
 /** Gives the task its sum, so that each call of a fan-out need not add up the others. */
 export function noteSpent({ tx }: Application, task: TaskRecord): void {
   if (task.budget !== undefined && tx.get(keys.spent(task.id)) === undefined)
-    tx.put(keys.spent(task.id), { usd: spentBy(tx, task) });
+    tx.put(keys.spent(task.id), { usd: readSpentUsd(tx, task) });
 }
 
 /**
  * Of the task's budget and those of its callers, the one with the least left. Undefined if there is
  * none.
  */
-export function tightestBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
+export function findTightestBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
   let tightest: Budget | undefined;
-  for (const one of task.budget === undefined ? [] : withCallers(tx, task)) {
-    const budget = one.budget && { limitUsd: one.budget.limitUsd, spentUsd: spentBy(tx, one) };
-    if (budget !== undefined && (tightest === undefined || leftOf(budget) <= leftOf(tightest)))
+  for (const one of task.budget === undefined ? [] : listCallChain(tx, task)) {
+    const budget = one.budget && { limitUsd: one.budget.limitUsd, spentUsd: readSpentUsd(tx, one) };
+    if (
+      budget !== undefined &&
+      (tightest === undefined || getRemainingUsd(budget) <= getRemainingUsd(tightest))
+    )
       tightest = budget;
   }
   return tightest;
 }
 
-export const leftOf = ({ limitUsd, spentUsd }: Budget): number => limitUsd - spentUsd;
+export const getRemainingUsd = ({ limitUsd, spentUsd }: Budget): number => limitUsd - spentUsd;
 
 /**
  * The task's budget if nothing is left of it. A budget of 0 forbids spending, but not the hand-offs
  * of a team that has spent nothing.
  */
-export function exhaustedBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
-  const budget = tightestBudget(tx, task);
-  return budget !== undefined && budget.spentUsd > 0 && leftOf(budget) <= 0 ? budget : undefined;
+export function findExhaustedBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
+  const budget = findTightestBudget(tx, task);
+  return budget !== undefined && budget.spentUsd > 0 && getRemainingUsd(budget) <= 0
+    ? budget
+    : undefined;
 }
 
-function spentBy(tx: StateReader, task: TaskRecord): number {
-  return (tx.get(keys.spent(task.id)) as SpentRecord | undefined)?.usd ?? spentAtLevel3(tx, task);
+function readSpentUsd(tx: StateReader, task: TaskRecord): number {
+  return (
+    (tx.get(keys.spent(task.id)) as SpentRecord | undefined)?.usd ?? sumSpentAtLevel3(tx, task)
+  );
 }
 
 /**
  * Level 3 has counted committed steps and ended calls. The rest is in the open step, and in the
  * tasks that this still awaits.
  */
-function spentAtLevel3(tx: StateReader, task: TaskRecord): number {
+function sumSpentAtLevel3(tx: StateReader, task: TaskRecord): number {
   const step = task.undoing === undefined ? task.step : task.undoing.step;
   let usd = task.budget?.spentUsd ?? 0;
   if (step === null) return usd;
@@ -74,8 +81,9 @@ function spentAtLevel3(tx: StateReader, task: TaskRecord): number {
     if ((tx.journal(task.id, step.n, member)?.calls ?? 0) === 0) continue;
     for (const { call, outcome } of tx.effects(task.id, step.n, member)) {
       const called = call === undefined || outcome !== null ? undefined : tx.task(call);
-      if (called !== undefined) usd += spentBy(tx, called) - (called.parent?.paid?.costUsd ?? 0);
+      if (called !== undefined)
+        usd += readSpentUsd(tx, called) - (called.parent?.paid?.costUsd ?? 0);
     }
   }
-  return usd + (paidInStep(tx, task.id, step)?.costUsd ?? 0);
+  return usd + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
 }

@@ -12,13 +12,13 @@ import type { Application } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { nameKey, personOf } from "./person.ts";
+import { toNameKey, toPersonKey } from "./person.ts";
 
 /** No conversation has this id. */
 export const UPLOAD = "-";
 
-const fileList = (user: string, file: string): string =>
-  keys.ownedFile(personOf(spaceOf(file), user), file);
+const getFileListKey = (user: string, file: string): string =>
+  keys.ownedFile(toPersonKey(spaceOf(file), user), file);
 
 function addTo(
   { tx, rehearsal }: Application,
@@ -31,14 +31,14 @@ function addTo(
   tx.put(keys.listing(conversation, list), { list });
 }
 
-const writerList = (user: string, conversation: string): string =>
-  keys.written(nameKey(user), spaceOf(conversation));
+const getWriterListKey = (user: string, conversation: string): string =>
+  keys.written(toNameKey(user), spaceOf(conversation));
 
 export const hasWritten = (tx: StateReader, conversation: string, user: string): boolean =>
-  tx.get(writerList(user, conversation) + conversation) !== undefined;
+  tx.get(getWriterListKey(user, conversation) + conversation) !== undefined;
 
 export function noteWriter(app: Application, conversation: string, user: string | undefined): void {
-  if (user !== undefined) addTo(app, writerList(user, conversation), conversation);
+  if (user !== undefined) addTo(app, getWriterListKey(user, conversation), conversation);
 }
 
 /** A task of this user has brought the file into the conversation, or has made it there. */
@@ -49,13 +49,13 @@ export function noteFileOwner(
   file: FileView,
 ): void {
   if (user === undefined) return;
-  addTo(app, fileList(user, file.id), conversation, file.name);
+  addTo(app, getFileListKey(user, file.id), conversation, file.name);
   removeUpload(app, user, file.id);
   countFile(app.tx, user, file);
 }
 
 export function noteUploader(app: Application, user: string, file: FileView, until: number): void {
-  const key = fileList(user, file.id) + UPLOAD;
+  const key = getFileListKey(user, file.id) + UPLOAD;
   removeUpload(app, user, file.id);
   app.tx.put(key, { until, name: file.name });
   listExpiry(app, "record", key, until);
@@ -63,10 +63,10 @@ export function noteUploader(app: Application, user: string, file: FileView, unt
 }
 
 export const hasUploaded = (tx: StateReader, user: string, file: string): boolean =>
-  tx.get(fileList(user, file) + UPLOAD) !== undefined;
+  tx.get(getFileListKey(user, file) + UPLOAD) !== undefined;
 
 export function removeUpload(app: Application, user: string, file: string): void {
-  const key = fileList(user, file) + UPLOAD;
+  const key = getFileListKey(user, file) + UPLOAD;
   const upload = app.tx.get(key) as OwnedRecord | undefined;
   if (upload === undefined) return;
   unlistExpiry(app, "record", key, upload.until ?? undefined);
@@ -90,9 +90,9 @@ function addPersonBytes(tx: Transaction, person: string, bytes: number): void {
 
 /** A file counts once. One from before level 5 counts from its next use on. */
 function countFile(tx: Transaction, user: string, { id, bytes }: FileView): void {
-  const key = keys.countedFile(fileList(user, id));
+  const key = keys.countedFile(getFileListKey(user, id));
   if (tx.get(key) !== undefined) return;
-  const person = personOf(spaceOf(id), user);
+  const person = toPersonKey(spaceOf(id), user);
   tx.put(key, { person, bytes });
   addPersonBytes(tx, person, bytes);
 }
@@ -106,7 +106,7 @@ function uncountIfUnowned(tx: Transaction, list: string): void {
 
 /** To know a file's hash is not enough. */
 export const ownsFile = (tx: StateReader, user: string, file: string): boolean =>
-  tx.first(fileList(user, file), 1).size > 0;
+  tx.first(getFileListKey(user, file), 1).size > 0;
 
 /** The conversation is removed. Takes it out of at most `most` lists, and returns their number. */
 export function unlistConversation(

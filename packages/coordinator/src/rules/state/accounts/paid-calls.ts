@@ -5,15 +5,15 @@
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { journalOf, putJournal } from "../store/journal.ts";
-import { added, charged, NO_USAGE, refunded } from "../store/usage.ts";
+import { readJournal, putJournal } from "../store/journal.ts";
+import { sumUsage, chargeTask, NO_USAGE, refundTask } from "../store/usage.ts";
 import { chargeBudgets } from "./budget.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 
 /** A worker repeats a report only until it is answered. */
 const REPORTS_KEPT = 256;
 
-export function callPaid(app: Application, command: CallPaid): CommandResult {
+export function applyCallPaid(app: Application, command: CallPaid): CommandResult {
   const { tx } = app;
   const { step, member, fence, usage } = command;
   const task = tx.task(command.task);
@@ -21,7 +21,7 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   if (task === undefined) return { outcome: "ended", task: command.task };
   const effect =
     command.effect === undefined ? undefined : tx.effect(task.id, step, member, command.effect);
-  const journal = journalOf(tx, command);
+  const journal = readJournal(tx, command);
   const { reported = [] } = journal;
   const report = `${fence} ${command.n}`;
   // The answer was recorded after all, and only the reply was lost.
@@ -30,7 +30,7 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   putJournal(app, command, { ...journal, reported: [...reported, report].slice(-REPORTS_KEPT) });
   if (command.kind === "blame") {
     chargeBudgets(app, task.id, usage.costUsd);
-    app.putTask({ ...charged(task, usage), usage: task.usage ?? NO_USAGE });
+    app.putTask({ ...chargeTask(task, usage), usage: task.usage ?? NO_USAGE });
     return { ...ok, task: task.id };
   }
   const open = [task.step, task.failedStep].find((one) => one?.n === step);
@@ -41,7 +41,9 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   const isEstimate = command.effect === undefined;
   if (!isEstimate) chargeBudgets(app, task.id, usage.costUsd);
   app.putTask(
-    isEstimate ? { ...task, usage: added(task.usage ?? NO_USAGE, usage) } : charged(task, usage),
+    isEstimate
+      ? { ...task, usage: sumUsage(task.usage ?? NO_USAGE, usage) }
+      : chargeTask(task, usage),
   );
   chargeCallers(app, task.id);
   return { ...ok, task: task.id };
@@ -63,7 +65,10 @@ export function chargeCallers(app: Application, id: string): void {
   )
     return;
   const { parent, usage } = called;
-  const paid = paidFor(called, tx.effect(parent.task, parent.step, parent.member, parent.n));
+  const paid = readChargedUsage(
+    called,
+    tx.effect(parent.task, parent.step, parent.member, parent.n),
+  );
   if (
     paid.tokensIn === usage.tokensIn &&
     paid.tokensOut === usage.tokensOut &&
@@ -71,12 +76,12 @@ export function chargeCallers(app: Application, id: string): void {
   )
     return;
   app.putTask({ ...called, parent: { ...parent, paid: usage } });
-  app.putTask(charged(refunded(caller, paid), usage));
+  app.putTask(chargeTask(refundTask(caller, paid), usage));
   chargeCallers(app, caller.id);
 }
 
 /** Until level 2, the caller's effect had this sum. */
-function paidFor(
+function readChargedUsage(
   { id, parent }: TaskRecord,
   effect: EffectRecord | undefined,
 ): NonNullable<TaskRecord["usage"]> {

@@ -5,13 +5,13 @@
 import { type CommandResult, hasShare, limits, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { ShareRecord } from "../records/rest-records.ts";
-import { refused } from "../store/application.ts";
+import { refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
 const NOTHING: ShareRecord = { open: 0, resting: 0, bytes: 0, forPeople: 0, scorings: 0 };
 
-export function shareOf(tx: Pick<StateReader, "get">, space: string): ShareRecord {
+export function readShare(tx: Pick<StateReader, "get">, space: string): ShareRecord {
   return (tx.get(keys.share(space)) as ShareRecord | undefined) ?? NOTHING;
 }
 
@@ -20,7 +20,7 @@ export function addToShare(
   space: string,
   { open = 0, resting = 0, bytes = 0, forPeople = 0, scorings = 0 }: Partial<ShareRecord>,
 ): void {
-  const before = shareOf(tx, space);
+  const before = readShare(tx, space);
   const share: ShareRecord = {
     open: before.open + open,
     resting: before.resting + resting,
@@ -33,12 +33,12 @@ export function addToShare(
 }
 
 /** Returns why the cluster has no room for this task, or undefined. @param bytes of its input */
-export function overloadOf(
+export function checkOverload(
   tx: StateReader,
   task: string,
   bytes: number,
 ): CommandResult | undefined {
-  const own = shareOf(tx, spaceOf(task));
+  const own = readShare(tx, spaceOf(task));
   const { running, resting = 0, openBytes } = tx.meta();
   const fits =
     hasShare(own.open - own.resting, running - resting, limits.OPEN_TASKS_MAX) &&
@@ -46,7 +46,7 @@ export function overloadOf(
     hasShare(own.resting, resting, limits.RESTING_TASKS_MAX);
   return fits
     ? undefined
-    : refused(
+    : refuseCommand(
         "TRIAD_OVERLOADED",
         `${own.open} tasks are open, and ${own.resting} of them only wait`,
       );

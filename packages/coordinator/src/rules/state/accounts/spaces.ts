@@ -9,9 +9,9 @@ import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
 import type { SpaceRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { shareOf } from "./shares.ts";
+import { readShare } from "./shares.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -23,10 +23,10 @@ const NEW: SpaceRecord = {
 };
 
 /** The space as it is at this log time: a new minute and a new month begin with nothing. */
-export function spaceAt(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
+export function readSpace(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
   const { minute, month, ...rest } = tx.space(space) ?? NEW;
   const minuteFrom = at - (at % MINUTE_MS);
-  const monthFrom = monthOf(at);
+  const monthFrom = getMonthStart(at);
   return {
     ...rest,
     minute: minute.from === minuteFrom ? minute : { from: minuteFrom, tasks: 0 },
@@ -35,17 +35,21 @@ export function spaceAt(tx: Pick<StateReader, "space">, space: string, at: numbe
 }
 
 /** Returns which limit forbids another task in this space, or undefined. */
-export function spaceRefusal(tx: StateReader, id: string, at: number): CommandResult | undefined {
+export function checkSpaceLimits(
+  tx: StateReader,
+  id: string,
+  at: number,
+): CommandResult | undefined {
   const space = spaceOf(id);
   if (space === "") return undefined;
-  const { limits, tasks, minute, month } = spaceAt(tx, space, at);
+  const { limits, tasks, minute, month } = readSpace(tx, space, at);
   const stop = (message: string, details: object): CommandResult =>
-    refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
+    refuseCommand("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
   if (limits.tasks !== undefined && tasks >= limits.tasks)
     return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
   if (
     limits.activeTasks !== undefined &&
-    tasks - shareOf(tx, space).forPeople >= limits.activeTasks
+    tasks - readShare(tx, space).forPeople >= limits.activeTasks
   )
     return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, {
       activeTasks: limits.activeTasks,
@@ -60,7 +64,7 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
   if (limits.usdPerMonth !== undefined && isSpent(month.usd, limits.usdPerMonth)) {
     return stop(`has spent its ${limits.usdPerMonth} dollars of this month`, {
       usdPerMonth: limits.usdPerMonth,
-      retryAt: monthOf(month.from + 31 * DAY_MS),
+      retryAt: getMonthStart(month.from + 31 * DAY_MS),
     });
   }
   return undefined;
@@ -70,7 +74,7 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
 export function countInSpace(app: Application, task: TaskRecord, change: 1 | -1): void {
   const space = spaceOf(task.id);
   if (space === "" || task.parent !== undefined) return;
-  const before = spaceAt(app.tx, space, app.at);
+  const before = readSpace(app.tx, space, app.at);
   const { tasks, minute } = before;
   app.tx.put(keys.space(space), {
     ...before,
@@ -85,7 +89,7 @@ export function chargeSpace(
   usd: number,
 ): void {
   if (space === "" || usd === 0) return;
-  const before = spaceAt(tx, space, at);
+  const before = readSpace(tx, space, at);
   tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
 }
 
@@ -93,7 +97,7 @@ export function chargeSpace(
  * Whether the task's next step waits, because its space has spent the money of this month. Undoing
  * and scores must not wait for that.
  */
-export function waitsForMoney(
+export function waitsForBudget(
   tx: StateReader,
   { id, undoing, scores }: TaskRecord,
   at: number,
@@ -103,14 +107,14 @@ export function waitsForMoney(
     space === "" || (undoing ?? scores) !== undefined
       ? undefined
       : tx.space(space)?.limits.usdPerMonth;
-  return most !== undefined && isSpent(spaceAt(tx, space, at).month.usd, most);
+  return most !== undefined && isSpent(readSpace(tx, space, at).month.usd, most);
 }
 
 /** Ten calls of 0.10 dollars add up to a little less than 1. */
 const isSpent = (usd: number, most: number): boolean => usd >= most * (1 - 1e-12);
 
 export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {
-  app.tx.put(keys.space(space), { ...spaceAt(app.tx, space, app.at), limits });
+  app.tx.put(keys.space(space), { ...readSpace(app.tx, space, app.at), limits });
   app.emit({ kind: "limits" });
   return ok;
 }
@@ -123,13 +127,13 @@ const ERA_DAYS = 146_097;
 const MARCH_2000 = 11_017;
 
 /** The beginning of the calendar month (UTC) that contains this time. */
-export function monthOf(at: number): number {
+export function getMonthStart(at: number): number {
   const days = Math.floor(at / DAY_MS);
-  return (days + 1 - dayOfMonth(days - MARCH_2000)) * DAY_MS;
+  return (days + 1 - getDayOfMonth(days - MARCH_2000)) * DAY_MS;
 }
 
 /** Years begin in March here, so that a leap day is the last day of its year. */
-function dayOfMonth(days: number): number {
+function getDayOfMonth(days: number): number {
   const day = days - Math.floor(days / ERA_DAYS) * ERA_DAYS;
   const year = Math.floor(
     (day - Math.floor(day / 1_460) + Math.floor(day / 36_524) - Math.floor(day / (ERA_DAYS - 1))) /

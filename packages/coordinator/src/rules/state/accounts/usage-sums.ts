@@ -19,7 +19,7 @@ import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member } from "../records/records.ts";
 import type { ToolUsageRecord, UsageCountRecord, UsageRecord } from "../records/report-records.ts";
 import type { Application } from "../store/application.ts";
-import { journalOf } from "../store/journal.ts";
+import { readJournal } from "../store/journal.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { chargeBudgets } from "./budget.ts";
 import { chargeSpace } from "./spaces.ts";
@@ -41,7 +41,7 @@ const ONE_FAILED_CALL: UsageSums = { ...NO_SUMS, calls: 1, failedCalls: 1 };
 
 export const shortenName = (model: string): string => model.slice(0, MODEL_LENGTH).toWellFormed();
 
-export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
+export function addSums<T extends UsageSums>(a: T, b: UsageSums): T {
   return {
     ...a,
     steps: a.steps + b.steps,
@@ -59,7 +59,7 @@ export function addUsageOfStep(app: Application, member: Member, command: StepFi
   const { usage } = command;
   const isOwn =
     usage.costUsd + usage.tokensIn + usage.tokensOut > 0 &&
-    journalOf(app.tx, command).usage === undefined;
+    readJournal(app.tx, command).usage === undefined;
   if (isOwn) chargeBudgets(app, command.task, usage.costUsd);
   addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
 }
@@ -114,7 +114,7 @@ function addUsage(
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;
   if (before === undefined) makeRoom(tx, keys.allUsage, keys.usageCount);
-  tx.put(key, summed(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
+  tx.put(key, addSums(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
 }
 
 /** Tools have sums of their own, so that they never push out those of costs. */

@@ -5,9 +5,9 @@
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MinuteRecord } from "../records/user-records.ts";
-import { type Application, refused } from "../store/application.ts";
+import { type Application, refuseCommand } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
-import { personOf } from "./person.ts";
+import { toPersonKey } from "./person.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -20,7 +20,7 @@ export function countForUser(
   { task, user, byUser }: OpenTask,
 ): CommandResult | undefined {
   if (byUser === undefined || user === undefined) return undefined;
-  const key = keys.minute(personOf(spaceOf(task), user));
+  const key = keys.minute(toPersonKey(spaceOf(task), user));
   const before = app.tx.get(key) as MinuteRecord | undefined;
   const { until, tasks } =
     before !== undefined && before.until > app.at
@@ -28,10 +28,14 @@ export function countForUser(
       : { until: app.at + MINUTE_MS, tasks: 0 };
   const { tasksPerMinute } = byUser;
   if (tasks >= tasksPerMinute)
-    return refused("TRIAD_USER_LIMIT", `a person may send ${tasksPerMinute} messages a minute`, {
-      tasksPerMinute,
-      retryAt: until,
-    });
+    return refuseCommand(
+      "TRIAD_USER_LIMIT",
+      `a person may send ${tasksPerMinute} messages a minute`,
+      {
+        tasksPerMinute,
+        retryAt: until,
+      },
+    );
   app.tx.put(key, { until, tasks: tasks + 1 });
   if (tasks === 0) {
     unlistExpiry(app, "record", key, before?.until);

@@ -1,15 +1,16 @@
-import { nameKey } from "../accounts/person.ts";
+import { toNameKey } from "../accounts/person.ts";
 import type { ActingTasksRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { rootOf } from "../store/version-choice.ts";
-import { withBranches } from "./chat-store.ts";
+import { findRootTask } from "../store/version-choice.ts";
+import { listBranches } from "./chat-store.ts";
 
 const TASKS_KEPT = 32;
 
-const getList = ({ user = "", to = "" }: TaskRecord): string => keys.actingTasks(nameKey(user), to);
+const getList = ({ user = "", to = "" }: TaskRecord): string =>
+  keys.actingTasks(toNameKey(user), to);
 
 const readList = (tx: StateReader, key: string): readonly string[] =>
   (tx.get(key) as ActingTasksRecord | undefined)?.acting ?? [];
@@ -22,7 +23,7 @@ const isUnfinished = (task: TaskRecord | undefined): task is TaskRecord =>
  */
 export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord): void {
   if (rehearsal || task.parent === undefined) return;
-  const { conversation } = rootOf(tx, task);
+  const { conversation } = findRootTask(tx, task);
   const list = getList(task);
   const listed = readList(tx, list + conversation);
   if (listed.includes(task.id)) return;
@@ -33,8 +34,8 @@ export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord)
 
 /** The newest first. Those that run beside this one, as in a fan-out, have work of their own. */
 export function listEarlierTasks(tx: StateReader, task: TaskRecord): readonly string[] {
-  const root = rootOf(tx, task);
-  const listed = withBranches(tx, root.conversation).flatMap((branch) =>
+  const root = findRootTask(tx, task);
+  const listed = listBranches(tx, root.conversation).flatMap((branch) =>
     readList(tx, getList(task) + branch),
   );
   return listed.toReversed().filter((id) => {
@@ -42,6 +43,6 @@ export function listEarlierTasks(tx: StateReader, task: TaskRecord): readonly st
     if (!isUnfinished(earlier)) return false;
     const hasModel =
       tx.agent(task.to ?? earlier.firstAgent ?? "")?.manifest.instructed !== undefined;
-    return hasModel && (earlier.phase === "ended" || rootOf(tx, earlier).id !== root.id);
+    return hasModel && (earlier.phase === "ended" || findRootTask(tx, earlier).id !== root.id);
   });
 }

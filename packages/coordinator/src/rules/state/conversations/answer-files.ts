@@ -17,11 +17,13 @@ export const TOO_MANY_FILES: TaskError = {
 
 const isSame = (a: FileView, b: FileView): boolean => a.id === b.id && a.name === b.name;
 
-const madeBy = ({ outcome }: EffectRecord): readonly FileView[] =>
+const listEffectFiles = ({ outcome }: EffectRecord): readonly FileView[] =>
   outcome?.kind === "returned" ? (outcome.files ?? []) : [];
 
 /** The files as a field of a record, each once. */
-export function filesField(all: readonly FileView[]): { readonly files?: readonly FileView[] } {
+export function buildFilesField(all: readonly FileView[]): {
+  readonly files?: readonly FileView[];
+} {
   const files = all.filter((file, at) => all.findIndex((other) => isSame(other, file)) === at);
   return files.length === 0 ? {} : { files };
 }
@@ -30,7 +32,7 @@ export function filesField(all: readonly FileView[]): { readonly files?: readonl
  * A worker of feature level 3 names none. It may have got the recorded result of a newer worker, or
  * of a called agent.
  */
-export function filesOfStep(
+export function listStepFiles(
   tx: StateReader,
   { task, step, member, files }: StepFinished,
 ): readonly FileView[] {
@@ -38,12 +40,12 @@ export function filesOfStep(
     files ??
     tx
       .effects(task, step, member)
-      .flatMap((effect) => (effect.undone === true ? [] : madeBy(effect)))
+      .flatMap((effect) => (effect.undone === true ? [] : listEffectFiles(effect)))
   );
 }
 
 /** Returns undefined if the answer would have too many. */
-export function withFiles<T extends TaskRecord>(
+export function addAnswerFiles<T extends TaskRecord>(
   task: T,
   files: readonly FileView[] = [],
 ): T | undefined {
@@ -51,7 +53,7 @@ export function withFiles<T extends TaskRecord>(
   const earlier = (task.outputFiles ?? []).filter(
     ({ name }) => !files.some((file) => file.name === name),
   );
-  const outputFiles = [...earlier, ...(filesField(files).files ?? [])];
+  const outputFiles = [...earlier, ...(buildFilesField(files).files ?? [])];
   const kept = (task.fileSteps ?? []).filter(([name]) =>
     earlier.some((file) => file.name === name),
   );
@@ -66,25 +68,25 @@ export function withFiles<T extends TaskRecord>(
 export const losesFiles = (effect: EffectRecord): boolean =>
   effect.undone === true || kindOf(effect) === "note";
 
-export function withoutFilesOf(task: TaskRecord, effects: readonly EffectRecord[]): TaskRecord {
-  const lost = effects.flatMap(madeBy);
-  return without(task, (file) => lost.some((other) => isSame(other, file)));
+export function dropEffectFiles(task: TaskRecord, effects: readonly EffectRecord[]): TaskRecord {
+  const lost = effects.flatMap(listEffectFiles);
+  return dropFiles(task, (file) => lost.some((other) => isSame(other, file)));
 }
 
 /** Without the files of the steps from `first` on. */
-export function withoutFilesFrom(tx: StateReader, task: TaskRecord, first: number): TaskRecord {
+export function dropFilesFromStep(tx: StateReader, task: TaskRecord, first: number): TaskRecord {
   const steps = new Map(task.fileSteps);
-  let left = without(task, ({ name }) => (steps.get(name) ?? 0) >= first);
+  let left = dropFiles(task, ({ name }) => (steps.get(name) ?? 0) >= first);
   // Level 3 has not noted the steps of its files.
   const isUnknown = (): boolean =>
     task.isIndexed !== true && left.outputFiles?.some(({ name }) => !steps.has(name)) === true;
   for (let step = task.steps; step >= first && isUnknown(); step--)
     for (let k = 0; k < countMembers(task); k++)
-      left = withoutFilesOf(left, tx.effects(task.id, step, k));
+      left = dropEffectFiles(left, tx.effects(task.id, step, k));
   return left;
 }
 
-function without(
+function dropFiles(
   { outputFiles = [], ...rest }: TaskRecord,
   isLost: (file: FileView) => boolean,
 ): TaskRecord {

@@ -14,7 +14,7 @@ import {
 } from "../tasks/call-search.ts";
 import { isInUndo } from "../tasks/call-states.ts";
 import { CALLS_SHOWN, formatCall, isPrivateCall, toToolCall } from "./call-notes.ts";
-import { appendNote, createNoteMessage, cut, formatList } from "./notes.ts";
+import { appendNote, createNoteMessage, truncateText, formatList } from "./notes.ts";
 
 export interface CallChanges {
   readonly task: TaskRecord;
@@ -99,8 +99,9 @@ function describeForModel(tx: StateReader, call: FoundCall): string {
     const extent = isAgentCall(call) ? " Only its calls that are named as done still stand." : "";
     return `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.${extent}`;
   }
-  const input = call.input === undefined ? "" : `, with ${cut(call.input, TEXT_LENGTH_MAX)}`;
+  const input =
+    call.input === undefined ? "" : `, with ${truncateText(call.input, TEXT_LENGTH_MAX)}`;
   const line = `The use of ${call.name}${input}: ${describeCallState(call)}.`;
   const result = readToolResult(call);
-  return result ? `${line} Result: ${cut(result, TEXT_LENGTH_MAX)}` : line;
+  return result ? `${line} Result: ${truncateText(result, TEXT_LENGTH_MAX)}` : line;
 }

@@ -15,13 +15,13 @@ import {
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { settingsOf, versionFor } from "../store/version-choice.ts";
+import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
 import { formatResult } from "../tasks/call-results.ts";
 import { type FoundCall, isAgentCall } from "../tasks/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-states.ts";
-import { appendNote, createNoteMessage, cut, formatList } from "./notes.ts";
-import { userNamesIn } from "./user-facts.ts";
-import { personOfTask } from "./user-memory.ts";
+import { appendNote, createNoteMessage, truncateText, formatList } from "./notes.ts";
+import { listUserFactNames } from "./user-facts.ts";
+import { findTaskPerson } from "./user-memory.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
@@ -32,7 +32,7 @@ const WAITS = "The work on the message above waits, and goes on by itself.";
 const NO_RESULT = "It has no result, and may have happened.";
 
 export const reportsAllCalls = (tx: StateReader, task: TaskRecord): boolean =>
-  getDefaults(settingsOf(tx, versionFor(tx, task))).reportsAllCalls;
+  getDefaults(readTeamSettings(tx, chooseVersion(tx, task))).reportsAllCalls;
 
 /** Whether the conversation learns of the calls that this agent makes for the task. */
 export const tellsItsCalls = (tx: StateReader, task: TaskRecord, agent: string): boolean =>
@@ -50,14 +50,14 @@ export const isToldAsCall = (call: FoundCall): boolean =>
 export function isPrivateCall(tx: StateReader, { task, effect }: FoundCall): boolean {
   const { inTool, toolEnd, outcome } = effect;
   // What a tool with `effect: false` has read is not known, so its call is private if it could be.
-  if ((inTool ?? toolEnd) !== undefined) return personOfTask(tx, task) !== undefined;
+  if ((inTool ?? toolEnd) !== undefined) return findTaskPerson(tx, task) !== undefined;
   if (task.user === undefined || outcome?.kind !== "returned") return false;
-  return outcome.isPrivate === true || userNamesIn(tx, task, outcome.facts ?? {}).length > 0;
+  return outcome.isPrivate === true || listUserFactNames(tx, task, outcome.facts ?? {}).length > 0;
 }
 
 /** Such as `rooms called hold({"room":12})`. */
 export function formatCall(agent: string, { name, effect, input = effect.input }: Call): string {
-  return `${agent} called ${name}(${cut(input ?? "", INPUT_LENGTH_MAX)})`;
+  return `${agent} called ${name}(${truncateText(input ?? "", INPUT_LENGTH_MAX)})`;
 }
 
 /** The name and the input as a model would have sent them. */
@@ -73,7 +73,7 @@ export function toToolCall(
   const { call: called = "" } = effect;
   return {
     toolName: ASK + (tx.task(called)?.to ?? "agent"),
-    input: { input: cut(tx.input(called)?.input ?? "", INPUT_LENGTH_MAX) },
+    input: { input: truncateText(tx.input(called)?.input ?? "", INPUT_LENGTH_MAX) },
   };
 }
 
@@ -149,7 +149,7 @@ function describeOutcome(agent: string, call: Call, lengthMax: number): Describe
     const answer = describeApproval(effect, state === "waiting");
     return {
       output: createToolOutput(`A person was asked. ${answer}`, false),
-      line: `${agent} asked a person: ${cut(effect.question ?? "", INPUT_LENGTH_MAX)} ${answer}`,
+      line: `${agent} asked a person: ${truncateText(effect.question ?? "", INPUT_LENGTH_MAX)} ${answer}`,
     };
   }
   const describe = (words: string, value: Json = words): DescribedOutcome => ({
@@ -160,10 +160,10 @@ function describeOutcome(agent: string, call: Call, lengthMax: number): Describe
   if (state === "running" || state === "waiting") return describe("It has begun, and waits.");
   if (outcome === null) return describe("It has run. Its result is not recorded.");
   if (outcome.kind === "threw") {
-    const message = cut(outcome.error.message, lengthMax);
+    const message = truncateText(outcome.error.message, lengthMax);
     return describe(`It failed: ${JSON.stringify(message)}`, message);
   }
-  const result = cut(formatResult(outcome), lengthMax);
+  const result = truncateText(formatResult(outcome), lengthMax);
   return describe(`Result: ${result}`, parsedJson(result) ?? result);
 }
 
@@ -171,7 +171,7 @@ function describeApproval({ outcome }: EffectRecord, isWaiting: boolean): string
   const yet = isWaiting ? " yet" : "";
   if (outcome?.kind !== "returned") return `There is no answer${yet}, so the tool was not called.`;
   if (outcome.value.startsWith('{"no":'))
-    return `The answer was ${cut(outcome.value, INPUT_LENGTH_MAX)}.`;
+    return `The answer was ${truncateText(outcome.value, INPUT_LENGTH_MAX)}.`;
   return outcome.value === '"no"'
     ? "The answer was no."
     : `The person allowed it, but the tool was not called${yet}.`;

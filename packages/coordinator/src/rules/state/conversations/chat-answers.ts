@@ -10,7 +10,7 @@ import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/admission.ts";
 import { applyEffectResolved } from "../tasks/effects.ts";
 import { openTask } from "../tasks/task-lifecycle.ts";
-import { filesRefusal, takeFiles } from "./files.ts";
+import { checkRequestFiles, takeFiles } from "./files.ts";
 
 /** As many as a dispatch can hold with their questions. */
 const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
@@ -18,7 +18,7 @@ const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
   if (answers === undefined) return openTask(app, command);
-  const seen = findDuplicate(app, command) ?? filesRefusal(app.tx, command);
+  const seen = findDuplicate(app, command) ?? checkRequestFiles(app.tx, command);
   if (seen !== undefined) return seen;
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
@@ -34,7 +34,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   // Somebody else answered first, so this is an ordinary message.
   if (result.outcome !== "ok") return openTask(app, command);
   const key = command.key ?? command.task;
-  const follow = taskIn(app, command.conversation, answers.task);
+  const follow = findAskingTask(app, command.conversation, answers.task);
   app.tx.put(keys.idempotency(key), { task: follow, requestDigest, at: app.at });
   scheduleKeyRemoval(app, key, app.at);
   const conversation = app.tx.conversation(command.conversation);
@@ -73,7 +73,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
 }
 
 /** The task of this conversation that asked, or that called the agent that asked. */
-function taskIn(app: Application, conversation: string, asker: string): string {
+function findAskingTask(app: Application, conversation: string, asker: string): string {
   for (
     let task = app.tx.task(asker);
     task !== undefined;

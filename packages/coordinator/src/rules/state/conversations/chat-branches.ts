@@ -3,7 +3,7 @@ import type { Exchange } from "@triad/protocol";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { chatOf, taskAt } from "./chat-store.ts";
+import { findConversationChat, readTaskAt } from "./chat-store.ts";
 
 /** For each branch on the way to this task: the place of its last task on that way. */
 function tracePath(
@@ -31,7 +31,7 @@ export function* listOtherVersions(
   for (const { conversation } of chat.branches.toReversed()) {
     const lastOnPath = path.get(conversation) ?? 0;
     for (let place = tx.conversation(conversation)?.opened ?? 0; place > lastOnPath; place--) {
-      const task = taskAt(tx, conversation, place);
+      const task = readTaskAt(tx, conversation, place);
       if (task === undefined) break;
       yield task;
     }
@@ -40,7 +40,7 @@ export function* listOtherVersions(
 
 /** Whether the remembered message is in a version of its chat that is not shown. */
 export function isEditedAway(tx: StateReader, { conversation, task }: Exchange): boolean {
-  const chat = chatOf(tx, tx.conversation(conversation));
+  const chat = findConversationChat(tx, tx.conversation(conversation));
   if (chat === undefined || chat.branches.length === 1) return false;
   const lastOnPath = tracePath(tx, chat, tx.task(chat.head)).get(conversation) ?? 0;
   return (tx.task(task)?.place ?? 0) > lastOnPath;

@@ -16,9 +16,9 @@ import type { ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { rootOf, settingsOf } from "../store/version-choice.ts";
+import { findRootTask, readTeamSettings } from "../store/version-choice.ts";
 import { isEditedAway } from "./chat-branches.ts";
-import { chatAt, chatOfTask, dropChat, putChat } from "./chat-store.ts";
+import { readChat, findTaskChat, dropChat, putChat } from "./chat-store.ts";
 import { forgetExchanges } from "./user-memory.ts";
 
 /**
@@ -28,12 +28,12 @@ import { forgetExchanges } from "./user-memory.ts";
 export const EXPIRED = 1;
 
 /** While two versions share the tasks, the longer one counts. */
-function retentionOf(tx: StateReader, of: "chat" | "wait"): number {
+function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
   const { share = 1, before } = tx.rollout() ?? {};
   const versions = share < 1 ? [undefined, before] : [undefined];
   return Math.max(
     ...versions.map((version) => {
-      const settings = settingsOf(tx, version);
+      const settings = readTeamSettings(tx, version);
       const stays = of === "chat" && getDefaults(settings).keepsChats;
       return (
         settings.chats?.retentionMs ?? (stays ? Number.MAX_SAFE_INTEGER : tx.config().retentionMs)
@@ -44,21 +44,21 @@ function retentionOf(tx: StateReader, of: "chat" | "wait"): number {
 
 /** A wait for the user has an end, also if its chat has none. */
 export const addRetention = (tx: StateReader, at: number, of: "chat" | "wait" = "wait"): number =>
-  Math.min(at + retentionOf(tx, of), Number.MAX_SAFE_INTEGER);
+  Math.min(at + readChatRetention(tx, of), Number.MAX_SAFE_INTEGER);
 
 /** Follows R2. */
-export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {
+export function computeChatExpiry({ tx, at }: Application, { dueAt }: ChatRecord): number {
   // A chat that stays is looked at only for its waits.
-  if (retentionOf(tx, "chat") > retentionOf(tx, "wait")) return addRetention(tx, at);
+  if (readChatRetention(tx, "chat") > readChatRetention(tx, "wait")) return addRetention(tx, at);
   return Math.max(addRetention(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
 }
 
 /** Follows R1. */
 export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
-  (task.endedAt ?? 0) > EXPIRED && chatOfTask(tx, rootOf(tx, task)) !== undefined;
+  (task.endedAt ?? 0) > EXPIRED && findTaskChat(tx, findRootTask(tx, task)) !== undefined;
 
 export function expireChat(app: Application, key: string): void {
-  const chat = chatAt(app.tx, key);
+  const chat = readChat(app.tx, key);
   if (chat === undefined) return;
   const dueAt = addRetention(app.tx, chat.updatedAt, chat.open > 0 ? "wait" : "chat");
   if (dueAt > app.at) {

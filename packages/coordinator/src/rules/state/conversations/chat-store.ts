@@ -7,27 +7,29 @@ import type { Application } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-export const chatAt = (tx: StateReader, key: string): ChatRecord | undefined =>
+export const readChat = (tx: StateReader, key: string): ChatRecord | undefined =>
   tx.get(keys.chat(key)) as ChatRecord | undefined;
 
-export const chatMessageOf = (tx: StateReader, task: string): ChatMessageRecord =>
+export const readChatMessage = (tx: StateReader, task: string): ChatMessageRecord =>
   (tx.get(keys.chatMessage(task)) as ChatMessageRecord | undefined) ?? {};
 
 /** Undefined once the chat is being removed, even if a new one has its id. */
-export function chatOf(
+export function findConversationChat(
   tx: StateReader,
   conversation: ConversationRecord | undefined,
 ): ChatRecord | undefined {
-  const chat = conversation?.chat === undefined ? undefined : chatAt(tx, conversation.chat);
+  const chat = conversation?.chat === undefined ? undefined : readChat(tx, conversation.chat);
   return chat?.branches.some((branch) => branch.conversation === conversation?.id) === true
     ? chat
     : undefined;
 }
 
-export const chatOfTask = (tx: StateReader, task: TaskRecord | undefined): ChatRecord | undefined =>
-  task && chatOf(tx, tx.conversation(task.conversation));
+export const findTaskChat = (
+  tx: StateReader,
+  task: TaskRecord | undefined,
+): ChatRecord | undefined => task && findConversationChat(tx, tx.conversation(task.conversation));
 
-export function taskAt(
+export function readTaskAt(
   tx: StateReader,
   conversation: string,
   place: number,
@@ -39,16 +41,16 @@ export function taskAt(
 }
 
 /** The conversation, and the other branches of its chat. */
-export function withBranches(tx: StateReader, conversation: string): readonly string[] {
+export function listBranches(tx: StateReader, conversation: string): readonly string[] {
   return (
-    chatOf(tx, tx.conversation(conversation))?.branches.map((branch) => branch.conversation) ?? [
-      conversation,
-    ]
+    findConversationChat(tx, tx.conversation(conversation))?.branches.map(
+      (branch) => branch.conversation,
+    ) ?? [conversation]
   );
 }
 
 export function putChat(app: Application, chat: ChatRecord): void {
-  const before = chatAt(app.tx, chat.key);
+  const before = readChat(app.tx, chat.key);
   if (before !== undefined) unlistChat(app, before);
   app.tx.put(keys.chat(chat.key), { ...chat, version: app.seq });
   app.tx.put(keys.listedChat(chat), { key: chat.key });

@@ -21,41 +21,47 @@ import type { ChatRecord } from "../records/chat-records.ts";
 import type { FactChange } from "../records/fact-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { dueAfterUse } from "./chat-retention.ts";
-import { chatAt, chatMessageOf, chatOf, chatOfTask, putChat } from "./chat-store.ts";
-import { factBytes, factsAt } from "./facts.ts";
+import { computeChatExpiry } from "./chat-retention.ts";
+import {
+  readChat,
+  readChatMessage,
+  findConversationChat,
+  findTaskChat,
+  putChat,
+} from "./chat-store.ts";
+import { countFactBytes, readFactsAt } from "./facts.ts";
 import { inheritWatchedTasks } from "./told-calls.ts";
 
-const NO_CHAT = refused("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
+const NO_CHAT = refuseCommand("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 
 /** Returns why the task can't stand at the place that its sender has found. */
-export function chatRefusal(
+export function checkChatPlace(
   tx: StateReader,
   { conversation, sender }: OpenTask,
 ): CommandResult | undefined {
   const own = tx.conversation(conversation);
-  if (own?.chat !== undefined && chatOf(tx, own) === undefined)
-    return refused(
+  if (own?.chat !== undefined && findConversationChat(tx, own) === undefined)
+    return refuseCommand(
       "TRIAD_NOT_READY",
       `conversation ${conversation} is being removed; repeat the request in a moment`,
     );
   const { place } = sender ?? {};
   if (place === undefined) return undefined;
-  const chat = chatAt(tx, place.key);
+  const chat = readChat(tx, place.key);
   const source = tx.conversation(tx.task(place.after?.task ?? "")?.conversation ?? "");
   const isElsewhere = [own, source].some(
-    (one) => one !== undefined && chatOf(tx, one)?.key !== place.key,
+    (one) => one !== undefined && findConversationChat(tx, one)?.key !== place.key,
   );
   if (
     chat?.head !== place.head ||
     isElsewhere ||
     (place.after !== undefined && source === undefined)
   )
-    return refused("TRIAD_TASK_CONFLICT", "The chat has changed meanwhile.");
+    return refuseCommand("TRIAD_TASK_CONFLICT", "The chat has changed meanwhile.");
   if (own === undefined && (chat?.branches.length ?? 0) >= limits.CHAT_BRANCHES_MAX)
-    return refused(
+    return refuseCommand(
       "TRIAD_CHAT_LIMIT",
       `A chat may have ${limits.CHAT_BRANCHES_MAX} branches. Write a new message, or begin a new chat.`,
     );
@@ -64,14 +70,14 @@ export function chatRefusal(
     keys.factChange(id, Math.max(0, factChanges - limits.CHAT_FACT_CHANGES_MAX)),
   ) as FactChange | undefined;
   if (tooFar !== undefined && tooFar.after >= (place.after?.events ?? 0))
-    return refused(
+    return refuseCommand(
       "TRIAD_CHAT_LIMIT",
       `The facts have changed more than ${limits.CHAT_FACT_CHANGES_MAX} times since this message.`,
     );
   return undefined;
 }
 
-function newChat(
+function createChat(
   { at }: Application,
   { key, list, id, title }: Omit<AdoptChat, "type" | "task">,
   user: string | undefined,
@@ -104,8 +110,8 @@ export function enterChat(
   const { place } = sender ?? {};
   const chat =
     place === undefined
-      ? chatOf(app.tx, before)
-      : (chatAt(app.tx, place.key) ?? newChat(app, place, user));
+      ? findConversationChat(app.tx, before)
+      : (readChat(app.tx, place.key) ?? createChat(app, place, user));
   if (chat === undefined) return before;
   if (place !== undefined) {
     const { message, form, notice } = place;
@@ -125,12 +131,12 @@ export function enterChat(
   };
   putChat(app, { ...chat, head: task, branches: [...chat.branches, branch] });
   return {
-    ...(place?.after === undefined ? before : branched(app, before, place.after)),
+    ...(place?.after === undefined ? before : createBranch(app, before, place.after)),
     chat: chat.key,
   };
 }
 
-function branched(
+function createBranch(
   app: Application,
   empty: ConversationRecord,
   after: NonNullable<ChatPlace["after"]>,
@@ -142,7 +148,7 @@ function branched(
     throw new Error(`task ${after.task} was not looked at before its branch began`);
   const events = Math.min(after.events, source.events);
   inheritWatchedTasks(app, source, { ...empty, events, opened: task.place });
-  const facts = Object.entries(factsAt(tx, source, events));
+  const facts = Object.entries(readFactsAt(tx, source, events));
   for (const [name, fact] of facts) tx.put(keys.fact(empty.id, name), fact);
   return {
     ...empty,
@@ -151,7 +157,7 @@ function branched(
     sources: [...(source.sources ?? []), [source.id, events]], // Follows C2.
     opened: task.place, // Follows C3.
     factNames: facts.length,
-    factBytes: facts.reduce((sum, [name, { value }]) => sum + factBytes(name, value), 0),
+    factBytes: facts.reduce((sum, [name, { value }]) => sum + countFactBytes(name, value), 0),
     lastAgent: after.lastAgent ?? null,
     lastTurn: tx.input(task.id)?.embedding ?? null,
     ...(source.hasMessages === undefined ? {} : { hasMessages: true }),
@@ -160,19 +166,19 @@ function branched(
 
 /** A task of a chat is open now (1), or has ended (−1). */
 export function countInChat(app: Application, task: TaskRecord, change: 1 | -1): void {
-  const chat = task.chat === undefined ? undefined : chatAt(app.tx, task.chat);
+  const chat = task.chat === undefined ? undefined : readChat(app.tx, task.chat);
   if (chat?.branches.some(({ conversation }) => conversation === task.conversation) !== true)
     return;
   const isAbandoned = change === -1 && task.error?.code === "TRIAD_CHAT_EXPIRED";
   const times = isAbandoned
     ? { dueAt: app.at }
-    : { updatedAt: app.at, dueAt: dueAfterUse(app, chat) };
+    : { updatedAt: app.at, dueAt: computeChatExpiry(app, chat) };
   putChat(app, { ...chat, open: chat.open + change, ...times });
 }
 
 export function adoptChat(app: Application, command: AdoptChat): CommandResult {
   const { tx } = app;
-  if (chatAt(tx, command.key) !== undefined) return { outcome: "duplicate" };
+  if (readChat(tx, command.key) !== undefined) return { outcome: "duplicate" };
   const task = tx.task(command.task);
   const conversation = task && tx.conversation(task.conversation);
   if (
@@ -183,18 +189,18 @@ export function adoptChat(app: Application, command: AdoptChat): CommandResult {
   )
     return { outcome: "ended", task: command.task };
   const chat = {
-    ...newChat(app, command, task.user),
+    ...createChat(app, command, task.user),
     head: task.id,
     branches: [{ conversation: conversation.id }],
   };
-  putChat(app, { ...chat, dueAt: dueAfterUse(app, chat) });
+  putChat(app, { ...chat, dueAt: computeChatExpiry(app, chat) });
   app.putConversation({ ...conversation, chat: chat.key });
   return ok;
 }
 
 export function changeChat(app: Application, command: ChangeChat): CommandResult {
   const { tx } = app;
-  const chat = chatAt(tx, command.chat);
+  const chat = readChat(tx, command.chat);
   if (chat === undefined) return NO_CHAT;
   const {
     title,
@@ -205,20 +211,20 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
     reply,
   } = command;
   const named = [command.head, shownAgain?.task, reply?.task].filter((task) => task !== undefined);
-  if (named.some((task) => chatOfTask(tx, tx.task(task))?.key !== chat.key))
-    return refused("TRIAD_BAD_REQUEST", "The chat has no such message.");
+  if (named.some((task) => findTaskChat(tx, tx.task(task))?.key !== chat.key))
+    return refuseCommand("TRIAD_BAD_REQUEST", "The chat has no such message.");
   if (shownAgain !== undefined) {
     const { task, ...notice } = shownAgain;
-    const { replies: _replies, notice: _notice, ...rest } = chatMessageOf(tx, task);
+    const { replies: _replies, notice: _notice, ...rest } = readChatMessage(tx, task);
     tx.put(keys.chatMessage(task), { ...rest, ...notice });
   }
   if (reply !== undefined) {
     const { task, ...said } = reply;
-    const { replies: earlier = [], ...rest } = chatMessageOf(tx, task);
+    const { replies: earlier = [], ...rest } = readChatMessage(tx, task);
     const at = earlier.findIndex(({ message }) => message === said.message);
     const replies = at < 0 ? [...earlier, said] : earlier.with(at, said);
     if (utf8Length(JSON.stringify(replies)) > limits.CHAT_REPLIES_BYTES_MAX)
-      return refused(
+      return refuseCommand(
         "TRIAD_CHAT_LIMIT",
         `The typed answers to the questions of one task may have ${limits.CHAT_REPLIES_BYTES_MAX} bytes.`,
       );

@@ -7,15 +7,15 @@ import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@tri
 import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
-import { someNames } from "../records/some-names.ts";
+import { formatNames } from "../records/some-names.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { settingsOf, versionFor } from "../store/version-choice.ts";
-import { deltaBytes } from "./facts.ts";
+import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { countDeltaBytes } from "./facts.ts";
 import { appendNote } from "./notes.ts";
 import { getPinnedView, isInRounds } from "./pinned-view.ts";
-import { userFactsAt, userNamesIn } from "./user-facts.ts";
-import { personOfTask, userOf } from "./user-memory.ts";
+import { readUserFactsAt, listUserFactNames } from "./user-facts.ts";
+import { findTaskPerson, readUser } from "./user-memory.ts";
 
 type OpenTask = TaskRecord & { readonly step: OpenStep };
 
@@ -37,14 +37,14 @@ function findOverlaps(
     .filter((name) => !isMergedElsewhere(name))
     .sort();
   if (names.length === 0) return [];
-  const ofUser = userNamesIn(tx, task, delta);
-  const person = ofUser.length === 0 ? undefined : personOfTask(tx, task);
+  const ofUser = listUserFactNames(tx, task, delta);
+  const person = ofUser.length === 0 ? undefined : findTaskPerson(tx, task);
   const view = getPinnedView(tx, task, member);
   const seen = view.sees < view.conversation.events ? view.facts() : undefined;
   const overlaps = names.flatMap((name): Overlap[] => {
     if (person !== undefined && ofUser.includes(name)) {
-      const base = getField(userFactsAt(tx, task, task.step.n) ?? {}, name);
-      return [{ name, base, earlier: userOf(tx, person)?.facts[name]?.value ?? null }];
+      const base = getField(readUserFactsAt(tx, task, task.step.n) ?? {}, name);
+      return [{ name, base, earlier: readUser(tx, person)?.facts[name]?.value ?? null }];
     }
     if (seen === undefined) return [];
     const newest = tx.get(keys.fact(task.conversation, name)) as Fact | undefined;
@@ -64,17 +64,18 @@ export function mergeConcurrentFacts(
   const { tx } = app;
   const overlaps = findOverlaps(tx, task, member, delta);
   if (overlaps.length === 0) return { facts: delta, conversation };
-  const { mergesFacts } = getDefaults(settingsOf(tx, versionFor(tx, task)));
+  const { mergesFacts } = getDefaults(readTeamSettings(tx, chooseVersion(tx, task)));
   // A hand-written step may hand on what a person has approved. Nothing must be added to that.
   const mayMerge = mergesFacts && isInRounds(tx, task, agent ?? "");
   const facts = { ...delta };
   const lost: string[] = [];
-  let room = limits.INLINE_BODY_BYTES_MAX - deltaBytes(delta);
+  let room = limits.INLINE_BODY_BYTES_MAX - countDeltaBytes(delta);
   for (const { name, base, earlier } of overlaps) {
     const later = getField(delta, name);
     const merged = mergeFact({ base, earlier, later });
     if (merged !== undefined && isSameJson(merged, later)) continue;
-    const growth = deltaBytes({ [name]: merged ?? later }) - deltaBytes({ [name]: later });
+    const growth =
+      countDeltaBytes({ [name]: merged ?? later }) - countDeltaBytes({ [name]: later });
     if (merged === undefined || !mayMerge || growth > room) lost.push(name);
     else {
       facts[name] = merged;
@@ -85,9 +86,9 @@ export function mergeConcurrentFacts(
   if (lost.length === 0 || !mergesFacts) return { facts, conversation };
 
   // Other users may read the conversation.
-  const ofUser = userNamesIn(tx, task, delta);
+  const ofUser = listUserFactNames(tx, task, delta);
   const names = new Set(lost.map((name) => (ofUser.includes(name) ? "a fact of the user" : name)));
-  const text = `The work on two messages has changed the same facts, and the changes could not be joined. Only the later change is kept: ${someNames([...names])}.`;
+  const text = `The work on two messages has changed the same facts, and the changes could not be joined. Only the later change is kept: ${formatNames([...names])}.`;
   return {
     facts,
     conversation: appendNote(app, conversation, { task: task.id, step: task.step.n, text }),

@@ -4,7 +4,7 @@
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { type Place, questions } from "../store/journal.ts";
+import { type JournalAddress, listStepQuestions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
@@ -28,7 +28,7 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
 }
 
 /** Saves reading all calls of a wide step, each time that it waits. */
-function isNewestCallRunning(tx: StateReader, { task, step, member }: Place): boolean {
+function isNewestCallRunning(tx: StateReader, { task, step, member }: JournalAddress): boolean {
   const { count = 0 } = tx.journal(task, step, member) ?? {};
   const { call, outcome } = tx.effect(task, step, member, count) ?? {};
   const members = call !== undefined && outcome === null ? tx.task(call)?.step?.members : undefined;
@@ -39,16 +39,16 @@ function isNewestCallRunning(tx: StateReader, { task, step, member }: Place): bo
  * The status of a task whose step is open. A question makes it `waiting`, whatever the step does
  * meanwhile.
  */
-export function openStatus(tx: StateReader, { id, step }: TaskRecord): "running" | "waiting" {
+export function getOpenStatus(tx: StateReader, { id, step }: TaskRecord): "running" | "waiting" {
   if (step === null) return "running";
   const isIdle = step.members.some(({ state, awaits }) => state === "parked" && awaits !== true);
-  return isIdle || questions(tx, id, step).length > 0 ? "waiting" : "running";
+  return isIdle || listStepQuestions(tx, id, step).length > 0 ? "waiting" : "running";
 }
 
 /**
  * The log time until which the task sleeps. Undefined if it waits for a person or is still running.
  */
-export function sleepsUntil(task: TaskRecord): number | undefined {
+export function findWakeTime(task: TaskRecord): number | undefined {
   if (task.status !== "waiting") return undefined;
   const parked = (task.step?.members ?? []).filter(
     ({ state, awaits }) => state === "parked" && awaits !== true,
@@ -59,7 +59,7 @@ export function sleepsUntil(task: TaskRecord): number | undefined {
 
 /** Whether the task has a question for a person. */
 export function isAsking(task: TaskRecord): boolean {
-  return task.status === "waiting" && sleepsUntil(task) === undefined;
+  return task.status === "waiting" && findWakeTime(task) === undefined;
 }
 
 /** Whether another task of the conversation may run now. */

@@ -15,9 +15,9 @@ import {
 } from "@triad/protocol";
 import { noteWriter } from "../accounts/owners.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { type Application, refused } from "../store/application.ts";
+import { type Application, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { fileFor, holdFiles } from "./files.ts";
+import { findTaskFile, holdFiles } from "./files.ts";
 
 export type CopiedEvent = Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "facts">;
 type FromStep = NonNullable<OpenTask["fromStep"]>;
@@ -105,7 +105,7 @@ export function checkFromStep(
   { task, fromStep }: OpenTask,
 ): CommandResult | undefined {
   const seen = fromStep && readSeenEvents(tx, task, fromStep);
-  return seen !== undefined && "code" in seen ? refused(seen.code, seen.message) : undefined;
+  return seen !== undefined && "code" in seen ? refuseCommand(seen.code, seen.message) : undefined;
 }
 
 /** The new conversation gets the files of the events, and a deletion of their authors finds it. */
@@ -122,7 +122,7 @@ export function shareOriginals(
     const named = parts.flatMap((part) =>
       part.type === "tool-result" ? filesIn(part.output.value) : filesIn(part),
     );
-    const files = named.filter(({ id }) => fileFor(app.tx, source, id) !== undefined);
+    const files = named.filter(({ id }) => findTaskFile(app.tx, source, id) !== undefined);
     holdFiles(app, { conversation, ...(user && { user }) }, files);
   }
 }

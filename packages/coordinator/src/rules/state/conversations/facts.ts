@@ -34,14 +34,14 @@ export const FACTS_TOO_LARGE: TaskError = {
  * The size of a fact: its name in UTF-8, as every dispatch contains it, and its value in canonical
  * form.
  */
-export function factBytes(name: string, value: Json): number {
+export function countFactBytes(name: string, value: Json): number {
   return utf8Length(name) + canonicalLength(value as never);
 }
 
 /** The size of all facts of a request or step. */
-export function deltaBytes(delta: FactsDelta): number {
+export function countDeltaBytes(delta: FactsDelta): number {
   let bytes = 0;
-  for (const [name, value] of Object.entries(delta)) bytes += factBytes(name, value);
+  for (const [name, value] of Object.entries(delta)) bytes += countFactBytes(name, value);
   return bytes;
 }
 
@@ -73,14 +73,14 @@ export function mergeFacts(
     const before = app.tx.get(key) as Fact | undefined;
     replaced.push([name, before ?? null]);
     if (before !== undefined) {
-      bytes -= factBytes(name, before.value);
+      bytes -= countFactBytes(name, before.value);
       names--;
     }
     if (value === null) {
       if (before !== undefined) changes.push([key, undefined]);
       continue;
     }
-    bytes += factBytes(name, value);
+    bytes += countFactBytes(name, value);
     names++;
     changes.push([
       key,
@@ -97,34 +97,34 @@ export function mergeFacts(
   const { task, step } = provenance;
   const change = { after: conversation.events, task, step, before: replaced };
   const span =
-    factChanges % SPAN_CHANGES === 0 ? { span: spanOf(app.tx, conversation, change) } : {};
+    factChanges % SPAN_CHANGES === 0 ? { span: joinChanges(app.tx, conversation, change) } : {};
   app.tx.put(keys.factChange(conversation.id, factChanges), { ...change, ...span });
   return { ...conversation, factBytes: bytes, factNames: names, factChanges };
 }
 
-export const factChange = (
+export const readFactChange = (
   tx: StateReader,
   conversation: string,
   k: number,
 ): FactChange | undefined => tx.get(keys.factChange(conversation, k)) as FactChange | undefined;
 
-const asSpan = ({ after, before, task, step }: FactChange): FactSpan => ({
+const toSpan = ({ after, before, task, step }: FactChange): FactSpan => ({
   after,
   before,
   setters: before.map(([name]) => [name, task, step]),
 });
 
 /** Joins the newest change and those before it. */
-function spanOf(
+function joinChanges(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   newest: FactChange,
 ): FactSpan {
   const earlier = Array.from(
     { length: SPAN_CHANGES - 1 },
-    (_, i) => factChange(tx, id, factChanges - i) ?? [],
+    (_, i) => readFactChange(tx, id, factChanges - i) ?? [],
   ).flat();
-  const spans = [newest, ...earlier].map(asSpan);
+  const spans = [newest, ...earlier].map(toSpan);
   const setters = new Map<string, FactSpan["setters"][number]>();
   for (const setter of spans.flatMap((span) => span.setters)) {
     const [name, task, step] = setter;
@@ -139,33 +139,33 @@ function spanOf(
  * The changes since event `seq` and before event `end`, newest first. Many come as one where they
  * can.
  */
-export function* changesSince(
+export function* readChangesSince(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   seq: number,
   end: number = Number.POSITIVE_INFINITY,
 ): Generator<FactSpan> {
   for (let k = factChanges; k > 0; ) {
-    const change = factChange(tx, id, k);
+    const change = readFactChange(tx, id, k);
     if (change === undefined || change.after < seq) return;
     const { span } = change;
     const isWhole =
       span !== undefined && span.after >= seq && (change.after < end || span.after >= end);
-    if (change.after < end) yield isWhole ? span : asSpan(change);
+    if (change.after < end) yield isWhole ? span : toSpan(change);
     k -= isWhole ? SPAN_CHANGES : 1;
   }
 }
 
 /** The conversation's facts by name, as they were when event `seq` was its last one. */
-export function factsAt(
+export function readFactsAt(
   tx: StateReader,
   conversation: ConversationRecord,
   seq: number,
 ): Readonly<Record<string, Fact>> {
-  const newest = factsOf(tx, conversation.id);
+  const newest = readFacts(tx, conversation.id);
   if (seq >= conversation.events) return newest;
   const facts = new Map(Object.entries(newest));
-  for (const { before } of changesSince(tx, conversation, seq)) {
+  for (const { before } of readChangesSince(tx, conversation, seq)) {
     for (const [name, fact] of before) {
       if (fact === null) facts.delete(name);
       else facts.set(name, fact);
@@ -175,7 +175,7 @@ export function factsAt(
 }
 
 /** The conversation's facts by name. */
-export function factsOf(tx: StateReader, conversation: string): Readonly<Record<string, Fact>> {
+export function readFacts(tx: StateReader, conversation: string): Readonly<Record<string, Fact>> {
   const prefix = keys.facts(conversation);
   const facts: Record<string, Fact> = {};
   for (const [key, record] of tx.list(prefix)) facts[key.slice(prefix.length)] = record as Fact;

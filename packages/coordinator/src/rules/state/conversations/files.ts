@@ -23,25 +23,29 @@ import {
   ownsFile,
   removeUpload,
 } from "../accounts/owners.ts";
-import { personOf } from "../accounts/person.ts";
+import { toPersonKey } from "../accounts/person.ts";
 import type { FileRecord, StoredRecord, UploadRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
-import { withCallers } from "../store/callers.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
+import { listCallChain } from "../store/callers.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { TOO_MANY_FILES } from "./answer-files.ts";
 
 const MIB = 1024 * 1024;
 
-export const fileOf = (tx: StateReader, id: string): FileRecord | undefined =>
+export const readFileRecord = (tx: StateReader, id: string): FileRecord | undefined =>
   tx.get(keys.file(id)) as FileRecord | undefined;
 
 /** The file, if the task's conversation has it, or that of a caller. */
-export function fileFor(tx: StateReader, task: TaskRecord, id: string): FileRecord | undefined {
-  return withCallers(tx, task).some(({ conversation }) => hasFile(tx, conversation, id))
-    ? fileOf(tx, id)
+export function findTaskFile(
+  tx: StateReader,
+  task: TaskRecord,
+  id: string,
+): FileRecord | undefined {
+  return listCallChain(tx, task).some(({ conversation }) => hasFile(tx, conversation, id))
+    ? readFileRecord(tx, id)
     : undefined;
 }
 
@@ -54,11 +58,11 @@ function hasFile(tx: StateReader, conversation: string, id: string): boolean {
   );
 }
 
-export const storedBytesOf = (tx: StateReader, space: string): number =>
+export const readStoredBytes = (tx: StateReader, space: string): number =>
   (tx.get(keys.stored(space)) as StoredRecord | undefined)?.storedBytes ?? 0;
 
-function count({ tx }: Application, space: string, bytes: number): void {
-  const storedBytes = storedBytesOf(tx, space) + bytes;
+function addStoredBytes({ tx }: Application, space: string, bytes: number): void {
+  const storedBytes = readStoredBytes(tx, space) + bytes;
   if (storedBytes === 0) tx.remove(keys.stored(space));
   else tx.put(keys.stored(space), { storedBytes });
 }
@@ -84,24 +88,28 @@ function checkUserQuota(
 ): CommandResult | undefined {
   if (user === undefined) return undefined;
   const bytesMax = getUserLimit(tx, spaceOf(id));
-  const fits = getPersonBytes(tx, personOf(spaceOf(id), user)) + bytes <= bytesMax;
+  const fits = getPersonBytes(tx, toPersonKey(spaceOf(id), user)) + bytes <= bytesMax;
   if (fits || ownsFile(tx, user, id)) return undefined;
-  return refused("TRIAD_FILES_FULL", `one user may have ${bytesMax / MIB} MiB of files`, {
+  return refuseCommand("TRIAD_FILES_FULL", `one user may have ${bytesMax / MIB} MiB of files`, {
     bytesMax,
   });
 }
 
-function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
+function checkSpaceQuota(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
   const bytesMax = getSpaceLimit(tx, space);
-  if (space === "" || storedBytesOf(tx, space) + bytes <= bytesMax) return undefined;
-  return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, {
-    bytesMax,
-  });
+  if (space === "" || readStoredBytes(tx, space) + bytes <= bytesMax) return undefined;
+  return refuseCommand(
+    "TRIAD_FILES_FULL",
+    `space ${space} may have ${bytesMax / MIB} MiB of files`,
+    {
+      bytesMax,
+    },
+  );
 }
 
 export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
   if (app.tx.get(keys.upload(object)) !== undefined) return { outcome: "duplicate" };
-  const full = quotaRefusal(app.tx, space, 1);
+  const full = checkSpaceQuota(app.tx, space, 1);
   if (full !== undefined) return full;
   // The writer gives up after half of this time.
   const until = app.at + 2 * limits.UPLOAD_MS;
@@ -128,20 +136,20 @@ export function addFile(
   { object, file, made, replaces, user }: AddFile,
 ): CommandResult {
   const { tx } = app;
-  const known = fileOf(tx, file.id);
+  const known = readFileRecord(tx, file.id);
   if (tx.get(keys.upload(object)) === undefined)
     return known === undefined
-      ? refused("TRIAD_FILE_UNAVAILABLE", "the upload took too long")
+      ? refuseCommand("TRIAD_FILE_UNAVAILABLE", "the upload took too long")
       : { outcome: "duplicate" };
   const maker = made === undefined ? undefined : tx.task(made.task);
   const refusal =
-    (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
+    (known === undefined ? checkSpaceQuota(tx, spaceOf(file.id), file.bytes) : undefined) ??
     checkUserQuota(tx, user ?? maker?.user, file) ??
-    (made && makerRefusal(tx, maker, file, made.attach));
+    (made && checkCreatingTask(tx, maker, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
   const isKept = known !== undefined && known.object !== replaces;
-  if (known === undefined) count(app, spaceOf(file.id), file.bytes);
+  if (known === undefined) addStoredBytes(app, spaceOf(file.id), file.bytes);
   else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
   const { isShared: wasShared, ...record }: FileRecord = isKept
     ? known
@@ -154,32 +162,32 @@ export function addFile(
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
   if (user !== undefined) noteUploader(app, user, file, until);
   // A called agent makes its files for its callers too.
-  for (const task of maker === undefined ? [] : withCallers(tx, maker)) {
+  for (const task of maker === undefined ? [] : listCallChain(tx, maker)) {
     holdFiles(app, task, [file]);
     if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
-      app.putTask({ ...task, outputFiles: [...othersOf(task, file), file] });
+      app.putTask({ ...task, outputFiles: [...listOtherFiles(task, file), file] });
   }
   return ok;
 }
 
 /** A file replaces an earlier one with its name. */
-const othersOf = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
+const listOtherFiles = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
   outputFiles.filter(({ name }) => name !== file.name);
 
-function makerRefusal(
+function checkCreatingTask(
   tx: StateReader,
   task: TaskRecord | undefined,
   file: FileView,
   attach: boolean,
 ): CommandResult | undefined {
   if (task === undefined || task.phase === "ended")
-    return refused("TRIAD_CANCELLED", "the task has ended");
+    return refuseCommand("TRIAD_CANCELLED", "the task has ended");
   if (
     !attach ||
-    withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)
+    listCallChain(tx, task).every((one) => listOtherFiles(one, file).length < limits.FILES_MAX)
   )
     return undefined;
-  return refused(TOO_MANY_FILES.code, TOO_MANY_FILES.message);
+  return refuseCommand(TOO_MANY_FILES.code, TOO_MANY_FILES.message);
 }
 
 export function dropObjects(app: Application, { objects, abandoned }: DropObjects): CommandResult {
@@ -194,16 +202,16 @@ export function dropObjects(app: Application, { objects, abandoned }: DropObject
  * Returns why a request can't have its files. A file of another space does not exist for it. Nor
  * does another person's, with `byUser`.
  */
-export function filesRefusal(
+export function checkRequestFiles(
   tx: StateReader,
   { task, files = [], user = "", byUser }: OpenTask,
 ): CommandResult | undefined {
   const isForeign = (id: string): boolean =>
     spaceOf(id) !== spaceOf(task) || (byUser !== undefined && !ownsFile(tx, user, id));
-  const missing = files.find(({ id }) => isForeign(id) || fileOf(tx, id) === undefined);
+  const missing = files.find(({ id }) => isForeign(id) || readFileRecord(tx, id) === undefined);
   return (
     missing &&
-    refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, {
+    refuseCommand("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, {
       file: missing.id,
     })
   );
@@ -217,7 +225,7 @@ export function takeFiles(
   command: OpenTask,
 ): { readonly files?: readonly FileView[] } {
   const found = (command.files ?? []).flatMap(({ id, name }) => {
-    const file = fileOf(app.tx, id);
+    const file = readFileRecord(app.tx, id);
     return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
   });
   holdFiles(app, command, found);
@@ -232,7 +240,7 @@ export function holdFiles(
   const { tx } = app;
   for (const view of files) {
     const { id, name } = view;
-    const { until, ...file } = fileOf(tx, id) as FileRecord;
+    const { until, ...file } = readFileRecord(tx, id) as FileRecord;
     const isNew = tx.get(keys.heldFile(conversation, id)) === undefined;
     unlistExpiry(app, "file", id, until);
     if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at, name });
@@ -256,7 +264,7 @@ export function releaseFiles(
   for (const key of held) {
     app.tx.remove(key);
     const id = key.slice(prefix.length);
-    const file = fileOf(app.tx, id);
+    const file = readFileRecord(app.tx, id);
     if (file === undefined) continue;
     const { until, ...rest } = file;
     const goesNow = isForgotten && file.uses === 1;
@@ -271,7 +279,7 @@ export function forgetUploads(app: Application, { user, files }: ForgetUploads):
   for (const id of files) {
     if (!hasUploaded(app.tx, user, id)) continue;
     removeUpload(app, user, id);
-    const file = fileOf(app.tx, id);
+    const file = readFileRecord(app.tx, id);
     if (file === undefined || file.isShared === true) continue;
     unlistExpiry(app, "file", id, file.until);
     expireFile(app, id);
@@ -281,7 +289,7 @@ export function forgetUploads(app: Application, { user, files }: ForgetUploads):
 
 /** No task has taken the latest upload of the file. */
 export function expireFile(app: Application, id: string): void {
-  const file = fileOf(app.tx, id);
+  const file = readFileRecord(app.tx, id);
   if (file === undefined) return;
   const { until: _, ...rest } = file;
   keepIfUsed(app, id, rest);
@@ -294,5 +302,5 @@ function keepIfUsed(app: Application, id: string, file: FileRecord): void {
   }
   app.tx.remove(keys.file(id));
   app.tx.put(keys.garbage(file.object), { at: app.at, file: id });
-  count(app, spaceOf(id), -file.bytes);
+  addStoredBytes(app, spaceOf(id), -file.bytes);
 }

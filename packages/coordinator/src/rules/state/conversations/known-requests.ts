@@ -6,17 +6,21 @@ import type { RequestedTask } from "../records/request-records.ts";
 import type { Application } from "../store/application.ts";
 
 /** Adds the task to the request, as its newest one. */
-export function note(app: Application, digest: string, one: RequestedTask): void {
+export function addRequestTask(app: Application, digest: string, one: RequestedTask): void {
   const task = app.tx.task(one.task);
   const isKnown = task?.requests?.includes(digest) === true;
   const { requests = [] } = task ?? {};
   if (task === undefined || (!isKnown && requests.length >= limits.REQUESTS_KEPT)) return;
   const others = (app.tx.request(digest)?.tasks ?? []).filter((other) => other.task !== one.task);
-  put(app, digest, [...others, one].slice(-limits.REQUESTS_KEPT));
+  putRequestTasks(app, digest, [...others, one].slice(-limits.REQUESTS_KEPT));
   if (!isKnown) app.putTask({ ...task, requests: [...requests, digest] });
 }
 
-export function put({ tx }: Application, digest: string, tasks: readonly RequestedTask[]): void {
+export function putRequestTasks(
+  { tx }: Application,
+  digest: string,
+  tasks: readonly RequestedTask[],
+): void {
   if (tasks.length === 0) tx.remove(keys.request(digest));
   else tx.put(keys.request(digest), { tasks });
 }
@@ -26,7 +30,7 @@ export function forgetRequests(app: Application, { id, requests = [] }: TaskReco
   for (const digest of requests) {
     const tasks = app.tx.request(digest)?.tasks;
     if (tasks !== undefined)
-      put(
+      putRequestTasks(
         app,
         digest,
         tasks.filter(({ task }) => task !== id),

@@ -4,7 +4,7 @@
  */
 import { type ConversationMessage, fileNameOf, limits } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
-import { chatMessageOf } from "./chat-store.ts";
+import { readChatMessage } from "./chat-store.ts";
 
 interface SentPart {
   readonly type: string;
@@ -36,6 +36,6 @@ export function readLinkedFiles(
   tx: StateReader,
   { id, chat }: { readonly id: string; readonly chat?: string },
 ): { readonly messages?: string } {
-  const form = chat === undefined ? undefined : chatMessageOf(tx, id).form;
+  const form = chat === undefined ? undefined : readChatMessage(tx, id).form;
   return form?.includes("://") ? encodeLinkedFiles(JSON.parse(form).parts) : {};
 }

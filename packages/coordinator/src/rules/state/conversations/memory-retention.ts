@@ -13,41 +13,45 @@ import { keys } from "../records/keys.ts";
 import type { EarlierRetentions } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { settingsOf } from "../store/version-choice.ts";
+import { readTeamSettings } from "../store/version-choice.ts";
 
 /** The retention of R1. Undefined if that version has no memory. */
-export function provenRetention(tx: StateReader): number | undefined {
+export function readProvenRetention(tx: StateReader): number | undefined {
   const { share = 1, before } = tx.rollout() ?? {};
-  return settingsOf(tx, share < 1 ? before : undefined).userRetentionMs;
+  return readTeamSettings(tx, share < 1 ? before : undefined).userRetentionMs;
 }
 
-function earlierOnes({ tx, at }: Application): EarlierRetentions["earlier"] {
+function listEarlierRetentions({ tx, at }: Application): EarlierRetentions["earlier"] {
   return ((tx.get(keys.earlierRetentions) as EarlierRetentions | undefined)?.earlier ?? []).filter(
     ({ until }) => until > at,
   );
 }
 
 /** No version may keep memory for a shorter time than this now. */
-export function retentionAtLeast(app: Application): number {
-  return Math.max(provenRetention(app.tx) ?? 0, ...earlierOnes(app).map(({ keepMs }) => keepMs));
+export function computeMinimumRetention(app: Application): number {
+  return Math.max(
+    readProvenRetention(app.tx) ?? 0,
+    ...listEarlierRetentions(app).map(({ keepMs }) => keepMs),
+  );
 }
 
 /** Follows R2. Call it before the versions or their shares change. */
 export function holdRetention(app: Application): void {
-  const keepMs = provenRetention(app.tx);
+  const keepMs = readProvenRetention(app.tx);
   if (keepMs === undefined) return;
-  const longer = earlierOnes(app).filter((one) => one.keepMs > keepMs);
+  const longer = listEarlierRetentions(app).filter((one) => one.keepMs > keepMs);
   app.tx.put(keys.earlierRetentions, {
     earlier: [...longer, { keepMs, until: app.at + limits.EARLIER_RETENTION_MS }],
   });
 }
 
 /** The warning for a new version whose retention does not apply at once. */
-export function retentionWarning(
+export function describeDelayedRetention(
   app: Application,
   { userRetentionMs }: TeamManifest,
 ): string | undefined {
-  if (userRetentionMs === undefined || userRetentionMs >= retentionAtLeast(app)) return undefined;
+  if (userRetentionMs === undefined || userRetentionMs >= computeMinimumRetention(app))
+    return undefined;
   const days = limits.EARLIER_RETENTION_MS / (24 * 3_600_000);
   return `the retention of memory is shorter than before. It applies ${days} days after the earlier version has lost its last share, and then removes older memory for good`;
 }

@@ -21,7 +21,7 @@ interface Note {
   readonly facts?: FactsDelta;
 }
 
-export const cut = (text: string, lengthMax: number): string =>
+export const truncateText = (text: string, lengthMax: number): string =>
   text.length <= lengthMax ? text : `${text.slice(0, lengthMax).toWellFormed()}…`;
 
 export const formatList = (heading: string, lines: readonly string[]): string =>

@@ -10,10 +10,10 @@
 import { effectKind, type Facts } from "@triad/protocol";
 import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { isInCheck } from "../store/check-state.ts";
-import { journalOf, type Place, putJournal } from "../store/journal.ts";
+import { isInGuardrailStep } from "../store/check-state.ts";
+import { readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { changesSince, factsAt } from "./facts.ts";
+import { readChangesSince, readFactsAt } from "./facts.ts";
 
 export interface PinnedView {
   readonly conversation: ConversationRecord;
@@ -47,19 +47,19 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
   const sees = journal?.redone ?? first;
   const answered = (task.answered ?? []).flatMap((seq) => (seq > sees ? [seq, seq + 1] : []));
   const facts = (): Facts => {
-    if (sees === first) return factsAt(tx, conversation, first);
-    const setters = [...changesSince(tx, conversation, first, sees)].flatMap(
+    if (sees === first) return readFactsAt(tx, conversation, first);
+    const setters = [...readChangesSince(tx, conversation, first, sees)].flatMap(
       (change) => change.setters,
     );
     const isOwn = new Set(
       setters.flatMap(([name, by, step]) => (by === task.id && step < n ? [name] : [])),
     );
-    const then = Object.entries(factsAt(tx, conversation, first)).filter(
+    const then = Object.entries(readFactsAt(tx, conversation, first)).filter(
       ([name]) => !isOwn.has(name),
     );
     return Object.fromEntries([
       ...then,
-      ...Object.entries(factsAt(tx, conversation, sees)).filter(([name]) => isOwn.has(name)),
+      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => isOwn.has(name)),
     ]);
   };
   return {
@@ -77,7 +77,7 @@ export const isInRounds = (tx: StateReader, { strategy }: TaskRecord, agent: str
 
 function findLastModelCall(
   tx: StateReader,
-  { task, step, member }: Place,
+  { task, step, member }: JournalAddress,
 ): EffectRecord | undefined {
   return tx
     .effects(task, step, member)
@@ -97,11 +97,11 @@ export function pinStart(
   const newest = app.tx.conversation(task.conversation)?.events ?? 0;
   if (start === 0 || agent === null || task.step === null || task.undoing !== undefined)
     return sees ?? newest;
-  if (isInCheck(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
+  if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
   const place = { task: task.id, step: task.step.n, member };
   const call = findLastModelCall(app.tx, place);
   if (call?.outcome?.kind === "returned" && call.again !== true) return sees ?? newest;
-  const { redone: _, ...journal } = journalOf(app.tx, place);
+  const { redone: _, ...journal } = readJournal(app.tx, place);
   if (journal.sees !== undefined) putJournal(app, place, { ...journal, sees: newest });
   return newest;
 }

@@ -5,15 +5,15 @@
  */
 
 import { keys } from "../records/keys.ts";
-import type { Budget } from "../records/long-task-records.ts";
+import type { WorkBudget } from "../records/long-task-records.ts";
 import type { HolderRecord, KnownRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** Whose facts they are: those of a person, or those that a conversation has set. */
-export type Source = { readonly person: string } | { readonly conversation: string };
+export type FactSource = { readonly person: string } | { readonly conversation: string };
 
-const nameOf = (source: Source): string =>
+const toSourceKey = (source: FactSource): string =>
   "person" in source ? `user/${source.person}` : `conversation/${source.conversation}`;
 
 /** Lists the task as a holder of what this note has, or ends that. */
@@ -29,30 +29,30 @@ export function listHolder(
     for (const source of fact.conversation === ""
       ? [{ person }]
       : [{ person }, { conversation: fact.conversation }]) {
-      if (holds) tx.put(keys.holder(nameOf(source), task), { task, person });
-      else tx.remove(keys.holder(nameOf(source), task));
+      if (holds) tx.put(keys.holder(toSourceKey(source), task), { task, person });
+      else tx.remove(keys.holder(toSourceKey(source), task));
     }
   }
 }
 
-export const hasHolders = (tx: StateReader, source: Source): boolean =>
-  tx.first(keys.holders(nameOf(source)), 1).size > 0;
+export const hasHolders = (tx: StateReader, source: FactSource): boolean =>
+  tx.first(keys.holders(toSourceKey(source)), 1).size > 0;
 
 /** The task is removed. */
 export function unlistHolder({ tx }: Application, task: string, person: string): void {
-  tx.remove(keys.holder(nameOf({ person }), task));
+  tx.remove(keys.holder(toSourceKey({ person }), task));
 }
 
 /**
  * Goes through the notes of the holders until the budget ends. Returns whether it has reached the
  * last one.
  */
-export function forgetReplaced(app: Application, source: Source, budget: Budget): boolean {
+export function forgetReplaced(app: Application, source: FactSource, budget: WorkBudget): boolean {
   const { tx } = app;
   if (budget.records <= 0) return false;
   // Read at once, because each search would pass the removed ones again. The budget ends before a
   // full list does.
-  for (const [key, record] of tx.first(keys.holders(nameOf(source)), budget.records)) {
+  for (const [key, record] of tx.first(keys.holders(toSourceKey(source)), budget.records)) {
     const holder = record as HolderRecord;
     // A task that is being removed has no record, and will lose its notes.
     const count = tx.task(holder.task)?.known?.count ?? 0;
@@ -68,7 +68,7 @@ export function forgetReplaced(app: Application, source: Source, budget: Budget)
 
 function forgetInNote(
   { tx }: Application,
-  source: Source,
+  source: FactSource,
   { task }: HolderRecord,
   k: number,
 ): void {
@@ -78,7 +78,7 @@ function forgetInNote(
     const isGone =
       fact !== null && ("person" in source || fact.conversation === source.conversation);
     if (isGone && "person" in source && fact.conversation !== "")
-      tx.remove(keys.holder(nameOf({ conversation: fact.conversation }), task));
+      tx.remove(keys.holder(toSourceKey({ conversation: fact.conversation }), task));
     return [name, isGone ? null : fact, isRemoved] as const;
   });
   tx.put(keys.known(task, k), { ...note, before });

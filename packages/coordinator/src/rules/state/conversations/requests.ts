@@ -5,9 +5,9 @@
  * task each.
  */
 import type { CommandResult, NoteRequest, OpenTask, RequestSender } from "@triad/protocol";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { openOrAnswer } from "./chat-answers.ts";
-import { note, put } from "./known-requests.ts";
+import { addRequestTask, putRequestTasks } from "./known-requests.ts";
 
 const LEFT_ANSWER_MS = 10 * 60_000;
 
@@ -25,17 +25,22 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
   const earlier = found === undefined ? undefined : app.tx.task(found.task);
   if (found !== undefined && earlier !== undefined) {
     const { isLeft: _left, ...taken } = found;
-    put(app, sender.digest, tasks.with(tasks.indexOf(found), { ...taken, insteadOf: id }));
+    putRequestTasks(
+      app,
+      sender.digest,
+      tasks.with(tasks.indexOf(found), { ...taken, insteadOf: id }),
+    );
     return { ...ok, task: earlier.id, conversation: earlier.conversation, status: earlier.status };
   }
   if (!isNext(app, command, sender))
-    return refused(
+    return refuseCommand(
       "TRIAD_TASK_CONFLICT",
       `task ${sender.follows} is not the newest of its conversation`,
     );
   const result = openOrAnswer(app, command);
   if (result.outcome === "ok" && result.task !== undefined)
-    for (const digest of [sender.digest, sender.chat]) note(app, digest, { task: result.task });
+    for (const digest of [sender.digest, sender.chat])
+      addRequestTask(app, digest, { task: result.task });
   return result;
 }
 
@@ -59,8 +64,9 @@ export function noteRequest(
   app: Application,
   { digest, task, isLeft, shown }: NoteRequest,
 ): CommandResult {
-  if (app.tx.task(task) === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${task}`);
-  note(app, digest, {
+  if (app.tx.task(task) === undefined)
+    return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${task}`);
+  addRequestTask(app, digest, {
     task,
     ...(isLeft ? { isLeft } : {}),
     ...(shown === undefined ? {} : { shown }),

@@ -23,7 +23,10 @@ export function noteShown(app: Application, { task: id, step, text }: NoteShown)
  * For the event that ends the task. If the step was committed meanwhile, the conversation has its
  * whole text.
  */
-export function stoppedAnswer({ shown, steps }: TaskRecord): Pick<TranscriptEvent, "messages"> {
+export function buildStoppedAnswer({
+  shown,
+  steps,
+}: TaskRecord): Pick<TranscriptEvent, "messages"> {
   if (shown === undefined || shown.step <= steps) return {};
   const message: ConversationMessage = {
     role: "assistant",

@@ -18,29 +18,29 @@ import {
   type TaskError,
 } from "@triad/protocol";
 import { hasWritten, noteWriter } from "../accounts/owners.ts";
-import { personOf } from "../accounts/person.ts";
+import { toPersonKey } from "../accounts/person.ts";
 import { keys } from "../records/keys.ts";
-import type { Budget, NotesWalk } from "../records/long-task-records.ts";
+import type { WorkBudget, NotesWalk } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { KnownRecord, UserFact } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
-import { withCallers } from "../store/callers.ts";
+import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { versionFor, versionOfWorker } from "../store/version-choice.ts";
+import { chooseVersion, findVersionByWorkerId } from "../store/version-choice.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
-import { provenRetention } from "./memory-retention.ts";
+import { readProvenRetention } from "./memory-retention.ts";
 import { listHolder } from "./replaced-facts.ts";
 import {
   changeUserFacts,
   type FactChanges,
   fitsUser,
-  personOfTask,
-  retentionIn,
+  findTaskPerson,
+  readMemoryRetention,
   USER_FACTS_TOO_LARGE,
-  userOf,
+  readUser,
 } from "./user-memory.ts";
 
-function note(
+function addNote(
   { tx }: Application,
   task: TaskRecord,
   record: KnownRecord,
@@ -52,7 +52,7 @@ function note(
 }
 
 /** Newest first. */
-function* notesOf(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRecord> {
+function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRecord> {
   for (let k = known?.count ?? 0; k > 0; k--) yield tx.get(keys.known(id, k)) as KnownRecord;
 }
 
@@ -70,23 +70,23 @@ export function pinUserFacts(app: Application, task: TaskRecord, worker: string)
     task.step?.members.every(({ start }) => start === 0) !== true
   )
     return task;
-  const person = personOfTask(app.tx, task, versionOfWorker(app.tx, worker));
+  const person = findTaskPerson(app.tx, task, findVersionByWorkerId(app.tx, worker));
   const { facts = {}, version = 0 } =
-    (person === undefined ? undefined : userOf(app.tx, person)) ?? {};
+    (person === undefined ? undefined : readUser(app.tx, person)) ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
-  return note(app, task, { step: task.step.n, seen }, version);
+  return addNote(app, task, { step: task.step.n, seen }, version);
 }
 
 /** What a step sees. Undefined if the task has no user, or its version has no memory. */
-export function userFactsAt(
+export function readUserFactsAt(
   tx: StateReader,
   task: TaskRecord,
   step: number,
 ): FactsDelta | undefined {
-  for (const record of notesOf(tx, task))
+  for (const record of readNotes(tx, task))
     if ("seen" in record && record.step <= step) return record.seen;
-  return personOfTask(tx, task) === undefined ? undefined : {};
+  return findTaskPerson(tx, task) === undefined ? undefined : {};
 }
 
 export const USER_MISSING: TaskError = {
@@ -98,7 +98,7 @@ export const USER_MISSING: TaskError = {
  * The names among these that belong to a user. Without a task, those that do so in each version
  * that gets tasks.
  */
-export function userNamesIn(
+export function listUserFactNames(
   tx: StateReader,
   task: TaskRecord | undefined,
   delta: FactsDelta,
@@ -107,8 +107,8 @@ export function userNamesIn(
   if (names.length === 0) return [];
   const retentions =
     task === undefined
-      ? [retentionIn(tx, undefined), provenRetention(tx)]
-      : [retentionIn(tx, versionFor(tx, task))];
+      ? [readMemoryRetention(tx, undefined), readProvenRetention(tx)]
+      : [readMemoryRetention(tx, chooseVersion(tx, task))];
   return retentions.includes(undefined) ? [] : names;
 }
 
@@ -123,7 +123,7 @@ export function noteAnswerer(
   { by, isUser }: EffectResolved,
 ): void {
   if (by === undefined || kindOf(effect) !== "question") return;
-  const { id, conversation, user = by } = withCallers(app.tx, asker).at(-1) ?? asker;
+  const { id, conversation, user = by } = listCallChain(app.tx, asker).at(-1) ?? asker;
   if ((isUser ?? effect.answer?.inChat) === undefined && !hasWritten(app.tx, conversation, by))
     return;
   noteWriter(app, conversation, by);
@@ -133,11 +133,15 @@ export function noteAnswerer(
 }
 
 export const hasOthersAnswer = (tx: StateReader, task: TaskRecord): boolean =>
-  withCallers(tx, task).at(-1)?.hasOthersAnswer === true;
+  listCallChain(tx, task).at(-1)?.hasOthersAnswer === true;
 
 /** The facts that the task may set (U4). */
-export function allowedFacts(tx: StateReader, task: TaskRecord, delta: FactsDelta): FactsDelta {
-  const names = userNamesIn(tx, task, delta);
+export function selectAllowedFacts(
+  tx: StateReader,
+  task: TaskRecord,
+  delta: FactsDelta,
+): FactsDelta {
+  const names = listUserFactNames(tx, task, delta);
   if (names.length === 0 || !hasOthersAnswer(tx, task)) return delta;
   return Object.fromEntries(Object.entries(delta).filter(([name]) => !names.includes(name)));
 }
@@ -162,21 +166,21 @@ export function setFacts(
   origin: FactProvenance,
 ): FactsSet {
   const { tx } = app;
-  const delta = allowedFacts(tx, task, wanted);
-  const names = userNamesIn(tx, task, delta);
+  const delta = selectAllowedFacts(tx, task, wanted);
+  const names = listUserFactNames(tx, task, delta);
   if (names.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);
     return conversation === undefined
       ? { error: FACTS_TOO_LARGE }
       : { task, conversation, facts: delta };
   }
-  const person = personOfTask(tx, task);
+  const person = findTaskPerson(tx, task);
   if (person === undefined) return { error: USER_MISSING };
   const from = {
     at: app.at,
     by: origin.agent,
     task: task.id,
-    conversation: withCallers(tx, task).at(-1)?.conversation ?? "",
+    conversation: listCallChain(tx, task).at(-1)?.conversation ?? "",
   };
   const changes: FactChanges = names.map((name) => [
     name,
@@ -191,14 +195,14 @@ export function setFacts(
   const facts = Object.fromEntries(Object.entries(delta).filter(([name]) => isOwn(name)));
   const conversation = mergeFacts(app, before, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
-  const earlier = userOf(tx, person)?.facts ?? {};
+  const earlier = readUser(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
   const replaced: KnownRecord = {
     step: origin.step,
     before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
   };
   listHolder(app, task.id, person, replaced, true);
-  return { task: note(app, task, replaced), conversation, facts };
+  return { task: addNote(app, task, replaced), conversation, facts };
 }
 
 /**
@@ -209,7 +213,7 @@ export function walkNotes(
   tx: StateReader,
   task: TaskRecord,
   isUndone: (step: number, name: string) => boolean,
-  budget: Budget,
+  budget: WorkBudget,
   sofar: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
 ): NotesWalk {
   const earlier = new Map(sofar.earlier.map((one) => [one[0], one]));
@@ -230,8 +234,8 @@ export function walkNotes(
 export function undoUserFacts(app: Application, task: TaskRecord, { earlier }: NotesWalk): void {
   if (task.user === undefined) return;
   // The notes tell what was set. The version that undoes it may have no memory.
-  const person = personOf(spaceOf(task.id), task.user);
-  const now = userOf(app.tx, person)?.facts ?? {};
+  const person = toPersonKey(spaceOf(task.id), task.user);
+  const now = readUser(app.tx, person)?.facts ?? {};
   const changes = earlier.flatMap(([name, k, isRemoved]): [string, UserFact | null][] => {
     const isOwn = now[name] === undefined ? isRemoved : now[name].task === task.id;
     const record = isOwn ? (app.tx.get(keys.known(task.id, k)) as KnownRecord) : undefined;

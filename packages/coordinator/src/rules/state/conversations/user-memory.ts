@@ -11,17 +11,17 @@ import {
   spaceOf,
   utf8Length,
 } from "@triad/protocol";
-import { personOf } from "../accounts/person.ts";
-import { heardInput } from "../records/input-records.ts";
+import { toPersonKey } from "../accounts/person.ts";
+import { getAgentInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { TraceRecord, UserFact, UserRecord } from "../records/user-records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { settingsOf, versionFor } from "../store/version-choice.ts";
-import { factBytes } from "./facts.ts";
-import { provenRetention, retentionAtLeast } from "./memory-retention.ts";
+import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { countFactBytes } from "./facts.ts";
+import { readProvenRetention, computeMinimumRetention } from "./memory-retention.ts";
 import { hasHolders } from "./replaced-facts.ts";
 
 export const USER_FACTS_TOO_LARGE: {
@@ -43,31 +43,41 @@ const NOBODY: UserRecord = {
 };
 
 /** Undefined if the version has no memory. */
-export const retentionIn = (tx: StateReader, version: string | undefined): number | undefined =>
-  settingsOf(tx, version).userRetentionMs;
+export const readMemoryRetention = (
+  tx: StateReader,
+  version: string | undefined,
+): number | undefined => readTeamSettings(tx, version).userRetentionMs;
 
 /** Undefined if the task has no user, or the version that runs it has no memory. */
-export function personOfTask(
+export function findTaskPerson(
   tx: StateReader,
   task: TaskRecord,
   version?: string,
 ): string | undefined {
-  if (task.user === undefined || retentionIn(tx, version ?? versionFor(tx, task)) === undefined)
+  if (
+    task.user === undefined ||
+    readMemoryRetention(tx, version ?? chooseVersion(tx, task)) === undefined
+  )
     return undefined;
-  return personOf(spaceOf(task.id), task.user);
+  return toPersonKey(spaceOf(task.id), task.user);
 }
 
-export const userOf = (tx: StateReader, person: string): UserRecord | undefined =>
+export const readUser = (tx: StateReader, person: string): UserRecord | undefined =>
   tx.get(keys.user(person)) as UserRecord | undefined;
-const exchangeOf = (tx: StateReader, person: string, n: number): Exchange | undefined =>
+const readExchange = (tx: StateReader, person: string, n: number): Exchange | undefined =>
   tx.get(keys.exchange(person, n)) as Exchange | undefined;
-const bytesOf = ({ input, output }: Exchange): number => utf8Length(input) + utf8Length(output);
+const countExchangeBytes = ({ input, output }: Exchange): number =>
+  utf8Length(input) + utf8Length(output);
 
 /** Those below the number `before`, newest first. */
-export function* exchangesOf(tx: StateReader, person: string, before: number): Generator<Exchange> {
-  const { first, next } = userOf(tx, person) ?? NOBODY;
+export function* readExchanges(
+  tx: StateReader,
+  person: string,
+  before: number,
+): Generator<Exchange> {
+  const { first, next } = readUser(tx, person) ?? NOBODY;
   for (let n = Math.min(before, next) - 1; n >= first; n--) {
-    const exchange = exchangeOf(tx, person, n);
+    const exchange = readExchange(tx, person, n);
     if (exchange !== undefined) yield exchange;
   }
 }
@@ -100,12 +110,14 @@ function putTrace(
  * Returns the user's record after a task or a person has added something. memory-retention.ts has
  * the rules.
  */
-function touched(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
-  const before = userOf(app.tx, person) ?? NOBODY;
+function touchUser(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
+  const before = readUser(app.tx, person) ?? NOBODY;
   const own =
-    task === undefined ? provenRetention(app.tx) : retentionIn(app.tx, versionFor(app.tx, task));
-  const keepMs = own ?? (before.keepMs || (retentionIn(app.tx, undefined) ?? 0));
-  return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, retentionAtLeast(app)) };
+    task === undefined
+      ? readProvenRetention(app.tx)
+      : readMemoryRetention(app.tx, chooseVersion(app.tx, task));
+  const keepMs = own ?? (before.keepMs || (readMemoryRetention(app.tx, undefined) ?? 0));
+  return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, computeMinimumRetention(app)) };
 }
 
 /**
@@ -116,12 +128,12 @@ function putUser(app: Application, person: string, given: UserRecord): void {
   let { dueAt, ...user } = given;
   let oldest: Exchange | undefined;
   for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
-    oldest = exchangeOf(app.tx, person, user.first);
+    oldest = readExchange(app.tx, person, user.first);
     const isOver =
       user.next - user.first > limits.EXCHANGES_MAX ||
       user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
     if (oldest !== undefined && !isOver && oldest.at + user.keepMs > app.at) break;
-    if (oldest !== undefined) user = withoutExchange(app, person, user, user.first);
+    if (oldest !== undefined) user = removeExchange(app, person, user, user.first);
     oldest = undefined;
   }
   unlistExpiry(app, "user", person, dueAt);
@@ -134,22 +146,17 @@ function putUser(app: Application, person: string, given: UserRecord): void {
   app.tx.put(keys.user(person), { ...user, dueAt });
 }
 
-function withoutExchange(
-  app: Application,
-  person: string,
-  user: UserRecord,
-  n: number,
-): UserRecord {
-  const exchange = exchangeOf(app.tx, person, n);
+function removeExchange(app: Application, person: string, user: UserRecord, n: number): UserRecord {
+  const exchange = readExchange(app.tx, person, n);
   if (exchange === undefined) return user;
   app.tx.remove(keys.exchange(person, n));
   putTrace(app, exchange.conversation, person, n, false);
-  return { ...user, exchangeBytes: user.exchangeBytes - bytesOf(exchange) };
+  return { ...user, exchangeBytes: user.exchangeBytes - countExchangeBytes(exchange) };
 }
 
 export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
 
-function withFacts(
+function applyFactChanges(
   app: Application,
   person: string,
   user: UserRecord,
@@ -166,9 +173,9 @@ function withFacts(
 }
 
 export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
-  const after = new Map([...Object.entries(userOf(tx, person)?.facts ?? {}), ...changes]);
+  const after = new Map([...Object.entries(readUser(tx, person)?.facts ?? {}), ...changes]);
   const sizes = [...after].flatMap(([name, fact]) =>
-    fact === null ? [] : [factBytes(name, fact.value)],
+    fact === null ? [] : [countFactBytes(name, fact.value)],
   );
   return (
     sizes.length <= limits.FACT_NAMES_MAX &&
@@ -183,7 +190,7 @@ export function changeUserFacts(
   changes: FactChanges,
   task?: TaskRecord,
 ): void {
-  putUser(app, person, withFacts(app, person, touched(app, person, task), changes));
+  putUser(app, person, applyFactChanges(app, person, touchUser(app, person, task), changes));
 }
 
 /**
@@ -200,24 +207,24 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
     return;
   const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
   for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
-    remember(app, asked, agent, output);
+    addExchange(app, asked, agent, output);
 }
 
 /** Each message goes to its own user. */
-function remember(app: Application, task: TaskRecord, agent: string, output: string): void {
-  const person = personOfTask(app.tx, task);
+function addExchange(app: Application, task: TaskRecord, agent: string, output: string): void {
+  const person = findTaskPerson(app.tx, task);
   if (person === undefined) return;
   const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
-  const user = touched(app, person, task);
+  const user = touchUser(app, person, task);
   const { id, conversation } = task;
-  const texts = { input: cut(heardInput(app.tx.input(id))), output: cut(output) };
+  const texts = { input: cut(getAgentInput(app.tx.input(id))), output: cut(output) };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
   putTrace(app, conversation, person, exchange.n, true);
   putUser(app, person, {
     ...user,
     next: user.next + 1,
-    exchangeBytes: user.exchangeBytes + bytesOf(exchange),
+    exchangeBytes: user.exchangeBytes + countExchangeBytes(exchange),
   });
 }
 
@@ -226,12 +233,12 @@ export function forgetItems(
   person: string,
   items: readonly TraceRecord["item"][],
 ): void {
-  let user = userOf(app.tx, person);
+  let user = readUser(app.tx, person);
   if (user === undefined) return;
   for (const item of items)
-    if (typeof item === "number") user = withoutExchange(app, person, user, item);
+    if (typeof item === "number") user = removeExchange(app, person, user, item);
   const names = items.flatMap((item) => (typeof item === "string" ? [[item, null] as const] : []));
-  putUser(app, person, names.length === 0 ? user : withFacts(app, person, user, names));
+  putUser(app, person, names.length === 0 ? user : applyFactChanges(app, person, user, names));
 }
 
 /** Forgets some of the messages that are remembered of a conversation. */
@@ -244,7 +251,7 @@ export function forgetExchanges(
     ...app.tx.first(keys.traces(conversation), limits.EXCHANGES_MAX).values(),
   ]) {
     const { person, item } = record as TraceRecord;
-    const exchange = typeof item === "number" ? exchangeOf(app.tx, person, item) : undefined;
+    const exchange = typeof item === "number" ? readExchange(app.tx, person, item) : undefined;
     if (exchange !== undefined && isUnwanted(exchange)) forgetItems(app, person, [item]);
   }
 }
@@ -272,7 +279,7 @@ export function forgetTraces(app: Application, conversation: string, most: numbe
  * An exchange goes when it is old enough. The facts go when the user has been away for that long.
  */
 export function expireUser(app: Application, person: string): void {
-  const user = userOf(app.tx, person);
+  const user = readUser(app.tx, person);
   if (user !== undefined)
     forgetItems(app, person, user.lastAt + user.keepMs > app.at ? [] : Object.keys(user.facts));
 }
@@ -281,18 +288,18 @@ export function setUserFacts(
   app: Application,
   { space, user, facts, who = "" }: SetUserFacts,
 ): CommandResult {
-  const person = personOf(space, user);
+  const person = toPersonKey(space, user);
   if (
-    (retentionIn(app.tx, undefined) ?? provenRetention(app.tx)) === undefined &&
-    userOf(app.tx, person) === undefined
+    (readMemoryRetention(app.tx, undefined) ?? readProvenRetention(app.tx)) === undefined &&
+    readUser(app.tx, person) === undefined
   )
-    return refused(
+    return refuseCommand(
       "TRIAD_BAD_REQUEST",
       "the team remembers nothing about users; give it `memory: true`",
     );
   const other = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
   if (other !== undefined)
-    return refused(
+    return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `the name of a user's fact begins with "user:", and "${other}" does not`,
     );
@@ -301,7 +308,7 @@ export function setUserFacts(
     ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
   );
   if (!fitsUser(app.tx, person, changes))
-    return refused("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
+    return refuseCommand("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
   changeUserFacts(app, person, changes);
   return ok;
 }

@@ -15,7 +15,7 @@ import { type Evidence, NO_EVIDENCE } from "../../variants/evidence.ts";
 import { harmOf } from "../../variants/stop-rule.ts";
 import { keys } from "../records/keys.ts";
 import type { Arm, OpinionsRecord, VariantsRecord } from "../records/score-records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { noteHistory } from "../store/history.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
@@ -24,7 +24,7 @@ const ARMS_KEPT = 2 * (VARIANTS_MAX + 1);
 /** More neighbours would add nothing, because together they count like 8 scores. */
 const OPINIONS_KEPT = 32;
 
-export function variantsOf(tx: StateReader, agent: string): VariantsRecord {
+export function readVariants(tx: StateReader, agent: string): VariantsRecord {
   return (
     (tx.get(keys.variants(agent)) as VariantsRecord | undefined) ?? {
       arms: [],
@@ -34,24 +34,24 @@ export function variantsOf(tx: StateReader, agent: string): VariantsRecord {
   );
 }
 
-const opinionsOf = (tx: StateReader): OpinionsRecord["opinions"] =>
+const readOpinions = (tx: StateReader): OpinionsRecord["opinions"] =>
   (tx.get(keys.opinions) as OpinionsRecord | undefined)?.opinions ?? [];
 
-export const isArmOf = (arm: Arm, { name, id }: VariantManifest): boolean =>
+export const matchesVariant = (arm: Arm, { name, id }: VariantManifest): boolean =>
   arm.name === name && arm.id === id;
 
 /** One for each declared variant, in order. Those that are new begin with the command `seq`. */
-export function armsOf(
+export function listArms(
   { arms }: VariantsRecord,
   { list }: VariantsManifest,
   seq: number,
 ): readonly Arm[] {
   return list.map(
-    (declared) => arms.find((arm) => isArmOf(arm, declared)) ?? newArm(declared, seq),
+    (declared) => arms.find((arm) => matchesVariant(arm, declared)) ?? createArm(declared, seq),
   );
 }
 
-function newArm({ name, id }: Pick<Arm, "name" | "id">, since: number): Arm {
+function createArm({ name, id }: Pick<Arm, "name" | "id">, since: number): Arm {
   return {
     name,
     id,
@@ -65,15 +65,15 @@ function newArm({ name, id }: Pick<Arm, "name" | "id">, since: number): Arm {
 }
 
 /** The record with these arms in place of their earlier states. */
-export function withArms(record: VariantsRecord, arms: readonly Arm[]): VariantsRecord {
+export function replaceArms(record: VariantsRecord, arms: readonly Arm[]): VariantsRecord {
   const others = record.arms.filter(
     (known) => !arms.some(({ name, id }) => name === known.name && id === known.id),
   );
   return { ...record, arms: [...others, ...arms].slice(-ARMS_KEPT) };
 }
 
-/** @param arms as `armsOf` returns them */
-export function beliefsOf(
+/** @param arms as `listArms` returns them */
+export function computeBeliefs(
   tx: StateReader,
   agent: string,
   { list }: VariantsManifest,
@@ -82,7 +82,7 @@ export function beliefsOf(
   const others =
     list[0]?.shared === undefined
       ? []
-      : opinionsOf(tx).flatMap(([by, beliefs]) => (by === agent ? [] : beliefs));
+      : readOpinions(tx).flatMap(([by, beliefs]) => (by === agent ? [] : beliefs));
   return arms.map(({ evidence, gain, stopped }, k) => {
     let [count, gains] = [0, 0];
     for (const [shared, scores, believed] of others) {
@@ -95,26 +95,26 @@ export function beliefsOf(
 }
 
 /** The arms after some steps of equation 4. */
-export function stepped(
+export function advanceArms(
   tx: StateReader,
   agent: string,
   declared: VariantsManifest,
   arms: readonly Arm[],
 ): readonly Arm[] {
-  const gains = advanced(beliefsOf(tx, agent, declared, arms));
+  const gains = advanced(computeBeliefs(tx, agent, declared, arms));
   return arms.map((arm, k) => ({ ...arm, gain: gains[k] ?? 0 }));
 }
 
 /**
  * The declaration that has this arm: that of the current version, or else of another one that runs.
  */
-export function declarationOf(
+export function findDeclaration(
   tx: StateReader,
   agent: string,
   arm: Arm,
 ): VariantsManifest | undefined {
   const hasArm = (declared: VariantsManifest | undefined): boolean =>
-    declared?.list.some((one) => isArmOf(arm, one)) === true;
+    declared?.list.some((one) => matchesVariant(arm, one)) === true;
   const current = tx.agent(agent)?.manifest.variants;
   if (hasArm(current)) return current;
   return tx
@@ -129,31 +129,33 @@ export function declarationOf(
  */
 export function learnVariant(app: Application, agent: string, arm: Arm, evidence: Evidence): void {
   const { tx } = app;
-  const record = withArms(variantsOf(tx, agent), [{ ...arm, evidence }]);
-  const declared = declarationOf(tx, agent, arm);
+  const record = replaceArms(readVariants(tx, agent), [{ ...arm, evidence }]);
+  const declared = findDeclaration(tx, agent, arm);
   if (declared === undefined) {
     tx.put(keys.variants(agent), record);
     return;
   }
-  const arms = stepped(tx, agent, declared, armsOf(record, declared, app.seq));
+  const arms = advanceArms(tx, agent, declared, listArms(record, declared, app.seq));
   const asWritten = arms[0]?.evidence ?? NO_EVIDENCE;
   const mayHarm = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
   const checked = arms.map((one) =>
-    mayHarm(one) ? stoppedIf(app, agent, one, harmOf(one.evidence, asWritten, declared)) : one,
+    mayHarm(one)
+      ? applyStopReason(app, agent, one, harmOf(one.evidence, asWritten, declared))
+      : one,
   );
-  tx.put(keys.variants(agent), withArms(record, checked));
+  tx.put(keys.variants(agent), replaceArms(record, checked));
   const beliefs = declared.list.flatMap(({ shared }, k) =>
     shared === undefined
       ? []
       : [[shared, arms[k]?.evidence.count ?? 0, arms[k]?.gain ?? 0] as const],
   );
   if (beliefs.length === 0) return;
-  const others = opinionsOf(tx).filter(([by]) => by !== agent);
+  const others = readOpinions(tx).filter(([by]) => by !== agent);
   tx.put(keys.opinions, { opinions: [...others.slice(1 - OPINIONS_KEPT), [agent, beliefs]] });
 }
 
 /** The prompt as written is never stopped. The caller stores the result. */
-export function stoppedIf(
+export function applyStopReason(
   app: Application,
   agent: string,
   arm: Arm,
@@ -168,19 +170,21 @@ export function stoppedIf(
 export function setVariant(app: Application, { agent, variant, runs }: SetVariant): CommandResult {
   const { tx } = app;
   if (tx.agent(agent) === undefined)
-    return refused("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`);
+    return refuseCommand("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`);
   const declared = tx.agent(agent)?.manifest.variants;
-  const record = variantsOf(tx, agent);
-  const arm = declared && armsOf(record, declared, app.seq).find(({ name }) => name === variant);
+  const record = readVariants(tx, agent);
+  const arm = declared && listArms(record, declared, app.seq).find(({ name }) => name === variant);
   if (arm === undefined)
-    return refused("TRIAD_VARIANT_NOT_FOUND", `agent "${agent}" has no variant "${variant}"`);
+    return refuseCommand("TRIAD_VARIANT_NOT_FOUND", `agent "${agent}" has no variant "${variant}"`);
   if (variant === AS_WRITTEN && !runs)
-    return refused("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
+    return refuseCommand("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
   if (runs === (arm.stopped === undefined)) return { outcome: "duplicate" };
   if (runs) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
   // With its old scores, it would be stopped again at once.
-  const changed = runs ? newArm(arm, app.seq) : stoppedIf(app, agent, arm, "a person asked for it");
-  tx.put(keys.variants(agent), withArms(record, [changed]));
+  const changed = runs
+    ? createArm(arm, app.seq)
+    : applyStopReason(app, agent, arm, "a person asked for it");
+  tx.put(keys.variants(agent), replaceArms(record, [changed]));
   return ok;
 }
 
@@ -188,7 +192,7 @@ export function setVariant(app: Application, { agent, variant, runs }: SetVarian
 export function forgetVariants({ tx }: Application, agent: string): void {
   if (tx.get(keys.variants(agent)) === undefined) return;
   tx.remove(keys.variants(agent));
-  const opinions = opinionsOf(tx);
+  const opinions = readOpinions(tx);
   if (opinions.length > 0)
     tx.put(keys.opinions, { opinions: opinions.filter(([by]) => by !== agent) });
 }

@@ -5,7 +5,7 @@
 
 import type { Requirements, TaskError } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
-import { skillIndexOf } from "../store/skill-index.ts";
+import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** Who asks for a step. Only an agent can reach an internal one, by a hand-off or a call. */
@@ -15,33 +15,33 @@ export type Asker = "user" | "agent";
  * Who asks for the task's open step, or for its first one. The request names the agent that joins
  * an ensemble's answers.
  */
-export function askerOf({ parent, step }: TaskRecord): Asker {
+export function getAsker({ parent, step }: TaskRecord): Asker {
   return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true)
     ? "agent"
     : "user";
 }
 
 /** The agents that declare all of these skills, and that the asker may reach. */
-export function ableAgents(
+export function listCapableAgents(
   tx: StateReader,
   skills: readonly string[],
   asker: Asker,
 ): readonly string[] {
-  const index = skillIndexOf(tx);
-  return (asker === "agent" ? index : index.forUsers).ableTo(skills);
+  const index = getSkillIndex(tx);
+  return (asker === "agent" ? index : index.forUsers).listAgentsWith(skills);
 }
 
 /** The number of agents that declare all of the required skills. */
-export function candidatesFor(
+export function countCandidates(
   app: { readonly tx: StateReader },
   requires: Requirements,
   asker: Asker,
 ): number {
-  return ableAgents(app.tx, neededSkills(requires), asker).length;
+  return listCapableAgents(app.tx, listRequiredSkills(requires), asker).length;
 }
 
 /** Returns why the asker can't name this agent, or undefined if it can. */
-export function unreachable(tx: StateReader, agent: string, asker: Asker): string | undefined {
+export function checkReachable(tx: StateReader, agent: string, asker: Asker): string | undefined {
   const manifest = tx.agent(agent)?.manifest;
   if (manifest === undefined || manifest.scores !== undefined)
     return `the team has no agent "${agent}"`;
@@ -57,11 +57,13 @@ export function isOnlyForInternal(
   app: { readonly tx: StateReader },
   requires: Requirements,
 ): boolean {
-  return candidatesFor(app, requires, "user") === 0 && candidatesFor(app, requires, "agent") > 0;
+  return (
+    countCandidates(app, requires, "user") === 0 && countCandidates(app, requires, "agent") > 0
+  );
 }
 
 /** The skills that an agent must have. A weight of 0 requires nothing. */
-export function neededSkills(requires: Requirements): readonly string[] {
+export function listRequiredSkills(requires: Requirements): readonly string[] {
   return Object.keys(requires).filter((skill) => (requires[skill] ?? 0) > 0);
 }
 
@@ -69,12 +71,12 @@ export function neededSkills(requires: Requirements): readonly string[] {
  * Returns why the current team can never take a step of this task with these requirements, or
  * undefined if it can.
  */
-export function unservable(
+export function checkRequirements(
   app: { readonly tx: StateReader },
   task: TaskRecord,
   requires: Requirements | null,
 ): TaskError | undefined {
-  const candidates = candidatesFor(app, requires ?? {}, askerOf(task));
+  const candidates = countCandidates(app, requires ?? {}, getAsker(task));
   if (candidates === 0) {
     const message = isOnlyForInternal(app, requires ?? {})
       ? ONLY_INTERNAL
@@ -94,11 +96,11 @@ export function unservable(
  * Returns why a task that was queued can't start with the agent in its `to`. A task that steers may
  * have got its `to` from the task before.
  */
-export function namedIsGone(tx: StateReader, task: TaskRecord): TaskError | undefined {
+export function checkNamedAgent(tx: StateReader, task: TaskRecord): TaskError | undefined {
   if (task.to === undefined) return undefined;
   const message =
     tx.agent(task.to) === undefined
       ? `agent "${task.to}" is no longer in the team`
-      : unreachable(tx, task.to, task.steers === true ? "agent" : askerOf(task));
+      : checkReachable(tx, task.to, task.steers === true ? "agent" : getAsker(task));
   return message === undefined ? undefined : { code: "TRIAD_AGENT_UNKNOWN", message };
 }

@@ -1,14 +1,14 @@
 /** Reads an agent's rows of the capability matrix. One that declares no skills has a row too. */
 import { getDefaults, type Requirements, type SkillStatistics } from "@triad/protocol";
-import { initialStatistics, skillShares } from "../../routing/statistics.ts";
+import { createStatistics, toSkillShares } from "../../routing/statistics.ts";
 import type { AgentRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { placeOf } from "../store/version-choice.ts";
+import { hashToFraction } from "../store/version-choice.ts";
 
 /** The name of that row. No request can require it, and `failover` does not count it as shared. */
 export const OWN_JOB = "*";
 /** Ratings can move it both ways. */
-const UNTRIED = initialStatistics(0.8);
+const UNTRIED = createStatistics(0.8);
 const JOB_HASHES = 65_536;
 
 export function readMatrixRows(
@@ -23,6 +23,6 @@ export const hasOwnJob = (tx: StateReader, skills: AgentRecord["skills"]): boole
 
 /** Equal for steps that need the same skills. */
 export function hashJob(requires: Requirements): number {
-  const skills = skillShares(requires).map(({ skill }) => skill);
-  return Math.floor(placeOf(skills.join(" ")) * JOB_HASHES);
+  const skills = toSkillShares(requires).map(({ skill }) => skill);
+  return Math.floor(hashToFraction(skills.join(" ")) * JOB_HASHES);
 }

@@ -17,18 +17,18 @@ import {
 } from "../../variants/evidence.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
-import { NO_TRIAL, type OutcomeRecord, type Subject } from "../records/score-records.ts";
+import { NO_TRIAL, type OutcomeRecord, type ScoreSubject } from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { rootOf, versionOfTask } from "../store/version-choice.ts";
-import { learnVariant, variantsOf } from "./arms.ts";
+import { findRootTask, findLastVersion } from "../store/version-choice.ts";
+import { learnVariant, readVariants } from "./arms.ts";
 import { hashCustomer } from "./customer-hash.ts";
 
 /** The means that a conversation keeps. A long one meets ever new versions. */
 const MEANS_KEPT = 256;
 
 /** The task's score of this name. The latest rating counts. */
-export function scoreOf({ ratings, scores }: OutcomeRecord, name: string): number | undefined {
+export function findScore({ ratings, scores }: OutcomeRecord, name: string): number | undefined {
   return name === RATING_SCORE
     ? ratings.at(-1)?.quality
     : (scores.find((one) => one.name === name)?.score ?? undefined);
@@ -37,26 +37,28 @@ export function scoreOf({ ratings, scores }: OutcomeRecord, name: string): numbe
 export const hasFailed = ({ status }: TaskRecord): boolean =>
   status === "failed" || status === "expired";
 
-const isSame = (a: Subject, b: Subject): boolean => a.every((part, i) => part === b[i]);
+const isSame = (a: ScoreSubject, b: ScoreSubject): boolean => a.every((part, i) => part === b[i]);
 
 /** Stores the outcome, and brings all that counts it up to date (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.rehearsal) return;
   const counted =
-    task.parent === undefined && task.scores === undefined ? valuesOf(app, task, outcome) : [];
+    task.parent === undefined && task.scores === undefined
+      ? listScoreValues(app, task, outcome)
+      : [];
   for (const [subject, before] of outcome.counted)
     if (!counted.some(([other]) => isSame(subject, other)))
-      change(app, task, subject, before, undefined);
+      replaceScore(app, task, subject, before, undefined);
   for (const [subject, value] of counted) {
     const before = outcome.counted.find(([other]) => isSame(subject, other))?.[1];
-    if (before !== value) change(app, task, subject, before, value);
+    if (before !== value) replaceScore(app, task, subject, before, value);
   }
   app.tx.put(keys.outcome(task.id), { ...outcome, counted });
 }
 
 /** The good work of another agent must not hide that this one's variant fails. */
 export function countReplaced(app: Application, task: TaskRecord, agent: string): void {
-  const root = rootOf(app.tx, task);
+  const root = findRootTask(app.tx, task);
   const outcome = app.tx.outcome(root.id);
   if (outcome === undefined) return;
   putOutcome(app, root, {
@@ -67,17 +69,17 @@ export function countReplaced(app: Application, task: TaskRecord, agent: string)
   });
 }
 
-function valuesOf(
+function listScoreValues(
   app: Application,
   task: TaskRecord,
   outcome: OutcomeRecord,
 ): OutcomeRecord["counted"] {
-  const values: (readonly [Subject, number])[] = [];
-  const version = versionOfTask(app.tx, task);
+  const values: (readonly [ScoreSubject, number])[] = [];
+  const version = findLastVersion(app.tx, task);
   for (const name of [RATING_SCORE, ...outcome.scores.map((one) => one.name)]) {
-    const value = scoreOf(outcome, name);
+    const value = findScore(outcome, name);
     if (value !== undefined && version !== undefined)
-      values.push([["version", version, name, sinceOfVersion(app, version)], value]);
+      values.push([["version", version, name, ensureVersionScores(app, version)], value]);
   }
   for (const { agent, variant, since, from, isReplaced } of outcome.draws) {
     // Nobody rates a task without an answer. So a variant that makes tasks fail would never be
@@ -85,7 +87,7 @@ function valuesOf(
     const isZero =
       hasFailed(task) &&
       (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
-    const value = isReplaced === true ? 0 : (scoreOf(outcome, from) ?? (isZero ? 0 : undefined));
+    const value = isReplaced === true ? 0 : (findScore(outcome, from) ?? (isZero ? 0 : undefined));
     if (value !== undefined) values.push([["agent", agent, variant, since], value]);
   }
   return values;
@@ -94,7 +96,7 @@ function valuesOf(
 /**
  * Begins the version's record if it has none. Those of versions that are no longer known go then.
  */
-function sinceOfVersion({ tx, seq }: Application, version: string): number {
+function ensureVersionScores({ tx, seq }: Application, version: string): number {
   const known = tx.versionScores(version);
   if (known !== undefined) return known.since;
   const kept = new Set(tx.rollout()?.known.map(keys.versionScores));
@@ -104,17 +106,17 @@ function sinceOfVersion({ tx, seq }: Application, version: string): number {
 }
 
 /** N1 */
-function change(
+function replaceScore(
   app: Application,
   task: TaskRecord,
-  subject: Subject,
+  subject: ScoreSubject,
   before: number | undefined,
   after: number | undefined,
 ): void {
   const { tx } = app;
   const trial = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
   const known = trial.means.find((one) => isSame(one.subject, subject));
-  const target = evidenceOf(app, subject);
+  const target = findEvidence(app, subject);
   if (target === undefined || (known === undefined && before !== undefined)) return;
   const sum = (known?.sum ?? 0) - (before ?? 0) + (after ?? 0);
   const count = (known?.count ?? 0) - Number(before !== undefined) + Number(after !== undefined);
@@ -139,7 +141,7 @@ function change(
   });
 }
 
-function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: Subject): boolean {
+function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: ScoreSubject): boolean {
   return (
     (kind === "version"
       ? name
@@ -148,13 +150,13 @@ function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: Subjec
 }
 
 /** Undefined if the subject has begun anew, or is forgotten. */
-function evidenceOf(
+function findEvidence(
   app: Application,
-  [kind, of, name, since]: Subject,
+  [kind, of, name, since]: ScoreSubject,
 ): { evidence: Evidence; put(next: Evidence): void } | undefined {
   const { tx } = app;
   if (kind === "agent") {
-    const arm = variantsOf(tx, of).arms.find((one) => one.name === name && one.since === since);
+    const arm = readVariants(tx, of).arms.find((one) => one.name === name && one.since === since);
     return arm && { evidence: arm.evidence, put: (next) => learnVariant(app, of, arm, next) };
   }
   const record = tx.versionScores(of);

@@ -1,7 +1,7 @@
 /** Tells customers apart, so that what one of them does can't decide for all. */
 import { spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
-import { placeOf } from "../store/version-choice.ts";
+import { hashToFraction } from "../store/version-choice.ts";
 
 const CUSTOMER_HASHES = 65_535;
 
@@ -11,5 +11,5 @@ const CUSTOMER_HASHES = 65_535;
  */
 export function hashCustomer({ id, user }: TaskRecord): number {
   const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;
-  return customer === undefined ? 0 : 1 + Math.floor(placeOf(customer) * CUSTOMER_HASHES);
+  return customer === undefined ? 0 : 1 + Math.floor(hashToFraction(customer) * CUSTOMER_HASHES);
 }

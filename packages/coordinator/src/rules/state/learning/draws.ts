@@ -10,7 +10,7 @@ import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import {
   type Arm,
-  type Draw,
+  type VariantDraw,
   NO_OUTCOME,
   NO_TRIAL,
   type SharePoint,
@@ -18,43 +18,46 @@ import {
 } from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { placeOf, rootOf, versionOfWorker } from "../store/version-choice.ts";
+import { hashToFraction, findRootTask, findVersionByWorkerId } from "../store/version-choice.ts";
 import {
-  armsOf,
-  beliefsOf,
-  declarationOf,
-  stepped,
-  stoppedIf,
-  variantsOf,
-  withArms,
+  listArms,
+  computeBeliefs,
+  findDeclaration,
+  advanceArms,
+  applyStopReason,
+  readVariants,
+  replaceArms,
 } from "./arms.ts";
 
 /** Points of the plot. When they are used up, every second one goes. */
 const HISTORY_MAX = 128;
 
-const isDrawOf = (draw: Draw | undefined, { name, since }: Arm): boolean =>
+const matchesArm = (draw: VariantDraw | undefined, { name, since }: Arm): boolean =>
   draw?.variant === name && draw.since === since;
 
 /** As the version of this worker declares them. */
-function declaredAt(tx: StateReader, { agent, worker }: Assignment): VariantsManifest | undefined {
-  const version = versionOfWorker(tx, worker);
+function readDeclaredVariants(
+  tx: StateReader,
+  { agent, worker }: Assignment,
+): VariantsManifest | undefined {
+  const version = findVersionByWorkerId(tx, worker);
   const isCurrent = version === undefined || version === tx.rollout()?.current;
   return (isCurrent ? tx.agent(agent) : tx.versionAgent(version, agent))?.manifest.variants;
 }
 
 /** The name of the variant with which this start runs. Undefined if the agent has none. */
-export function variantFor(
+export function chooseVariant(
   app: Application,
   task: TaskRecord,
   member: Member,
   pick: Assignment,
 ): string | undefined {
   const { tx } = app;
-  const declared = app.rehearsal ? undefined : declaredAt(tx, pick);
+  const declared = app.rehearsal ? undefined : readDeclaredVariants(tx, pick);
   if (declared === undefined) return undefined;
   const { agent } = pick;
-  const root = rootOf(tx, task);
-  const arms = armsOf(variantsOf(tx, agent), declared, app.seq);
+  const root = findRootTask(tx, task);
+  const arms = listArms(readVariants(tx, agent), declared, app.seq);
   const outcome = tx.outcome(root.id) ?? NO_OUTCOME;
   const earlier = outcome.draws.find((draw) => draw.agent === agent);
   // A replay must ask what it asked before, even if the variant was stopped meanwhile.
@@ -62,35 +65,44 @@ export function variantFor(
   if (isReplay && arms.some(({ name }) => name === earlier?.variant)) return earlier?.variant;
   const trial = tx.conversationTrial(root.conversation) ?? NO_TRIAL;
   let draw = trial.draws.find((one) => one.agent === agent);
-  if (draw === undefined || !arms.some((arm) => isDrawOf(draw, arm) && arm.stopped === undefined)) {
-    draw = drawn(app, agent, declared, arms, placeOf(`${root.conversation} ${agent} ${app.seq}`));
+  if (
+    draw === undefined ||
+    !arms.some((arm) => matchesArm(draw, arm) && arm.stopped === undefined)
+  ) {
+    draw = drawVariant(
+      app,
+      agent,
+      declared,
+      arms,
+      hashToFraction(`${root.conversation} ${agent} ${app.seq}`),
+    );
     tx.put(keys.conversationTrial(root.conversation), {
       ...trial,
-      draws: withDraw(trial.draws, draw),
+      draws: replaceDraw(trial.draws, draw),
     });
   }
   if (earlier?.variant !== draw.variant || earlier.since !== draw.since)
-    tx.put(keys.outcome(root.id), { ...outcome, draws: withDraw(outcome.draws, draw) });
+    tx.put(keys.outcome(root.id), { ...outcome, draws: replaceDraw(outcome.draws, draw) });
   return draw.variant;
 }
 
-const withDraw = (draws: readonly Draw[], draw: Draw): readonly Draw[] => [
+const replaceDraw = (draws: readonly VariantDraw[], draw: VariantDraw): readonly VariantDraw[] => [
   ...draws.filter(({ agent }) => agent !== draw.agent),
   draw,
 ];
 
 /** @param place uniform in [0, 1) */
-function drawn(
+function drawVariant(
   app: Application,
   agent: string,
   declared: VariantsManifest,
   known: readonly Arm[],
   place: number,
-): Draw {
+): VariantDraw {
   const { tx } = app;
   // The neighbours may have learned something since this agent's last score.
-  const arms = stepped(tx, agent, declared, known);
-  const shares = sharesOf(beliefsOf(tx, agent, declared, arms));
+  const arms = advanceArms(tx, agent, declared, known);
+  const shares = sharesOf(computeBeliefs(tx, agent, declared, arms));
   let below = 0;
   const k = shares.findIndex((share) => {
     below += share;
@@ -103,11 +115,14 @@ function drawn(
   const point = arms.map(
     ({ name }, i) => [name, Math.floor((shares[i] ?? 0) * 1000 + 0.5) / 1000] as const,
   );
-  tx.put(keys.variants(agent), withPoint(withArms(variantsOf(tx, agent), counted), app.at, point));
+  tx.put(
+    keys.variants(agent),
+    addSharePoint(replaceArms(readVariants(tx, agent), counted), app.at, point),
+  );
   return { agent, variant: chosen.name, since: chosen.since, from: declared.from };
 }
 
-function withPoint(record: VariantsRecord, at: number, shares: SharePoint[2]): VariantsRecord {
+function addSharePoint(record: VariantsRecord, at: number, shares: SharePoint[2]): VariantsRecord {
   const { conversations, history } = record;
   let every = 1;
   while (conversations >= every * HISTORY_MAX) every *= 2;
@@ -127,15 +142,15 @@ export function chargeVariant(
 ): void {
   const { tx } = app;
   if (variant === undefined || agent === null || app.rehearsal) return;
-  const draw = tx.outcome(rootOf(tx, task).id)?.draws.find((one) => one.agent === agent);
-  const record = variantsOf(tx, agent);
-  const before = record.arms.find((arm) => isDrawOf(draw, arm));
+  const draw = tx.outcome(findRootTask(tx, task).id)?.draws.find((one) => one.agent === agent);
+  const record = readVariants(tx, agent);
+  const before = record.arms.find((arm) => matchesArm(draw, arm));
   if (before === undefined) return;
   const arm = {
     ...before,
     costUsd: before.costUsd + usage.costUsd,
     serviceMs: before.serviceMs + serviceMs,
   };
-  const excess = excessOf(arm.costUsd, arm.conversations, declarationOf(tx, agent, arm) ?? {});
-  tx.put(keys.variants(agent), withArms(record, [stoppedIf(app, agent, arm, excess)]));
+  const excess = excessOf(arm.costUsd, arm.conversations, findDeclaration(tx, agent, arm) ?? {});
+  tx.put(keys.variants(agent), replaceArms(record, [applyStopReason(app, agent, arm, excess)]));
 }

@@ -6,12 +6,12 @@
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { manifestIn, settingsOf, versionFor } from "../store/version-choice.ts";
-import { neededSkills } from "./candidates.ts";
+import { readAgentManifest, readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { listRequiredSkills } from "./candidates.ts";
 
 /** Whether the task asks for no skills and no ensemble. */
 export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
-  return strategy.kind === "single" && neededSkills(requires ?? {}).length === 0;
+  return strategy.kind === "single" && listRequiredSkills(requires ?? {}).length === 0;
 }
 
 export interface FixedAgent {
@@ -23,24 +23,24 @@ export interface FixedAgent {
  * The agent for a message that asks for nobody. Undefined: the router chooses. Without a task, the
  * current version decides.
  */
-export function fixedAgent(
+export function findFixedAgent(
   tx: StateReader,
   conversation: ConversationRecord | undefined,
   task?: TaskRecord,
 ): FixedAgent | undefined {
-  const version = task === undefined ? undefined : versionFor(tx, task);
-  const last = conversation === undefined ? undefined : keeperOf(tx, conversation, version);
+  const version = task === undefined ? undefined : chooseVersion(tx, task);
+  const last = conversation === undefined ? undefined : findKeepingAgent(tx, conversation, version);
   if (last !== undefined) return { agent: last, rule: "keeps" };
-  const { entry } = settingsOf(tx, version);
+  const { entry } = readTeamSettings(tx, version);
   return entry === undefined ? undefined : { agent: entry, rule: "entry" };
 }
 
-function keeperOf(
+function findKeepingAgent(
   tx: StateReader,
   { id, lastAgent }: ConversationRecord,
   version: string | undefined,
 ): string | undefined {
-  const manifest = lastAgent === null ? undefined : manifestIn(tx, version, lastAgent);
+  const manifest = lastAgent === null ? undefined : readAgentManifest(tx, version, lastAgent);
   if (manifest?.handoffs === undefined) return undefined;
   // A call has a conversation of its own. Nobody has handed a user's conversation to the called
   // agent.
@@ -55,10 +55,10 @@ function beganWithCall(tx: StateReader, conversation: string): boolean {
 }
 
 /** Null: the router chooses. */
-export function firstAgent(
+export function chooseFirstAgent(
   tx: StateReader,
   task: TaskRecord,
   conversation: ConversationRecord,
 ): string | null {
-  return (isForAnybody(task) ? fixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
+  return (isForAnybody(task) ? findFixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
 }

@@ -17,7 +17,7 @@ import {
   observeQuality,
   PRIOR_WEIGHT,
   type StepMeasure,
-  skillShares,
+  toSkillShares,
 } from "../../routing/statistics.ts";
 import { CUSTOMER_MAX, DAY_MS, WINDOW } from "../../variants/evidence.ts";
 import { keys } from "../records/keys.ts";
@@ -40,7 +40,7 @@ function updateSkills(
   const agent = app.tx.agent(name);
   if (agent === undefined) return;
   const skills: Record<string, SkillStatistics> = { ...agent.skills };
-  for (const { skill, share } of skillShares(requires)) {
+  for (const { skill, share } of toSkillShares(requires)) {
     const stats = Object.hasOwn(skills, skill) ? skills[skill] : undefined;
     if (stats !== undefined) skills[skill] = update(stats, share);
   }
@@ -82,7 +82,7 @@ export function learnCommitted(
   version?: string,
   step?: readonly [task: string, n: number],
 ): void {
-  const figures = { steps: 1, ...measure, ...judged(quality) };
+  const figures = { steps: 1, ...measure, ...toQualityFigures(quality) };
   const before = app.tx.agent(name);
   const steps = (before?.steps ?? 0) + 1;
   const latest =
@@ -97,7 +97,7 @@ export function learnCommitted(
     steps,
     ...latest,
     ...noteAttempt(app, task, name, requires, measure),
-    ...ofVersion(app, name, version, figures),
+    ...addVersionFigures(app, name, version, figures),
   });
 }
 
@@ -113,7 +113,7 @@ export function learnFailed(
   updateSkills(app, name, requires, observeFailed, {
     failures,
     ...noteAttempt(app, task, name, requires),
-    ...ofVersion(app, name, version, { failures: 1 }),
+    ...addVersionFigures(app, name, version, { failures: 1 }),
   });
 }
 
@@ -126,7 +126,7 @@ export function learnQuality(
   quality: number,
   version?: string,
 ): void {
-  const more = ofVersion(app, name, version, judged(quality));
+  const more = addVersionFigures(app, name, version, toQualityFigures(quality));
   if (!getDefaults(app.tx.team()).drawsAmongAgents) {
     updateSkills(
       app,
@@ -156,11 +156,13 @@ export function learnQuality(
   });
 }
 
-const judged = (quality: number | null): { readonly judged: number; readonly quality: number } =>
+const toQualityFigures = (
+  quality: number | null,
+): { readonly judged: number; readonly quality: number } =>
   quality === null ? { judged: 0, quality: 0 } : { judged: 1, quality };
 
 /** Adds a step's measurements to the agent's statistics of this version. */
-function ofVersion(
+function addVersionFigures(
   app: Application,
   name: string,
   version: string | undefined,
@@ -191,14 +193,14 @@ function ofVersion(
 }
 
 /** The mean quality over the agent's skills, used for trust weights. */
-export function trustOf(agent: AgentRecord | undefined): number {
+export function computeTrust(agent: AgentRecord | undefined): number {
   const names = Object.keys(agent?.skills ?? {}).sort();
   let quality = 0;
   for (const skill of names) quality += agent?.skills[skill]?.quality ?? 0;
   return names.length === 0 ? 1 : Math.min(1, quality / names.length);
 }
 
-export function termsOf(
+export function buildNegotiationTerms(
   { alpha, negotiation }: TeamRecord,
   agent: AgentRecord | undefined,
 ): NegotiationTerms {
@@ -206,6 +208,6 @@ export function termsOf(
     alpha,
     negotiation.lambda,
     negotiation.beta,
-    negotiation.weights === "trust" ? trustOf(agent) : null,
+    negotiation.weights === "trust" ? computeTrust(agent) : null,
   ];
 }

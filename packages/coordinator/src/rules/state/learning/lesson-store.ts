@@ -15,7 +15,7 @@ import type { LessonsRecord, LessonVectorRecord } from "../records/lesson-record
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { unreachable } from "./candidates.ts";
+import { checkReachable } from "./candidates.ts";
 
 /** What a lesson is about. `text` is the built-in vector of the task's input. */
 export interface Subject {
@@ -96,7 +96,7 @@ function changeLessons(
 ): void {
   const { tx } = app;
   if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
-  if (agent === ROUTING_AGENT || unreachable(tx, agent, "user") !== undefined) return;
+  if (agent === ROUTING_AGENT || checkReachable(tx, agent, "user") !== undefined) return;
   const before = readLessons(tx, agent);
   // A copy, because the vector may be a view of a whole entry.
   const after = change(before, new Uint8Array(text));

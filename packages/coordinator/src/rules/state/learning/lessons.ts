@@ -13,9 +13,9 @@ import {
   utf8Bytes,
 } from "@triad/protocol";
 import type { StepRecord, TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { unreachable } from "./candidates.ts";
+import { checkReachable } from "./candidates.ts";
 import { addLesson, addRating } from "./lesson-store.ts";
 
 /** Ratings in between say nothing about the choice of the agent. */
@@ -76,9 +76,9 @@ export function correctRouting(
   { task: id, agent, embedding }: CorrectRouting,
 ): CommandResult {
   const task = app.tx.task(id);
-  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
-  const missing = unreachable(app.tx, agent, "user");
-  if (missing !== undefined) return refused("TRIAD_AGENT_UNKNOWN", missing);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+  const missing = checkReachable(app.tx, agent, "user");
+  if (missing !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
   const wrong = firstAtWork(app.tx, task)?.agent ?? task.firstAgent;
   if (wrong !== null && wrong !== agent)
     addLesson(app, { task, agent: wrong, text: embedding }, "misfits");

@@ -9,7 +9,7 @@ import { listTexts, readLessons } from "./lesson-store.ts";
 /** A row of M has seven numbers (triple.ts, SkillStatistics) of at most eight bytes. */
 const ROW_BYTES = 56;
 
-export function tripleBytes(state: StateReader): number {
+export function countTripleBytes(state: StateReader): number {
   const tx = state;
   let bytes = 0;
   for (const name of tx.team()?.agents ?? []) {

@@ -3,7 +3,7 @@
  * typing mistake is easy to see.
  */
 import type { Requirements } from "@triad/protocol";
-import { someNames } from "../records/some-names.ts";
+import { formatNames } from "../records/some-names.ts";
 
 const KNOWN_MAX = 64;
 
@@ -12,15 +12,15 @@ export interface UnknownSkills {
   readonly details: { readonly known: string[] };
 }
 
-export function unknownSkills(
+export function findUnknownSkills(
   requires: Requirements | null | undefined,
   skills: readonly string[],
 ): UnknownSkills | undefined {
   const unknown = Object.keys(requires ?? {}).filter((skill) => !skills.includes(skill));
   if (unknown.length === 0) return undefined;
-  const has = skills.length === 0 ? "none" : someNames(skills);
+  const has = skills.length === 0 ? "none" : formatNames(skills);
   return {
-    message: `unknown skill: ${someNames(unknown)}; the team has ${has}`,
+    message: `unknown skill: ${formatNames(unknown)}; the team has ${has}`,
     details: { known: skills.slice(0, KNOWN_MAX) },
   };
 }

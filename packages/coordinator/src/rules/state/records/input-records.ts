@@ -45,7 +45,7 @@ export interface InputRecord {
 }
 
 /** The task's message as agents get it. */
-export const heardInput = (record: InputRecord | undefined): string =>
+export const getAgentInput = (record: InputRecord | undefined): string =>
   record?.rewritten?.find(({ observation }) => observation === undefined)?.text ??
   record?.input ??
   "";

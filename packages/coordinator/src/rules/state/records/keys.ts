@@ -8,26 +8,28 @@ export type DueKind = "task" | "key" | "own";
 
 const WIDTH = 16;
 const ZEROS = "0".repeat(WIDTH);
-const padded = (value: number): string => {
+const padNumber = (value: number): string => {
   const digits = String(value);
   return ZEROS.slice(digits.length) + digits;
 };
 
 const KEYS_KEPT = 2_048;
 
-interface KeptKey<A, B> {
+interface CachedKey<A, B> {
   readonly a: A;
   readonly b: B;
   readonly key: string;
-  before: KeptKey<A, B> | undefined;
+  before: CachedKey<A, B> | undefined;
 }
 
 /**
  * Keeps the last two keys of each id, for records that a step reads several times. V8 looks up a
  * key that is put together again in its table of all strings, which takes longer than the read.
  */
-function kept<A, B>(keyOf: (id: string, a: A, b: B) => string): (id: string, a: A, b: B) => string {
-  const known = new Map<string, KeptKey<A, B>>();
+function cacheKeys<A, B>(
+  keyOf: (id: string, a: A, b: B) => string,
+): (id: string, a: A, b: B) => string {
+  const known = new Map<string, CachedKey<A, B>>();
   return (id, a, b) => {
     const last = known.get(id);
     if (last !== undefined && last.a === a && last.b === b) return last.key;
@@ -46,8 +48,8 @@ type ByNumber = (id: string, n: number) => string;
 type ByName = (id: string, name: string) => string;
 type ByMember = (task: string, step: number, member: number) => string;
 
-const usageOfAgent = kept(
-  (agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `,
+const usageOfAgent = cacheKeys(
+  (agent, day: number, space: string) => `tally/${padNumber(day)} ${space} ${agent} `,
 );
 
 export const keys = {
@@ -59,7 +61,7 @@ export const keys = {
   members: "members",
   team: "team",
   services: "services",
-  agent: kept((id) => `agent/${id}`) as ById,
+  agent: cacheKeys((id) => `agent/${id}`) as ById,
   agents: "agent/",
   /** The texts that an agent has learned. Apart from its record, which every step rewrites. */
   lessons: (name: string): string => `lessons/${name}`,
@@ -77,11 +79,11 @@ export const keys = {
   /** A conversation's variants, and the means of its scores. */
   conversationTrial: (conversation: string): string => `trial/${conversation}`,
   /** One part of a team that is not complete yet. */
-  stagedPart: (digest: string, part: number): string => `staged/${digest}/${padded(part)}`,
+  stagedPart: (digest: string, part: number): string => `staged/${digest}/${padNumber(part)}`,
   /** How the tasks are shared between versions of the team. Absent while there was only one. */
   rollout: "rollout",
   earlierRetentions: "retentions",
-  version: kept((id) => `version/${id}`) as ById,
+  version: cacheKeys((id) => `version/${id}`) as ById,
   versions: "version/",
   /**
    * An agent as declared by a version that is not the current one. Agents of the current version
@@ -89,7 +91,7 @@ export const keys = {
    */
   versionAgent: (version: string, name: string): string => `vagent/${version}/${name}`,
   versionAgents: (version: string): string => `vagent/${version}/`,
-  worker: kept((id) => `worker/${id}`) as ById,
+  worker: cacheKeys((id) => `worker/${id}`) as ById,
   workers: "worker/",
   /** By the digest of its secret. */
   accessKey: (digest: string): string => `access/${digest}`,
@@ -101,12 +103,12 @@ export const keys = {
    * space "" has all.
    */
   auditRange: "deeds",
-  auditRecord: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
+  auditRecord: (space: string, n: number): string => `deed/${space}/${padNumber(n)}`,
   /** The number of the last record in the audit log of a space. */
   auditRangeOf: (space: string): string => `deeds/${space}`,
   auditLog: (space: string): string => `deed/${space}/`,
   history: "history",
-  historyEntry: (n: number): string => `happened/${padded(n)}`,
+  historyEntry: (n: number): string => `happened/${padNumber(n)}`,
   historyEntries: "happened/",
   usageCount: "tallies",
   /** Without a second slash, so that all of them can be listed together. */
@@ -115,7 +117,7 @@ export const keys = {
   allUsage: "tally/",
   toolUsageCount: "toolsums",
   toolUsage: (day: number, space: string, agent: string, tool: string): string =>
-    `toolsum/${padded(day)} ${space} ${agent} ${tool.replaceAll("/", " ")}`,
+    `toolsum/${padNumber(day)} ${space} ${agent} ${tool.replaceAll("/", " ")}`,
   allToolUsage: "toolsum/",
   /**
    * Absent if nobody was ever to be notified. From level 3 on, each space has its own. Until then,
@@ -124,72 +126,75 @@ export const keys = {
   outboxOf: (space: string): string => (space === "" ? "notices" : `notices/${space}`),
   spaceOutboxes: "notices/",
   outboxMessage: (n: number, space = ""): string =>
-    space === "" ? `notice/${padded(n)}` : `notice/${space}/${padded(n)}`,
+    space === "" ? `notice/${padNumber(n)}` : `notice/${space}/${padNumber(n)}`,
   /** A task as it was at this event, while a message needs it. */
-  told: (task: string, event: number): string => `told/${task}/${padded(event)}`,
+  told: (task: string, event: number): string => `told/${task}/${padNumber(event)}`,
   allTold: (task: string): string => `told/${task}/`,
   webhook: (space: string): string => `hook/${space}`,
   webhooks: "hook/",
   schedule: (id: string): string => `schedule/${id}`,
   schedules: "schedule/",
-  signal: (seq: number): string => `signal/${padded(seq)}`,
+  signal: (seq: number): string => `signal/${padNumber(seq)}`,
   /** `id` is made by `getSignalId`. */
   signalName: (id: string): string => `signame/${id}`,
   signalTotals: (space: string): string => `sigtotal/${space}`,
   /** Those who have seen the fewest signals come first. */
   signalWaiter: (id: string, { after, task, step, member, n }: SignalWaiterRecord): string =>
-    `sigwait/${id}/${padded(after)} ${task} ${step} ${member} ${n}`,
+    `sigwait/${id}/${padNumber(after)} ${task} ${step} ${member} ${n}`,
   signalWaiters: (id: string): string => `sigwait/${id}/`,
   /** A copy of a signal that not all of its waiters have got yet. */
-  pendingSignal: (id: string, seq: number): string => `sigdue/${id} ${padded(seq)}`,
+  pendingSignal: (id: string, seq: number): string => `sigdue/${id} ${padNumber(seq)}`,
   pendingSignals: (id: string): string => `sigdue/${id} `,
   allPendingSignals: "sigdue/",
   idempotency: (key: string): string => `key/${key}`,
   /** By the digest of the request. */
   request: (digest: string): string => `request/${digest}`,
-  task: kept((id) => `task/${id}`) as ById,
+  task: cacheKeys((id) => `task/${id}`) as ById,
   /** An unfinished task that only waits. See resting.ts. */
   rest: (task: string): string => `rest/${task}`,
   rests: "rest/",
   /** Also for the space "". */
-  share: kept((space) => `share/${space}`) as ById,
+  share: cacheKeys((space) => `share/${space}`) as ById,
   /** Marks the other unfinished tasks, so that a restart finds them without reading all tasks. */
   open: (task: string): string => `open/${task}`,
   opens: "open/",
-  input: kept((id) => `input/${id}`) as ById,
+  input: cacheKeys((id) => `input/${id}`) as ById,
   /** What a task with a budget and its calls have spent. */
   spent: (task: string): string => `spent/${task}`,
   /** One step, from before feature level 2. */
-  step: (task: string, n: number): string => `step/${task}/${padded(n)}`,
-  stepPage: kept((task, page: number) => `steps/${task}/${page}`) as ByNumber,
+  step: (task: string, n: number): string => `step/${task}/${padNumber(n)}`,
+  stepPage: cacheKeys((task, page: number) => `steps/${task}/${page}`) as ByNumber,
   partial: (task: string, step: number, member: number): string =>
-    `partial/${task}/${padded(step)}/${padded(member)}`,
-  partials: (task: string, step: number): string => `partial/${task}/${padded(step)}/`,
+    `partial/${task}/${padNumber(step)}/${padNumber(member)}`,
+  partials: (task: string, step: number): string => `partial/${task}/${padNumber(step)}/`,
   allPartials: (task: string): string => `partial/${task}/`,
   effect: (task: string, step: number, member: number, n: number): string =>
-    `effect/${task}/${padded(step)}/${padded(member)}/${padded(n)}`,
+    `effect/${task}/${padNumber(step)}/${padNumber(member)}/${padNumber(n)}`,
   effects: (task: string, step: number, member: number): string =>
-    `effect/${task}/${padded(step)}/${padded(member)}/`,
+    `effect/${task}/${padNumber(step)}/${padNumber(member)}/`,
   allEffects: (task: string): string => `effect/${task}/`,
-  journal: kept(
-    (task, step: number, member: number) => `journal/${task}/${padded(step)}/${padded(member)}`,
+  journal: cacheKeys(
+    (task, step: number, member: number) =>
+      `journal/${task}/${padNumber(step)}/${padNumber(member)}`,
   ) as ByMember,
   /** The k-th failed attempt of a member's step. */
   failure: (task: string, step: number, member: number, k: number): string =>
-    `failure/${task}/${padded(step)}/${padded(member)}/${padded(k)}`,
+    `failure/${task}/${padNumber(step)}/${padNumber(member)}/${padNumber(k)}`,
   failures: (task: string, step: number, member: number): string =>
-    `failure/${task}/${padded(step)}/${padded(member)}/`,
+    `failure/${task}/${padNumber(step)}/${padNumber(member)}/`,
   /** One event, from before feature level 2. */
-  taskEvent: (task: string, n: number): string => `tev/${task}/${padded(n)}`,
-  taskEventPage: kept((task, page: number) => `tevs/${task}/${page}`) as ByNumber,
-  conversation: kept((id) => `conv/${id}`) as ById,
-  fact: kept((conversation, name: string) => `fact/${conversation}/${name}`) as ByName,
+  taskEvent: (task: string, n: number): string => `tev/${task}/${padNumber(n)}`,
+  taskEventPage: cacheKeys((task, page: number) => `tevs/${task}/${page}`) as ByNumber,
+  conversation: cacheKeys((id) => `conv/${id}`) as ById,
+  fact: cacheKeys((conversation, name: string) => `fact/${conversation}/${name}`) as ByName,
   facts: (conversation: string): string => `fact/${conversation}/`,
   /** The k-th change of a conversation's facts. */
-  factChange: (conversation: string, k: number): string => `was/${conversation}/${padded(k)}`,
-  context: kept((conversation, agent: string) => `ctx/${conversation}/${agent}`) as ByName,
+  factChange: (conversation: string, k: number): string => `was/${conversation}/${padNumber(k)}`,
+  context: cacheKeys((conversation, agent: string) => `ctx/${conversation}/${agent}`) as ByName,
   contexts: (conversation: string): string => `ctx/${conversation}/`,
-  event: kept((conversation, seq: number) => `event/${conversation}/${padded(seq)}`) as ByNumber,
+  event: cacheKeys(
+    (conversation, seq: number) => `event/${conversation}/${padNumber(seq)}`,
+  ) as ByNumber,
   events: (conversation: string): string => `event/${conversation}/`,
   file: (id: string): string => `file/${id}`,
   files: "file/",
@@ -201,9 +206,9 @@ export const keys = {
   uploads: "upload/",
   garbage: (object: string): string => `garbage/${object}`,
   allGarbage: "garbage/",
-  /** `person` is made by `personOf`. */
+  /** `person` is made by `toPersonKey`. */
   user: (person: string): string => `user/${person}`,
-  exchange: (person: string, n: number): string => `said/${person}/${padded(n)}`,
+  exchange: (person: string, n: number): string => `said/${person}/${padNumber(n)}`,
   trace: (conversation: string, item: string): string => `trace/${conversation}/${item}`,
   traces: (conversation: string): string => `trace/${conversation}/`,
   /** The conversations in which somebody of this name has written. */
@@ -231,7 +236,7 @@ export const keys = {
   /** The tasks that a person has opened in this minute. */
   minute: (person: string): string => `minute/${person}`,
   /** The k-th note of a task about the facts of its user. */
-  known: (task: string, k: number): string => `known/${task}/${padded(k)}`,
+  known: (task: string, k: number): string => `known/${task}/${padNumber(k)}`,
   /** A task whose notes have a replaced fact of this person or conversation. */
   holder: (source: string, task: string): string => `holder/${source}/${task}`,
   holders: (source: string): string => `holder/${source}/`,
@@ -240,7 +245,7 @@ export const keys = {
   listedChats: (list: string, archived: boolean): string =>
     `chats/${list}/${archived ? "archived" : "shown"}/`,
   listedChat: (chat: { list: string; archived: boolean; updatedAt: number; key: string }): string =>
-    `${keys.listedChats(chat.list, chat.archived)}${padded(chat.updatedAt)}.${chat.key}`,
+    `${keys.listedChats(chat.list, chat.archived)}${padNumber(chat.updatedAt)}.${chat.key}`,
   chatMessage: (task: string): string => `chatmsg/${task}`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
@@ -249,7 +254,7 @@ export const keys = {
   sentText: (digest: string): string => `sent/${digest}`,
   sentUses: (digest: string): string => `sentuses/${digest}`,
   conversationTask: (conversation: string, n: number): string =>
-    `ctask/${conversation}/${padded(n)}`,
+    `ctask/${conversation}/${padNumber(n)}`,
   conversationTasks: (conversation: string): string => `ctask/${conversation}/`,
   undoPage: (task: string, page: number): string => `undos/${task}/${page}`,
   calledFacts: (task: string, page: number): string => `setfacts/${task}/${page}`,
@@ -268,13 +273,14 @@ export const keys = {
    * What retention removes later, oldest first: ended tasks by their end, idempotency keys by their
    * first use.
    */
-  due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padded(at)}/${id}`,
+  due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padNumber(at)}/${id}`,
   dues: (kind: DueKind): string => `due/${kind}/`,
   /**
    * The ended tasks of a space, by their end. Complete for those that ended after the time in
    * `spaceEndsFrom`.
    */
-  spaceEnd: (space: string, at: number, id: string): string => `ended/${space}/${padded(at)}/${id}`,
+  spaceEnd: (space: string, at: number, id: string): string =>
+    `ended/${space}/${padNumber(at)}/${id}`,
   spaceEnds: (space: string): string => `ended/${space}/`,
   spaceEndsFrom: "endsfrom",
 } as const;
@@ -289,17 +295,17 @@ export function compareKeys(a: string, b: string): number {
   for (let i = 0; i < length; i++) {
     const x = a.charCodeAt(i);
     const y = b.charCodeAt(i);
-    if (x !== y) return codePointRank(x) - codePointRank(y);
+    if (x !== y) return rankCodeUnit(x) - rankCodeUnit(y);
   }
   return a.length - b.length;
 }
 
-function codePointRank(unit: number): number {
+function rankCodeUnit(unit: number): number {
   return unit < 0xd800 ? unit : unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }
 
 /** The entries with a greater key than `after`, or all without it. */
-export function entriesAfter<Entry extends readonly [string, unknown]>(
+export function listEntriesAfter<Entry extends readonly [string, unknown]>(
   entries: readonly Entry[],
   after?: string,
 ): readonly Entry[] {

@@ -8,7 +8,7 @@ import type { Fact, FactsDelta } from "@triad/protocol";
  * The records that a command may still read or remove. The last piece may be larger: a page, or the
  * effects of one step.
  */
-export interface Budget {
+export interface WorkBudget {
   records: number;
 }
 
@@ -101,7 +101,7 @@ export interface UndoWalks {
 }
 
 /** Without `undo`, the task has completed, and its caller waits for the answer. */
-export interface Postponed<Step> {
+export interface PostponedEnd<Step> {
   /** What the task had when it was stopped, and what has been found since. */
   readonly undo?: {
     readonly step: Step | null;

@@ -31,14 +31,16 @@ export interface MembersRecord {
 }
 
 /** The record of a new cluster, before any change. */
-export function firstMembers(members: readonly Omit<ClusterMember, "role">[]): MembersRecord {
+export function createMembersRecord(
+  members: readonly Omit<ClusterMember, "role">[],
+): MembersRecord {
   const inOrder = members
     .map(({ id, raftId, node, http }): ClusterMember => ({ id, raftId, node, http, role: "voter" }))
-    .sort(byRaftId);
+    .sort(compareRaftIds);
   return { change: 0, nextRaftId: (inOrder.at(-1)?.raftId ?? 0) + 1, members: inOrder };
 }
 
-const byRaftId = (a: ClusterMember, b: ClusterMember): number => a.raftId - b.raftId;
+const compareRaftIds = (a: ClusterMember, b: ClusterMember): number => a.raftId - b.raftId;
 
 export type MemberMove =
   | { readonly kind: "join"; readonly member: Omit<ClusterMember, "role" | "raftId"> }
@@ -47,11 +49,11 @@ export type MemberMove =
   | { readonly kind: "leave"; readonly raftId: number };
 
 /** Returns the record after a move, and the corresponding change of Raft's configuration. */
-export function changeOf(
+export function planMemberChange(
   before: MembersRecord,
   move: MemberMove,
 ): { readonly record: MembersRecord; readonly change: ConfChangeV2 } {
-  const [members, nodeId, type] = moved(before, move);
+  const [members, nodeId, type] = applyMove(before, move);
   const nextRaftId = Math.max(before.nextRaftId, nodeId + 1);
   const record = { change: before.change + 1, nextRaftId, members };
   const change: ConfChangeV2 = {
@@ -62,7 +64,7 @@ export function changeOf(
   return { record, change };
 }
 
-function moved(
+function applyMove(
   before: MembersRecord,
   move: MemberMove,
 ): [readonly ClusterMember[], number, ConfChangeV2["changes"][number]["type"]] {
@@ -76,10 +78,14 @@ function moved(
       ];
     }
     case "vote":
-      return [withMember(before, move.raftId, { role: "voter" }), move.raftId, "ConfChangeAddNode"];
+      return [
+        updateMember(before, move.raftId, { role: "voter" }),
+        move.raftId,
+        "ConfChangeAddNode",
+      ];
     case "address":
       return [
-        withMember(before, move.raftId, { http: move.http }),
+        updateMember(before, move.raftId, { http: move.http }),
         move.raftId,
         "ConfChangeUpdateNode",
       ];
@@ -88,14 +94,14 @@ function moved(
       const rest = before.members.filter((member) => member !== left);
       // The member's replacement has nobody to replace any more.
       const settled = rest.map((member) =>
-        member.replaces === left?.id ? withoutReplaces(member) : member,
+        member.replaces === left?.id ? clearReplaces(member) : member,
       );
       return [settled, move.raftId, "ConfChangeRemoveNode"];
     }
   }
 }
 
-function withMember(
+function updateMember(
   { members }: MembersRecord,
   raftId: number,
   change: Partial<ClusterMember>,
@@ -103,20 +109,20 @@ function withMember(
   return members.map((member) => (member.raftId === raftId ? { ...member, ...change } : member));
 }
 
-function withoutReplaces({ id, raftId, node, http, role }: ClusterMember): ClusterMember {
+function clearReplaces({ id, raftId, node, http, role }: ClusterMember): ClusterMember {
   return { id, raftId, node, http, role };
 }
 
 /** The writes of a committed membership change. Empty for any other entry. */
-export function memberWrites(entry: Entry): ReadonlyMap<string, MembersRecord> {
-  const record = recordIn(entry);
+export function readMemberWrites(entry: Entry): ReadonlyMap<string, MembersRecord> {
+  const record = readMembersRecord(entry);
   return record === undefined ? NO_WRITES : new Map([[keys.members, record]]);
 }
 
 const NO_WRITES: ReadonlyMap<string, MembersRecord> = new Map();
 
 /** @throws TriadError TRIAD_FRAME_INVALID */
-function recordIn({ type, data }: Entry): MembersRecord | undefined {
+function readMembersRecord({ type, data }: Entry): MembersRecord | undefined {
   if (type === "EntryNormal") return undefined;
   const { context } = asConfChangeV2(decodeConfChange(type, data));
   return context === undefined ? undefined : decodeMembers(context);
@@ -174,7 +180,7 @@ function isMember(value: unknown): value is ClusterMember {
 }
 
 /** Raft's configuration according to this record. */
-export function confStateIn({ members }: MembersRecord): ConfState {
+export function toConfState({ members }: MembersRecord): ConfState {
   const ids = (role: ClusterMember["role"]): number[] =>
     members
       .filter((member) => member.role === role)

@@ -4,5 +4,5 @@ import type { EffectRecord } from "./effect-records.ts";
  * Differs for each time that a step asks at the same place: after a failed attempt, or after a call
  * that was repeated and is in doubt again.
  */
-export const questionId = ({ startedAt = 0, round }: EffectRecord): string =>
+export const formatQuestionId = ({ startedAt = 0, round }: EffectRecord): string =>
   `${startedAt}-${round}`;

@@ -50,7 +50,7 @@ import type { FactChange } from "./fact-records.ts";
 import type { FileRecords } from "./file-records.ts";
 import type { CheckRecord, InputRecord, SealedRecord } from "./input-records.ts";
 import type { LessonsRecord, LessonVectorRecord } from "./lesson-records.ts";
-import type { LongTaskRecords, Postponed } from "./long-task-records.ts";
+import type { LongTaskRecords, PostponedEnd } from "./long-task-records.ts";
 import type { MembersRecord } from "./members.ts";
 import type { MetaRecord } from "./meta-record.ts";
 import type { OutageWait, ServicesRecord } from "./outage-records.ts";
@@ -509,7 +509,7 @@ export type StateRecord =
   | FileRecords
   | ChatRecords
   | LongTaskRecords
-  | Postponed<OpenStep>
+  | PostponedEnd<OpenStep>
   | UserRecords
   | SentTextRecord
   | SentUsesRecord

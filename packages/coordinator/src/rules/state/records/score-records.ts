@@ -24,7 +24,7 @@ export interface ScoreResult {
  * A variant that a conversation has drawn for an agent. `since` tells it from an earlier one of the
  * same name.
  */
-export interface Draw {
+export interface VariantDraw {
   readonly agent: string;
   readonly variant: string;
   readonly since: number;
@@ -35,7 +35,12 @@ export interface Draw {
 }
 
 /** Whose evidence a score belongs to: the score of a version, or the variant of an agent. */
-export type Subject = readonly [kind: "version" | "agent", of: string, name: string, since: number];
+export type ScoreSubject = readonly [
+  kind: "version" | "agent",
+  of: string,
+  name: string,
+  since: number,
+];
 
 /** How a task was rated and scored, and what it ran with. It is removed with the task. */
 export interface OutcomeRecord {
@@ -43,14 +48,14 @@ export interface OutcomeRecord {
   readonly ratings: readonly Rating[];
   readonly scores: readonly ScoreResult[];
   /** Of the agents that had a step in it, or in a task that it called. */
-  readonly draws: readonly Draw[];
+  readonly draws: readonly VariantDraw[];
   /** What it has added to the means of its conversation. */
-  readonly counted: readonly (readonly [Subject, number])[];
+  readonly counted: readonly (readonly [ScoreSubject, number])[];
 }
 
 /** The scores of a conversation's tasks for one subject. */
 export interface ConversationMean {
-  readonly subject: Subject;
+  readonly subject: ScoreSubject;
   readonly sum: number;
   readonly count: number;
   /**
@@ -62,7 +67,7 @@ export interface ConversationMean {
 
 /** It is removed with the conversation. */
 export interface ConversationTrialRecord {
-  readonly draws: readonly Draw[];
+  readonly draws: readonly VariantDraw[];
   readonly means: readonly ConversationMean[];
 }
 

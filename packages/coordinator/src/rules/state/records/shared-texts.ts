@@ -8,7 +8,7 @@ import type { EffectRecord, SharingRecord, TextPieces } from "./effect-records.t
 import { keys } from "./keys.ts";
 
 /** What this needs of a transaction. */
-interface Records {
+interface RecordStore {
   get(key: string): unknown;
   put(key: string, record: SharingRecord): void;
 }
@@ -19,21 +19,24 @@ const LENGTH_MIN = 96;
 const SEARCHES_MAX = 64;
 
 /** Effects hold JSON, so they have an answer in its quoted form. */
-const jsonOf = ({ type, text }: TranscriptEvent): string =>
+const toEventJson = ({ type, text }: TranscriptEvent): string =>
   type === "round" ? text : JSON.stringify(text);
 
 export function shareTexts(
-  tx: Records,
+  tx: RecordStore,
   conversation: string,
   event: TranscriptEvent,
   effects: readonly EffectRecord[],
 ): void {
   const { task, step, seq } = event;
-  const search = { text: jsonOf(event), left: SEARCHES_MAX };
+  const search = { text: toEventJson(event), left: SEARCHES_MAX };
   for (const effect of effects) {
     const { outcome, input: given, ...rest } = effect;
     if (outcome?.kind !== "returned") continue;
-    const [value, input] = [piecesOf(outcome.value, search), piecesOf(given ?? "", search)];
+    const [value, input] = [
+      findSharedPieces(outcome.value, search),
+      findSharedPieces(given ?? "", search),
+    ];
     if (value === undefined && input === undefined) continue;
     tx.put(keys.effect(task, step, 0, effect.n), {
       ...rest,
@@ -48,7 +51,7 @@ export function shareTexts(
  * The whole JSON text if the event has it, or else each long string in it. Undefined if the event
  * has none of them.
  */
-function piecesOf(
+function findSharedPieces(
   json: string,
   search: { readonly text: string; left: number },
 ): TextPieces | undefined {
@@ -72,8 +75,8 @@ function piecesOf(
 }
 
 /** The effect with its whole texts. */
-export function wholeEffect(
-  state: Pick<Records, "get">,
+export function restoreEffectTexts(
+  state: Pick<RecordStore, "get">,
   record: EffectRecord | SharingRecord,
 ): EffectRecord {
   if (!("shares" in record)) return record;
@@ -81,7 +84,7 @@ export function wholeEffect(
   const [conversation, seq, value, input] = shares;
   // A transcript outlives its tasks. Only their removal may find it gone, and that reads no text.
   const event = state.get(keys.event(conversation, seq)) as TranscriptEvent | undefined;
-  const text = event === undefined ? "" : jsonOf(event);
+  const text = event === undefined ? "" : toEventJson(event);
   const joined = (pieces: TextPieces): string =>
     pieces
       .map((piece) =>

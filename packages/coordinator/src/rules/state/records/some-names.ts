@@ -4,7 +4,7 @@
  */
 const NAMES_SHOWN = 8;
 
-export function someNames(names: readonly string[]): string {
+export function formatNames(names: readonly string[]): string {
   const more = names.length - NAMES_SHOWN;
   return names.slice(0, NAMES_SHOWN).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }

@@ -9,7 +9,7 @@ import { keys } from "./keys.ts";
 import type { RareParts, StepRecord as Step, StepPage, StepRow } from "./step-records.ts";
 
 /** What this needs of a transaction. */
-interface Records {
+interface RecordStore {
   get(key: string): unknown;
   put(key: string, page: StepPage): void;
   remove(key: string): void;
@@ -17,14 +17,14 @@ interface Records {
 
 const PAGE_STEPS = 8;
 
-const pageKey = (task: string, n: number): string =>
+const getPageKey = (task: string, n: number): string =>
   keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
-const pageAt = (state: Pick<Records, "get">, key: string): StepPage | undefined =>
+const readPage = (state: Pick<RecordStore, "get">, key: string): StepPage | undefined =>
   state.get(key) as StepPage | undefined;
 
 /** @param event the step's event in the transcript of `conversation`: its number and text */
 export function addStep(
-  tx: Records,
+  tx: RecordStore,
   task: string,
   conversation: string,
   event: Pick<TranscriptEvent, "seq" | "text">,
@@ -77,13 +77,17 @@ export function addStep(
     rare,
     terms,
   ];
-  const key = pageKey(task, n);
-  const earlier = n % PAGE_STEPS === 1 ? [] : (pageAt(tx, key)?.rows ?? []);
+  const key = getPageKey(task, n);
+  const earlier = n % PAGE_STEPS === 1 ? [] : (readPage(tx, key)?.rows ?? []);
   tx.put(key, { conversation, rows: [...earlier, row] });
 }
 
-export function readStep(state: Pick<Records, "get">, task: string, n: number): Step | undefined {
-  const page = n < 1 ? undefined : pageAt(state, pageKey(task, n));
+export function readStep(
+  state: Pick<RecordStore, "get">,
+  task: string,
+  n: number,
+): Step | undefined {
+  const page = n < 1 ? undefined : readPage(state, getPageKey(task, n));
   const row = page?.rows.find((one) => one[0] === n);
   if (page === undefined || row === undefined)
     return state.get(keys.step(task, n)) as Step | undefined;
@@ -134,30 +138,31 @@ export function readStep(state: Pick<Records, "get">, task: string, n: number): 
 }
 
 /** The number of steps before the page of this one. */
-export const stepsBeforePage = (n: number): number => Math.floor((n - 1) / PAGE_STEPS) * PAGE_STEPS;
+export const countStepsBeforePage = (n: number): number =>
+  Math.floor((n - 1) / PAGE_STEPS) * PAGE_STEPS;
 
-export const endOfPage = (n: number): number => stepsBeforePage(n) + PAGE_STEPS;
+export const getPageEnd = (n: number): number => countStepsBeforePage(n) + PAGE_STEPS;
 
 /**
  * Removes the steps from `first` to `last`, which must be the last one of its page. Returns what
  * they had of outputs that may be stored in chunks.
  */
 export function removeSteps(
-  tx: Records,
+  tx: RecordStore,
   task: string,
   first: number,
   last: number,
 ): readonly RareParts[] {
   const removed: RareParts[] = [];
   for (let n = first; n <= last; ) {
-    const key = pageKey(task, n);
-    const page = pageAt(tx, key);
+    const key = getPageKey(task, n);
+    const page = readPage(tx, key);
     const gone = page?.rows.filter((row) => row[0] >= first) ?? [];
     for (const row of gone) removed.push(row[16] ?? {});
     if (page?.rows.length === gone.length) tx.remove(key);
     else if (page !== undefined)
       tx.put(key, { ...page, rows: page.rows.filter((row) => row[0] < first) });
-    for (const end = Math.min(last, endOfPage(n)); n <= end; n++) {
+    for (const end = Math.min(last, getPageEnd(n)); n <= end; n++) {
       const own = gone.some((row) => row[0] === n)
         ? undefined
         : (tx.get(keys.step(task, n)) as Step | undefined);

@@ -27,7 +27,7 @@ export interface TaskEventRecord {
 }
 
 /** What this needs of a transaction. */
-interface Records {
+interface RecordStore {
   get(key: string): unknown;
   put(key: string, page: TaskEventPage): void;
   remove(key: string): void;
@@ -35,7 +35,7 @@ interface Records {
 
 const PAGE_EVENTS = 16;
 
-type Row = readonly [
+type EventRow = readonly [
   n: number,
   event: TaskEventRecord["event"],
   at: number,
@@ -51,15 +51,15 @@ type Row = readonly [
 ];
 
 export interface TaskEventPage {
-  readonly rows: readonly Row[];
+  readonly rows: readonly EventRow[];
 }
 
-const pageKey = (task: string, n: number): string =>
+const getPageKey = (task: string, n: number): string =>
   keys.taskEventPage(task, Math.floor((n - 1) / PAGE_EVENTS));
-const rowsAt = (state: Pick<Records, "get">, key: string): readonly Row[] =>
+const readRows = (state: Pick<RecordStore, "get">, key: string): readonly EventRow[] =>
   (state.get(key) as TaskEventPage | undefined)?.rows ?? [];
 
-export function addTaskEvent(tx: Records, task: string, record: TaskEventRecord): void {
+export function addTaskEvent(tx: RecordStore, task: string, record: TaskEventRecord): void {
   const {
     n,
     event,
@@ -74,8 +74,8 @@ export function addTaskEvent(tx: Records, task: string, record: TaskEventRecord)
     effect = null,
     called = null,
   } = record;
-  const key = pageKey(task, n);
-  const earlier = n % PAGE_EVENTS === 1 ? [] : rowsAt(tx, key).filter((row) => row[0] < n);
+  const key = getPageKey(task, n);
+  const earlier = n % PAGE_EVENTS === 1 ? [] : readRows(tx, key).filter((row) => row[0] < n);
   tx.put(key, {
     rows: [
       ...earlier,
@@ -85,11 +85,11 @@ export function addTaskEvent(tx: Records, task: string, record: TaskEventRecord)
 }
 
 export function readTaskEvent(
-  state: Pick<Records, "get">,
+  state: Pick<RecordStore, "get">,
   task: string,
   n: number,
 ): TaskEventRecord | undefined {
-  const row = rowsAt(state, pageKey(task, n)).find((one) => one[0] === n);
+  const row = readRows(state, getPageKey(task, n)).find((one) => one[0] === n);
   if (row === undefined) return state.get(keys.taskEvent(task, n)) as TaskEventRecord | undefined;
   const [, event, at, step, member, agent, worker, attempt, fence, text, effect, called] = row;
   const record = { n, event, at, step, member, agent, worker, attempt, fence, text };
@@ -101,10 +101,10 @@ export function readTaskEvent(
 }
 
 /** Removes the page with the task's last event. Returns the number of events that are left. */
-export function removeLastEvents(tx: Records, task: string, count: number): number {
+export function removeLastEvents(tx: RecordStore, task: string, count: number): number {
   const left = Math.floor((count - 1) / PAGE_EVENTS) * PAGE_EVENTS;
   for (let n = left + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++)
     tx.remove(keys.taskEvent(task, n));
-  tx.remove(pageKey(task, count));
+  tx.remove(getPageKey(task, count));
   return left;
 }

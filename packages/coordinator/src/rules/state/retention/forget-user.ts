@@ -4,11 +4,11 @@
  * any leader go on.
  */
 import type { CommandResult, ForgetUser } from "@triad/protocol";
-import { personOf } from "../accounts/person.ts";
+import { toPersonKey } from "../accounts/person.ts";
 import { forgetReplaced, hasHolders } from "../conversations/replaced-facts.ts";
-import { forgetItems, userOf } from "../conversations/user-memory.ts";
+import { forgetItems, readUser } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
-import type { Budget } from "../records/long-task-records.ts";
+import type { WorkBudget } from "../records/long-task-records.ts";
 import { type Application, ok } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
@@ -18,8 +18,8 @@ const ITEMS_AT_ONCE = 32;
 
 export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
   const { tx } = app;
-  const person = personOf(space, user);
-  if (userOf(tx, person) === undefined && !hasHolders(tx, { person }))
+  const person = toPersonKey(space, user);
+  if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
     return { outcome: "duplicate" };
   if (app.rehearsal || forgetPiece(app, person, { records: AT_ONCE })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
@@ -32,7 +32,7 @@ export const isForgettingUsers = (tx: StateReader): boolean =>
   tx.first(keys.forgetUsers, 1).size > 0;
 
 /** Goes on with the people that earlier commands have not finished. */
-export function forgetSomeUsers(app: Application, budget: Budget): void {
+export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
   while (budget.records > 0) {
     const [key] = app.tx.first(keys.forgetUsers, 1).keys();
     if (key === undefined || !forgetPiece(app, key.slice(keys.forgetUsers.length), budget)) return;
@@ -44,8 +44,8 @@ export function forgetSomeUsers(app: Application, budget: Budget): void {
  * Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see
  * both the memory and its holders empty.
  */
-function forgetPiece(app: Application, person: string, budget: Budget): boolean {
-  for (let user = userOf(app.tx, person); user !== undefined; user = userOf(app.tx, person)) {
+function forgetPiece(app: Application, person: string, budget: WorkBudget): boolean {
+  for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {
     if (budget.records <= 0) return false;
     const { facts, first, next } = user;
     const numbers = Array.from(

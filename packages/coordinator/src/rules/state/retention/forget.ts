@@ -16,18 +16,23 @@ import {
   type ForgetConversation,
   type OpenTask,
 } from "@triad/protocol";
-import { chatOf, dropChat, taskAt, withBranches } from "../conversations/chat-store.ts";
+import {
+  findConversationChat,
+  dropChat,
+  readTaskAt,
+  listBranches,
+} from "../conversations/chat-store.ts";
 import { forgetReplaced } from "../conversations/replaced-facts.ts";
 import { forgetTraces, hasTraces } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type {
-  Budget,
+  WorkBudget,
   ForgetRecord,
   ForgetScope,
   RemovalRecord,
 } from "../records/long-task-records.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -37,7 +42,7 @@ import { countMembers } from "../tasks/members.ts";
 const AT_ONCE = 256;
 const TRACES_AT_ONCE = 32;
 
-export const removalOf = (tx: StateReader): RemovalRecord | undefined =>
+export const readRemoval = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
 
 export const readScope = ({ keepsSignals }: ForgetScope): ForgetScope =>
@@ -50,18 +55,18 @@ export function forgetConversation(app: Application, command: ForgetConversation
   if (
     tx.conversation(id) === undefined &&
     !hasTraces(tx, id) &&
-    removalOf(tx)?.conversation?.id !== id
+    readRemoval(tx)?.conversation?.id !== id
   )
-    return refused("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
+    return refuseCommand("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
   let looked = 0;
-  for (const busy of refusalsAround(tx, id)) {
+  for (const busy of checkTasksEnded(tx, id)) {
     if (busy !== undefined) return busy;
     if (++looked === AT_ONCE) break; // Follows F3.
   }
   // The rehearsal only needs the answer.
   if (app.rehearsal) return ok;
   // Retention may have begun to remove it. Whoever asks waits for the end of that too.
-  const begun = removalOf(tx);
+  const begun = readRemoval(tx);
   if (begun !== undefined && begun.conversation?.id === id)
     tx.put(keys.removal, { ...begun, ...readScope(command), isForgotten: true });
   forgetIn(app, id, readScope(command), { records: 2 * AT_ONCE });
@@ -73,20 +78,20 @@ export function forgetConversation(app: Application, command: ForgetConversation
  * Goes through the tasks of a conversation and their calls, the newest first. Yields for each task
  * and step: a refusal if it has not ended.
  */
-export function* refusalsAround(
+export function* checkTasksEnded(
   tx: StateReader,
   first: string,
 ): Generator<CommandResult | undefined> {
-  const conversations = new Set(withBranches(tx, first));
+  const conversations = new Set(listBranches(tx, first));
   // A set may grow while it is iterated. Added conversations are visited too.
   for (const conversation of conversations) {
     let { opened: place = 0, tasks = 0 } = tx.conversation(conversation) ?? {};
     for (; tasks > 0 && place > 0; place--) {
-      const task = taskAt(tx, conversation, place);
+      const task = readTaskAt(tx, conversation, place);
       yield task === undefined || task.phase === "ended" ? undefined : refuseOpenTask(tx, task);
       if (task === undefined) continue;
       tasks--;
-      for (const called of calledBy(tx, task)) {
+      for (const called of listCalledTasks(tx, task)) {
         for (const one of called) conversations.add(one.conversation);
         yield undefined;
       }
@@ -96,16 +101,16 @@ export function* refusalsAround(
 
 function refuseOpenTask(tx: StateReader, task: TaskRecord): CommandResult {
   if (isBeingCancelled(tx, task))
-    return refused(
+    return refuseCommand(
       "TRIAD_NOT_READY",
       `task ${task.id} is being cancelled; repeat the request in a moment`,
     );
   const message = `task ${task.id} of this conversation has not ended; cancel it first`;
-  return refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
+  return refuseCommand("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
 }
 
 /** For each step. */
-function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
+function* listCalledTasks(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
     const effects = Array.from({ length: countMembers(task) }, (_, member) =>
       tx.effects(task.id, step, member),
@@ -119,7 +124,7 @@ export function forgetCalled(
   app: Application,
   id: string,
   scope: ForgetScope,
-  budget: Budget,
+  budget: WorkBudget,
 ): void {
   const called = app.tx.task(id);
   if (called !== undefined && called.endedAt !== 0)
@@ -127,7 +132,7 @@ export function forgetCalled(
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
-export function forgetSome(app: Application, budget: Budget): void {
+export function forgetSome(app: Application, budget: WorkBudget): void {
   while (budget.records > 0) {
     const [next] = app.tx.first(keys.forgets, 1);
     if (next === undefined) return;
@@ -140,7 +145,7 @@ function forgetIn(
   app: Application,
   id: string,
   begun: Partial<ForgetRecord>,
-  budget: Budget,
+  budget: WorkBudget,
 ): void {
   const { tx } = app;
   const conversation = tx.conversation(id);
@@ -148,7 +153,7 @@ function forgetIn(
   forgetBranches(app, conversation, scope);
   let { left = conversation?.opened ?? 0, tasks = conversation?.tasks ?? 0 } = begun;
   for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
-    const task = taskAt(tx, id, left);
+    const task = readTaskAt(tx, id, left);
     if (task === undefined) continue;
     tasks--;
     // It was retried since the request.
@@ -176,7 +181,7 @@ function forgetBranches(
   conversation: ConversationRecord | undefined,
   scope: ForgetScope,
 ): void {
-  const chat = chatOf(app.tx, conversation);
+  const chat = findConversationChat(app.tx, conversation);
   if (chat === undefined) return;
   dropChat(app, chat);
   for (const branch of chat.branches) {
@@ -186,17 +191,17 @@ function forgetBranches(
 }
 
 /** Follows F2, and M3 of removal.ts. */
-export function removalRefusal(
+export function checkRemoval(
   tx: StateReader,
   { task, conversation }: OpenTask,
 ): CommandResult | undefined {
-  const removal = removalOf(tx);
+  const removal = readRemoval(tx);
   const isGoing =
     removal?.task.id === task ||
     removal?.conversation?.id === conversation ||
     isForgotten(tx, conversation);
   return isGoing
-    ? refused(
+    ? refuseCommand(
         "TRIAD_NOT_READY",
         `conversation ${conversation} is being removed; repeat the request in a moment`,
       )

@@ -11,22 +11,22 @@
  */
 import { type Body, CHECK_STEP, spaceOf } from "@triad/protocol";
 import { noteWriter, unlistConversation } from "../accounts/owners.ts";
-import { personOf } from "../accounts/person.ts";
+import { toPersonKey } from "../accounts/person.ts";
 import { EXPIRED, expireFirst, expireTask } from "../conversations/chat-retention.ts";
-import { chatMessageOf } from "../conversations/chat-store.ts";
+import { readChatMessage } from "../conversations/chat-store.ts";
 import { releaseFiles } from "../conversations/files.ts";
 import { forgetRequests } from "../conversations/known-requests.ts";
 import { unlistHolder } from "../conversations/replaced-facts.ts";
 import { removeNote } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
 import type {
-  Budget,
+  WorkBudget,
   ConversationRemains,
   RemovalRecord,
   TaskRemains,
 } from "../records/long-task-records.ts";
 import type { PartialRecord, StepRecord, TaskRecord } from "../records/records.ts";
-import { removeSteps, stepsBeforePage } from "../records/step-pages.ts";
+import { removeSteps, countStepsBeforePage } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
 import { unlistEnd } from "../store/ended-tasks.ts";
@@ -50,7 +50,7 @@ export function removePartials(app: Application, task: string): void {
 }
 
 /** The texts in a step's record, including those of its members. */
-export function bodiesOfStep({
+export function listStepBodies({
   output = null,
   members,
 }: {
@@ -70,7 +70,7 @@ export function removeStepsFrom(
   first: number,
 ): void {
   for (const step of removeSteps(app.tx, id, first, steps))
-    for (const body of bodiesOfStep(step)) app.release(body);
+    for (const body of listStepBodies(step)) app.release(body);
 }
 
 /** Removes the tasks that compute these scores, also those that still run. */
@@ -114,12 +114,15 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   }
   // One more, because a failed task has a step that was never committed.
   const journals = steps + 1;
-  const notes = { person: personOf(spaceOf(id), task.user ?? ""), notes: task.known?.count ?? 0 };
+  const notes = {
+    person: toPersonKey(spaceOf(id), task.user ?? ""),
+    notes: task.known?.count ?? 0,
+  };
   if (notes.notes > 0) unlistHolder(app, id, notes.person);
   const isInChat = tx.conversation(task.conversation)?.chat !== undefined;
   const conversation = leaveConversation(app, task);
   if (isInChat) {
-    removeScorings(app, [{ task: chatMessageOf(tx, id).titling }]);
+    removeScorings(app, [{ task: readChatMessage(tx, id).titling }]);
     tx.remove(keys.chatMessage(id));
     if (task.endedAt !== 0) expireFirst(app, task.conversation);
   }
@@ -157,12 +160,12 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
 export function removeSome(
   app: Application,
   removal: RemovalRecord,
-  budget: Budget,
+  budget: WorkBudget,
 ): RemovalRecord | undefined {
-  const task = removeOfTask(app, removal, budget);
+  const task = removeTaskRecords(app, removal, budget);
   if (task.journals + task.steps + task.events + task.notes > 0) return { ...removal, task };
   if (removal.conversation === undefined) return undefined;
-  const conversation = removeOfConversation(app, removal.conversation, budget);
+  const conversation = removeConversationRecords(app, removal.conversation, budget);
   if (conversation.events + conversation.factChanges > 0) return { ...removal, task, conversation };
   for (let released = AT_ONCE; released >= AT_ONCE; budget.records -= 4 * released) {
     if (budget.records <= 0) return { ...removal, task, conversation };
@@ -177,13 +180,17 @@ export function removeSome(
  * Calls `remove` with the last number that is left, which returns the next one. Returns where the
  * budget has ended, or 0.
  */
-function countDown(from: number, budget: Budget, remove: (last: number) => number): number {
+function countDown(from: number, budget: WorkBudget, remove: (last: number) => number): number {
   let left = from;
   for (; left > 0 && budget.records > 0; budget.records--) left = remove(left);
   return left;
 }
 
-function removeOfTask(app: Application, removal: RemovalRecord, budget: Budget): TaskRemains {
+function removeTaskRecords(
+  app: Application,
+  removal: RemovalRecord,
+  budget: WorkBudget,
+): TaskRemains {
   const { task, isForgotten, isOfChat, keepsSignals } = removal;
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
@@ -203,8 +210,8 @@ function removeOfTask(app: Application, removal: RemovalRecord, budget: Budget):
     return step - 1;
   });
   const steps = countDown(task.steps, budget, (last) => {
-    removeStepsFrom(app, { id, steps: last }, stepsBeforePage(last) + 1);
-    return stepsBeforePage(last);
+    removeStepsFrom(app, { id, steps: last }, countStepsBeforePage(last) + 1);
+    return countStepsBeforePage(last);
   });
   const events = countDown(task.events, budget, (last) => removeLastEvents(app.tx, id, last));
   const notes = countDown(task.notes, budget, (k) => {
@@ -214,10 +221,10 @@ function removeOfTask(app: Application, removal: RemovalRecord, budget: Budget):
   return { ...task, journals, steps, events, notes };
 }
 
-function removeOfConversation(
+function removeConversationRecords(
   app: Application,
   remains: ConversationRemains,
-  budget: Budget,
+  budget: WorkBudget,
 ): ConversationRemains {
   const { id } = remains;
   const events = countDown(remains.events, budget, (seq) => {

@@ -11,7 +11,7 @@ import { expireChat, isKeptByChat } from "../conversations/chat-retention.ts";
 import { expireFile, expireUpload } from "../conversations/files.ts";
 import { expireUser } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
-import type { Budget } from "../records/long-task-records.ts";
+import type { WorkBudget } from "../records/long-task-records.ts";
 import type { DueRecord, MetaRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
@@ -20,7 +20,7 @@ import { expireSignal } from "../store/signal-store.ts";
 import { dropStaged, isStagedDue } from "../store/staging.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
-import { forgetSome, removalOf } from "./forget.ts";
+import { forgetSome, readRemoval } from "./forget.ts";
 import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
 import { beginRemoval, removeSome } from "./removal.ts";
 
@@ -62,17 +62,17 @@ const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < 
  * Tasks that ended up to this time are due. Those that were deleted on request have the time 0
  * (forget.ts).
  */
-function lastEndDue(tx: StateReader, at: number): number {
+function computeRetentionCutoff(tx: StateReader, at: number): number {
   return isPaused(tx.meta(), at) ? 0 : Math.max(0, at - tx.config().retentionMs);
 }
 
 /** Whether a command at log time `at` would remove something, so that a Tick is worth an entry. */
-export function anythingDue(app: { readonly tx: StateReader }, at: number): boolean {
+export function isAnythingDue(app: { readonly tx: StateReader }, at: number): boolean {
   const meta = app.tx.meta();
   const config = app.tx.config();
   return (
     meta.isRemoving === true ||
-    (meta.oldestTask !== null && meta.oldestTask <= lastEndDue(app.tx, at)) ||
+    (meta.oldestTask !== null && meta.oldestTask <= computeRetentionCutoff(app.tx, at)) ||
     (meta.oldestKey !== null && meta.oldestKey + config.keyTtlMs <= at) ||
     (meta.nextExpiry !== undefined && meta.nextExpiry <= at && !isPaused(meta, at)) ||
     isStagedDue(meta, at) ||
@@ -85,7 +85,7 @@ export function anythingDue(app: { readonly tx: StateReader }, at: number): bool
  * at the start of every command.
  */
 export function removeDue(app: Application, most: number): void {
-  if (!anythingDue(app, app.at)) return;
+  if (!isAnythingDue(app, app.at)) return;
   if (isStagedDue(app.tx.meta(), app.at)) dropStaged(app);
   const removedKeys = removeKeys(app, most);
   // The leader's rehearsal of a command needs none of this.
@@ -126,10 +126,10 @@ function removeKeys({ tx, at }: Application, most: number): number {
  * Reads the list again at its end, because the tasks that a removed one has called may have become
  * due.
  */
-function* dueTasks({ tx, at }: Application, most: number): Generator<DueRecord> {
+function* listDueTasks({ tx, at }: Application, most: number): Generator<DueRecord> {
   for (let left = most; left > 0; ) {
     const due = ([...tx.first(keys.dues("task"), left).values()] as DueRecord[]).filter(
-      (one) => one.at <= lastEndDue(tx, at),
+      (one) => one.at <= computeRetentionCutoff(tx, at),
     );
     if (due.length === 0) return;
     left -= due.length;
@@ -137,14 +137,14 @@ function* dueTasks({ tx, at }: Application, most: number): Generator<DueRecord> 
   }
 }
 
-function removeTasks(app: Application, most: number, budget: Budget): void {
+function removeTasks(app: Application, most: number, budget: WorkBudget): void {
   const { tx } = app;
   const wasForgetting = tx.meta().oldestTask === 0;
   if (wasForgetting) forgetSomeUsers(app, budget);
   if (wasForgetting) forgetSome(app, budget);
-  const begun = removalOf(tx);
+  const begun = readRemoval(tx);
   let left = begun && removeSome(app, begun, budget);
-  for (const due of left === undefined && budget.records > 0 ? dueTasks(app, most) : []) {
+  for (const due of left === undefined && budget.records > 0 ? listDueTasks(app, most) : []) {
     tx.remove(keys.due("task", due.at, due.id));
     budget.records -= TASK_RECORDS;
     const task = tx.task(due.id);

@@ -223,7 +223,7 @@ export class Application {
 
 export const ok: CommandResult = { outcome: "ok" };
 
-export function refused(code: string, message: string, details?: unknown): CommandResult {
+export function refuseCommand(code: string, message: string, details?: unknown): CommandResult {
   return details === undefined
     ? { outcome: "refused", code, message }
     : { outcome: "refused", code, message, details };

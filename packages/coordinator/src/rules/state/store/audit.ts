@@ -25,7 +25,7 @@ export function addToAuditLog(
     at: app.at,
     who,
     did: command.type,
-    on: targetOf(app, command),
+    on: describeTarget(app, command),
   };
   const space = spaceOf(record.on);
   app.tx.put(
@@ -73,7 +73,7 @@ const TARGETS = [
   "digest",
 ] as const;
 
-function targetOf({ sha256 }: Application, command: Command): string {
+function describeTarget({ sha256 }: Application, command: Command): string {
   if (command.type === "SendSignal" || command.type === "RemoveSignals")
     return getSignalId(sha256, command.space, command.name);
   const fields: Readonly<Record<string, unknown>> = { ...command };

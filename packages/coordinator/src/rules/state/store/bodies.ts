@@ -15,7 +15,7 @@ export type MaybeStored = Body | StoredBody | null | undefined;
 
 /** Call this when a record with this text is written. Returns the chunks that it refers to. */
 export function retainBody(tx: Transaction, body: MaybeStored): readonly string[] {
-  const chunks = chunksOf(body);
+  const chunks = listChunks(body);
   for (const hash of chunks) {
     const before = tx.chunk(hash);
     tx.put(keys.chunk(hash), { ...before, uses: (before?.uses ?? 0) + 1 });
@@ -25,7 +25,7 @@ export function retainBody(tx: Transaction, body: MaybeStored): readonly string[
 
 /** Call this when a record with this text is removed. */
 export function releaseBody(tx: Transaction, body: MaybeStored): void {
-  for (const hash of chunksOf(body)) {
+  for (const hash of listChunks(body)) {
     const before = tx.chunk(hash);
     const uses = (before?.uses ?? 0) - 1;
     if (uses > 0) tx.put(keys.chunk(hash), { ...before, uses });
@@ -33,20 +33,20 @@ export function releaseBody(tx: Transaction, body: MaybeStored): void {
   }
 }
 
-function chunksOf(body: MaybeStored): readonly string[] {
+function listChunks(body: MaybeStored): readonly string[] {
   return typeof body === "object" && body !== null ? [...new Set(body.chunks)] : [];
 }
 
 /**
  * The transcript's form of a text: the text itself, or its beginning and a reference to the rest.
  */
-export function eventText(body: Body): { readonly text: string; readonly body?: StoredBody } {
+export function toEventText(body: Body): { readonly text: string; readonly body?: StoredBody } {
   if (typeof body === "string") return { text: body };
   const { head, ref, bytes, chunks } = body;
   return { text: head, body: { ref, bytes, chunks } };
 }
 
 /** The value by which two answers are compared: the text itself, or the hash of a stored text. */
-export function answerText(body: Body): string {
+export function toComparableText(body: Body): string {
   return typeof body === "string" ? body : `stored ${body.ref}`;
 }

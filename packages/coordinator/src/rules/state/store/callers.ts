@@ -2,7 +2,7 @@ import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** The task, the task that called it, and so on. */
-export function withCallers(tx: StateReader, task: TaskRecord): readonly TaskRecord[] {
+export function listCallChain(tx: StateReader, task: TaskRecord): readonly TaskRecord[] {
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
-  return caller === undefined ? [task] : [task, ...withCallers(tx, caller)];
+  return caller === undefined ? [task] : [task, ...listCallChain(tx, caller)];
 }

@@ -7,10 +7,11 @@ import type { TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** Stored data may list a worker of level 3, which would take a check for a step of the agent. */
-export const canCheck = ({ checksMessages }: WorkerRecord): boolean => checksMessages !== undefined;
+export const canRunGuardrails = ({ checksMessages }: WorkerRecord): boolean =>
+  checksMessages !== undefined;
 
 /** Whether the team has guardrails for messages. While no worker is up, the latest one tells. */
-export function checksMessages(tx: StateReader): boolean {
+export function hasInputGuardrails(tx: StateReader): boolean {
   const workers = tx.workers();
   if (!workers.some((worker) => worker.checksMessages === true)) return false;
   const up = workers.filter(({ state }) => state === "up");
@@ -19,22 +20,22 @@ export function checksMessages(tx: StateReader): boolean {
 }
 
 /** Whether the open step runs the guardrails, or undoes their calls. */
-export const isInCheck = ({ step }: TaskRecord): boolean => step?.n === CHECK_STEP;
+export const isInGuardrailStep = ({ step }: TaskRecord): boolean => step?.n === CHECK_STEP;
 
 /** Whether no guardrail has passed the message, although one must. */
 export const isUnchecked = ({ check }: TaskRecord): boolean => check?.state === "open";
 
 /** Whether the message has a check, and is not in the conversation. */
-export const isOutside = ({ check }: TaskRecord): boolean =>
+export const isHeldByGuardrail = ({ check }: TaskRecord): boolean =>
   check !== undefined && check.state !== "entered";
 
 /** Whether the task has ended, and no agent has heard its message. */
-export const isUnheard = (task: TaskRecord): boolean =>
-  task.refusal === "input" || (task.phase === "ended" && isOutside(task));
+export const endedBeforeAnyAgent = (task: TaskRecord): boolean =>
+  task.refusal === "input" || (task.phase === "ended" && isHeldByGuardrail(task));
 
 /**
  * The journals that belong to a step. Views show the calls of the check with those of the first
  * step.
  */
-export const journalsOf = ({ check }: TaskRecord, step: number): readonly number[] =>
+export const listJournalSteps = ({ check }: TaskRecord, step: number): readonly number[] =>
   step === 1 && check !== undefined ? [CHECK_STEP, step] : [step];

@@ -151,7 +151,7 @@ export function takeCheckpoint(state: Checkpointable, sha256: Sha256): StoredFor
  * applied the log since. At the same entry, it is equal on all coordinators with equal checkpoints.
  * It differs from entry to entry.
  */
-export function stateHashAt(
+export function computeStateHash(
   checkpoint: Checkpoint,
   applied: { readonly index: number; readonly term: number },
   sha256: Sha256,

@@ -7,9 +7,9 @@ import { keys } from "../records/keys.ts";
 import type { DueRecord } from "../records/records.ts";
 import type { Application } from "./application.ts";
 
-export type Expiring = "upload" | "file" | "user" | "chat" | "signal" | "record";
+export type ExpiryKind = "upload" | "file" | "user" | "chat" | "signal" | "record";
 
-export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: number): void {
+export function listExpiry({ tx }: Application, kind: ExpiryKind, id: string, at: number): void {
   tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });
   const meta = tx.meta();
   if (meta.nextExpiry === undefined || at < meta.nextExpiry)
@@ -18,7 +18,7 @@ export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: 
 
 export function unlistExpiry(
   { tx }: Application,
-  kind: Expiring,
+  kind: ExpiryKind,
   id: string,
   at: number | undefined,
 ): void {
@@ -29,7 +29,7 @@ export function unlistExpiry(
 export function sweepExpiries(
   app: Application,
   budget: number,
-  expire: Readonly<Record<Expiring, (app: Application, id: string) => void>>,
+  expire: Readonly<Record<ExpiryKind, (app: Application, id: string) => void>>,
 ): void {
   const { tx } = app;
   if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > app.at) return;
@@ -38,7 +38,7 @@ export function sweepExpiries(
     if (at > app.at) break;
     tx.remove(key);
     const gap = id.indexOf(" ");
-    expire[id.slice(0, gap) as Expiring](app, id.slice(gap + 1));
+    expire[id.slice(0, gap) as ExpiryKind](app, id.slice(gap + 1));
   }
   const [next] = tx.first(keys.dues("own"), 1).values();
   const { nextExpiry: _, ...meta } = tx.meta();

@@ -9,7 +9,7 @@
  * as a special value.
  */
 
-function groupOf(key: string): string {
+function getGroupKey(key: string): string {
   const first = key.indexOf("/");
   if (first < 0) return key;
   const second = key.indexOf("/", first + 1);
@@ -55,22 +55,22 @@ export class GroupedMap<V> {
     if (!prefix.endsWith("/")) return [...this.values].filter(([key]) => key.startsWith(prefix));
     const found: [string, V][] = [];
     if (this.groups === undefined && this.values.size <= SCANNED_MAX) {
-      const group = groupOf(prefix);
+      const group = getGroupKey(prefix);
       for (const [key, value] of this.values)
-        if (key.startsWith(prefix) && groupOf(key) === group) found.push([key, value]);
+        if (key.startsWith(prefix) && getGroupKey(key) === group) found.push([key, value]);
       return found;
     }
-    for (const key of this.grouped().get(groupOf(prefix)) ?? [])
+    for (const key of this.updateGroups().get(getGroupKey(prefix)) ?? [])
       if (key.startsWith(prefix)) found.push([key, this.values.get(key) as V]);
     return found;
   }
 
-  private grouped(): ReadonlyMap<string, ReadonlySet<string>> {
+  private updateGroups(): ReadonlyMap<string, ReadonlySet<string>> {
     const fresh = this.groups === undefined ? this.values.keys() : this.ungrouped;
     const groups = this.groups ?? new Map<string, Set<string>>();
     this.groups = groups;
     for (const key of fresh) {
-      const group = groupOf(key);
+      const group = getGroupKey(key);
       const keys = groups.get(group);
       if (keys === undefined) groups.set(group, new Set([key]));
       else keys.add(key);

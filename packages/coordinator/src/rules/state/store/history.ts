@@ -8,7 +8,7 @@ import type { HistoryRecord } from "../records/report-records.ts";
 import { type Application, ok } from "./application.ts";
 import type { StateSource } from "./state-reader.ts";
 
-interface News {
+interface HistoryChange {
   readonly kind: AnyHistoryKind;
   readonly of: string;
   readonly detail?: string;
@@ -16,13 +16,13 @@ interface News {
   readonly at?: number;
 }
 
-type Seen = NoteCluster["coordinators"][number];
+type CoordinatorReport = NoteCluster["coordinators"][number];
 
-const historyOf = (state: StateSource): HistoryRecord =>
+const readHistory = (state: StateSource): HistoryRecord =>
   (state.get(keys.history) as HistoryRecord | undefined) ?? { last: 0 };
 
-export function noteHistory({ tx, at }: Application, news: News): void {
-  const history = historyOf(tx);
+export function noteHistory({ tx, at }: Application, news: HistoryChange): void {
+  const history = readHistory(tx);
   const n = history.last + 1;
   tx.put(keys.historyEntry(n), { ...news, n, at: Math.min(at, news.at ?? at) });
   tx.put(keys.history, { ...history, last: n });
@@ -30,30 +30,32 @@ export function noteHistory({ tx, at }: Application, news: News): void {
 }
 
 export function noteCluster(app: Application, command: NoteCluster): CommandResult {
-  const news = clusterNews(app.tx, command);
+  const news = listClusterChanges(app.tx, command);
   if (news.length === 0) return { outcome: "duplicate" };
   // The team may have been deployed before the cluster reached this feature level.
-  if (historyOf(app.tx).last === 0) noteRollout(app, app.tx.rollout()?.since);
+  if (readHistory(app.tx).last === 0) noteRollout(app, app.tx.rollout()?.since);
   for (const one of news.sort((a, b) => (a.at ?? app.at) - (b.at ?? app.at))) noteHistory(app, one);
-  const history = historyOf(app.tx);
+  const history = readHistory(app.tx);
   // A new leader may not know when a silent coordinator had started.
   const coordinators = command.coordinators.map((one) =>
-    one.startedAt === undefined ? { ...seenIn(history.seen, one), ...one } : one,
+    one.startedAt === undefined ? { ...findCoordinator(history.seen, one), ...one } : one,
   );
   app.tx.put(keys.history, { ...history, seen: { ...command, coordinators } });
   return ok;
 }
 
-const seenIn = (view: NoteCluster | undefined, { id }: Seen): Seen | undefined =>
-  view?.coordinators.find((one) => one.id === id);
+const findCoordinator = (
+  view: NoteCluster | undefined,
+  { id }: CoordinatorReport,
+): CoordinatorReport | undefined => view?.coordinators.find((one) => one.id === id);
 
 /** What the history does not have yet. */
-export function clusterNews(state: StateSource, now: NoteCluster): News[] {
-  const { seen } = historyOf(state);
-  const news: News[] = [];
+export function listClusterChanges(state: StateSource, now: NoteCluster): HistoryChange[] {
+  const { seen } = readHistory(state);
+  const news: HistoryChange[] = [];
   for (const one of now.coordinators) {
     const { id: of, startedAt, crashed, downSince } = one;
-    const before = seenIn(seen, one);
+    const before = findCoordinator(seen, one);
     if (seen !== undefined && before === undefined) news.push({ kind: "joined", of });
     if (downSince !== undefined && before?.downSince === undefined)
       news.push({ kind: "down", of, at: downSince });
@@ -64,7 +66,7 @@ export function clusterNews(state: StateSource, now: NoteCluster): News[] {
       news.push({ kind: "back", of });
   }
   for (const one of seen?.coordinators ?? [])
-    if (seenIn(now, one) === undefined) news.push({ kind: "removed", of: one.id });
+    if (findCoordinator(now, one) === undefined) news.push({ kind: "removed", of: one.id });
   if (seen?.term !== now.term || seen.leader !== now.leader)
     news.push({ kind: "leads", of: now.leader, detail: String(now.term) });
   return news;

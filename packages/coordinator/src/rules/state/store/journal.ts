@@ -23,7 +23,7 @@ import { setWaiter } from "./signal-store.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** One member's part of a step. */
-export interface Place {
+export interface JournalAddress {
   readonly task: string;
   readonly step: number;
   readonly member: number;
@@ -31,30 +31,37 @@ export interface Place {
 
 const EMPTY: JournalRecord = { count: 0, bytes: 0 };
 
-export function journalOf(tx: StateReader, { task, step, member }: Place): JournalRecord {
+export function readJournal(
+  tx: StateReader,
+  { task, step, member }: JournalAddress,
+): JournalRecord {
   return tx.journal(task, step, member) ?? EMPTY;
 }
 
 export function putJournal(
   app: Application,
-  { task, step, member }: Place,
+  { task, step, member }: JournalAddress,
   journal: JournalRecord,
 ): void {
   app.tx.put(keys.journal(task, step, member), journal);
 }
 
-interface Asked {
+interface OpenWait {
   readonly member: Member;
   readonly effect: EffectRecord;
 }
 
 /** What a person must answer, so that the step can go on. */
-export function questions(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
-  return asked(tx, task, step).filter(({ effect }) => !isSleep(effect));
+export function listStepQuestions(
+  tx: StateReader,
+  task: string,
+  step: OpenStep,
+): readonly OpenWait[] {
+  return listOpenWaits(tx, task, step).filter(({ effect }) => !isSleep(effect));
 }
 
 /** The open questions of a step, its sleeps, and its waits for signals. */
-export function asked(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
+export function listOpenWaits(tx: StateReader, task: string, step: OpenStep): readonly OpenWait[] {
   const states = asksAnew(tx.level()) ? ["parked"] : ["parked", "waiting", "assigned"];
   return step.members.flatMap((member) => {
     if (!states.includes(member.state)) return [];
@@ -65,7 +72,7 @@ export function asked(tx: StateReader, task: string, step: OpenStep): readonly A
 
 export function readAskedEffects(
   tx: StateReader,
-  { task, step, member }: Place,
+  { task, step, member }: JournalAddress,
 ): readonly EffectRecord[] {
   const journal = tx.journal(task, step, member);
   if (journal === undefined) return [];
@@ -76,8 +83,8 @@ export function readAskedEffects(
 }
 
 /** Call this whenever an effect gets the state `asked`. */
-export function noteAsked(app: Application, place: Place, n: number): void {
-  const journal = journalOf(app.tx, place);
+export function noteAsked(app: Application, place: JournalAddress, n: number): void {
+  const journal = readJournal(app.tx, place);
   const { fanOut } = journal;
   if (fanOut === undefined || fanOut.asked.includes(n)) return;
   const numbers = [...fanOut.asked, n].sort((a, b) => a - b);
@@ -104,7 +111,7 @@ export function isNews(
 /** The results that this start was not sent. */
 export function readNews(
   tx: StateReader,
-  { task, step, member }: Place,
+  { task, step, member }: JournalAddress,
   start: Pick<Member, "start">,
 ): readonly EffectRecord[] {
   const candidates =
@@ -116,18 +123,26 @@ export function readNews(
 }
 
 /** For a start whose worker has kept the one before: the new results, and what is still asked. */
-export function readJournalChanges(tx: StateReader, place: Place, member: Member): KnownEffects {
+export function readJournalChanges(
+  tx: StateReader,
+  place: JournalAddress,
+  member: Member,
+): KnownEffects {
   const effects = readNews(tx, place, { start: member.start - 1 }).filter(
     (effect) => !isNews(effect, member),
   );
   return {
-    effects: effects.sort(byOrder).map(entryOf),
-    openEffects: readAskedEffects(tx, place).map(foundIn),
+    effects: effects.sort(compareResultOrder).map(toJournalEntry),
+    openEffects: readAskedEffects(tx, place).map(toEntryFields),
   };
 }
 
 /** The number of the next result. @param from `seqOfOwn` or `seqOfOthers` of the latest start */
-export function nextSeq(tx: StateReader, { task, step, member }: Place, from: number): number {
+export function computeNextSeq(
+  tx: StateReader,
+  { task, step, member }: JournalAddress,
+  from: number,
+): number {
   const used = tx
     .effects(task, step, member)
     .flatMap(({ seq = 0 }) => (seq > from && seq < from + SEQS_APART ? [seq] : []));
@@ -135,7 +150,7 @@ export function nextSeq(tx: StateReader, { task, step, member }: Place, from: nu
 }
 
 /** The results of earlier starts, for a new start of the step. The first start has none. */
-export function journalFor(
+export function readKnownEffects(
   tx: StateReader,
   task: string,
   step: number,
@@ -144,7 +159,7 @@ export function journalFor(
   if (member.start <= 1) return NOTHING_KNOWN;
   const effects: EffectRecord[] = [];
   const openEffects: OpenEffect[] = [];
-  const { count, undos } = journalOf(tx, { task, step, member: member.member });
+  const { count, undos } = readJournal(tx, { task, step, member: member.member });
   for (const effect of tx.effects(task, step, member.member)) {
     // No start needs these. But workers of the previous release number their effects by what they
     // are sent.
@@ -154,20 +169,20 @@ export function journalFor(
       const isOpen = isUnderWay(tx, effect);
       const { until } = isOpen && isSleep(effect) ? effect : {};
       openEffects.push({
-        ...foundIn(effect),
+        ...toEntryFields(effect),
         ...(isOpen ? { isOpen } : {}),
         ...(until === undefined ? {} : { until }),
       });
     }
   }
   return {
-    effects: effects.sort(byOrder).map(entryOf),
+    effects: effects.sort(compareResultOrder).map(toJournalEntry),
     openEffects,
     ...(undos === undefined ? {} : { undos: { last: count, count: undos } }),
   };
 }
 
-function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
+function toEntryFields(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
   const { n, name, inputDigest, attempt, like, after, question, doubt, round, call } = effect;
   const isAsked = question !== null && !isSleep(effect);
   return {
@@ -204,12 +219,12 @@ function isUnderWay(
   return after !== undefined && question !== null && (outcome !== null || state === "asked");
 }
 
-function entryOf(effect: EffectRecord): JournalEntry {
+function toJournalEntry(effect: EffectRecord): JournalEntry {
   const { outcome, again, seq, call, question, endedAt } = effect;
   if (outcome === null) throw new Error(`effect ${effect.n} has no outcome`);
   const at = effect.at ?? (call === undefined && question === null ? undefined : endedAt);
   return {
-    ...foundIn(effect),
+    ...toEntryFields(effect),
     outcome,
     ...(again === undefined ? {} : { again }),
     ...(seq === undefined ? {} : { seq }),
@@ -218,12 +233,12 @@ function entryOf(effect: EffectRecord): JournalEntry {
 }
 
 /** Results of level 1 have no `seq`. They came before those that have one. */
-function byOrder(a: EffectRecord, b: EffectRecord): number {
+function compareResultOrder(a: EffectRecord, b: EffectRecord): number {
   return (a.seq ?? 0) - (b.seq ?? 0) || (a.endedAt ?? 0) - (b.endedAt ?? 0) || a.n - b.n;
 }
 
 /** Returns the effects that it had. */
-export function removeJournal(app: Application, place: Place): readonly EffectRecord[] {
+export function removeJournal(app: Application, place: JournalAddress): readonly EffectRecord[] {
   const { task, step, member } = place;
   const journal = app.tx.journal(task, step, member);
   if (journal === undefined) return [];

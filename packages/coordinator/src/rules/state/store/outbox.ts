@@ -16,7 +16,7 @@ import {
   type SetSpaceWebhook,
   spaceOf,
 } from "@triad/protocol";
-import { spaceAt } from "../accounts/spaces.ts";
+import { readSpace } from "../accounts/spaces.ts";
 import { keys } from "../records/keys.ts";
 import {
   type OutboxMessageRecord,
@@ -25,7 +25,7 @@ import {
 } from "../records/outbox-records.ts";
 import type { TaskEventRecord } from "../records/records.ts";
 import { type Application, ok } from "./application.ts";
-import { questions } from "./journal.ts";
+import { listStepQuestions } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { Transaction } from "./transaction.ts";
 
@@ -57,7 +57,7 @@ export function fillOutbox({ tx, events, at }: Application): void {
       continue;
     // After the other events, a task stays as it is.
     if (name !== "waiting" && name !== "failed") continue;
-    const open = task.step === null ? [] : questions(tx, task.id, task.step);
+    const open = task.step === null ? [] : listStepQuestions(tx, task.id, task.step);
     tx.put(keys.told(task.id, n), {
       task,
       asked: open.map(({ member, effect }) => [member.member, effect.n] as const),
@@ -65,13 +65,13 @@ export function fillOutbox({ tx, events, at }: Application): void {
   }
 }
 
-function addressesOf(tx: StateReader, space: string): readonly string[] {
+function listAddresses(tx: StateReader, space: string): readonly string[] {
   const all = Object.keys(tx.outbox()?.addresses ?? {});
   return space === "" || tx.webhook(space) === undefined ? all : [...all, OWN_ADDRESS];
 }
 
 /** A new address gets what happens from now on. */
-function withAddresses(
+function replaceAddresses(
   { first, next, addresses }: OutboxRecord,
   wanted: readonly string[],
 ): OutboxRecord {
@@ -85,9 +85,9 @@ function withAddresses(
 /** Returns false if nobody is to be told. */
 function addToOutbox(tx: Transaction, message: OutboxMessageRecord): boolean {
   const space = "task" in message ? spaceOf(message.task) : "";
-  const addresses = addressesOf(tx, space);
+  const addresses = listAddresses(tx, space);
   if (addresses.length === 0) return false;
-  const outbox = withAddresses(tx.outbox(space) ?? EMPTY, addresses);
+  const outbox = replaceAddresses(tx.outbox(space) ?? EMPTY, addresses);
   tx.put(keys.outboxMessage(outbox.next, space), message);
   putOutbox(tx, space, { ...outbox, next: outbox.next + 1 });
   return true;
@@ -97,7 +97,7 @@ export function setNoticeAddresses(
   { tx }: Application,
   { addresses }: SetNoticeAddresses,
 ): CommandResult {
-  putOutbox(tx, "", withAddresses(tx.outbox() ?? EMPTY, addresses));
+  putOutbox(tx, "", replaceAddresses(tx.outbox() ?? EMPTY, addresses));
   if (addresses.length === 0) tx.remove(keys.outboxOf(""));
   for (const key of tx.list(keys.spaceOutboxes).keys())
     followAddresses(tx, key.slice(keys.spaceOutboxes.length));
@@ -119,7 +119,7 @@ export function setSpaceWebhook(
   if (webhook === undefined) tx.remove(keys.webhook(space));
   else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
   // So that the list of spaces has it.
-  tx.put(keys.space(space), spaceAt(tx, space, app.at));
+  tx.put(keys.space(space), readSpace(tx, space, app.at));
   followAddresses(tx, space);
   app.emit({ kind: "webhook", space });
   return ok;
@@ -127,10 +127,11 @@ export function setSpaceWebhook(
 
 function followAddresses(tx: Transaction, space: string): void {
   const outbox = tx.outbox(space);
-  if (outbox !== undefined) putOutbox(tx, space, withAddresses(outbox, addressesOf(tx, space)));
+  if (outbox !== undefined)
+    putOutbox(tx, space, replaceAddresses(outbox, listAddresses(tx, space)));
 }
 
-export function noticesSent(
+export function applyNoticesSent(
   { tx }: Application,
   { address, next, space = "" }: NoticesSent,
 ): CommandResult {

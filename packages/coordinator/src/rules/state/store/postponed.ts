@@ -4,23 +4,23 @@
  */
 
 import { keys } from "../records/keys.ts";
-import type { Budget, Postponed } from "../records/long-task-records.ts";
+import type { WorkBudget, PostponedEnd } from "../records/long-task-records.ts";
 import type { OpenStep } from "../records/records.ts";
 import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";
 
-export type PostponedRecord = Postponed<OpenStep>;
+export type PostponedRecord = PostponedEnd<OpenStep>;
 
 /**
  * What one command reads for one task. A task with the default limit of rounds needs no second
  * piece.
  */
-export const onePiece = (): Budget => ({ records: 600 });
+export const createWorkBudget = (): WorkBudget => ({ records: 600 });
 
 /** What the end of a task counts in a piece. */
 export const RECORDS_OF_END = 10;
 
-export function postpone({ tx }: Application, task: string, record: PostponedRecord): void {
+export function postponeEnd({ tx }: Application, task: string, record: PostponedRecord): void {
   tx.put(keys.postponed(task), record);
   tx.put(keys.meta, { ...tx.meta(), hasPostponed: true });
 }
@@ -36,7 +36,7 @@ export function visitPiece(
   after: string,
   visit: (task: string) => number,
 ): string | undefined {
-  let { records } = onePiece();
+  let { records } = createWorkBudget();
   for (const key of [...tx.first(prefix, records, after).keys()]) {
     records -= visit(key.slice(prefix.length));
     if (records <= 0) return key;

@@ -14,7 +14,7 @@ import type { StateReader } from "./state-reader.ts";
  * of an earlier one. What another user sends replaces nothing, or the task would act with their
  * token.
  */
-export function withContext(
+export function applyRuntimeContext(
   app: Application,
   command: OpenTask | EffectResolved | RetryTask,
   result: CommandResult,
@@ -51,8 +51,11 @@ export function removeContext({ tx }: Application, task: string): void {
 }
 
 /** A called task without one of its own has that of its caller. */
-export function contextOf(tx: StateReader, { id, parent }: TaskRecord): string | undefined {
+export function readRuntimeContext(
+  tx: StateReader,
+  { id, parent }: TaskRecord,
+): string | undefined {
   const own = (tx.get(keys.runtimeContext(id)) as SealedRecord | undefined)?.sealed;
   const caller = own !== undefined || parent === undefined ? undefined : tx.task(parent.task);
-  return caller === undefined ? own : contextOf(tx, caller);
+  return caller === undefined ? own : readRuntimeContext(tx, caller);
 }

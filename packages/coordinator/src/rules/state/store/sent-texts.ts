@@ -8,10 +8,10 @@ import { keys } from "../records/keys.ts";
 import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";
 
-const usesOf = (tx: StateReader, digest: string): number =>
+const countUses = (tx: StateReader, digest: string): number =>
   (tx.get(keys.sentUses(digest)) as SentUsesRecord | undefined)?.uses ?? 0;
 
-export const sentText = (tx: StateReader, digest: string): string | undefined =>
+export const readSentText = (tx: StateReader, digest: string): string | undefined =>
   (tx.get(keys.sentText(digest)) as SentTextRecord | undefined)?.text;
 
 /** Returns the request as its effect keeps it. Nothing, if it names a text that is not stored. */
@@ -22,13 +22,13 @@ export function retainRequest(
   if (
     request === undefined ||
     rehearsal ||
-    request.texts.some((one) => "digest" in one && usesOf(tx, one.digest) === 0)
+    request.texts.some((one) => "digest" in one && countUses(tx, one.digest) === 0)
   )
     return {};
   const digests = request.texts.map((one) => {
     const digest =
       "digest" in one ? one.digest : sha256(utf8Bytes(one.text)).slice(0, SENT_DIGEST_LENGTH);
-    const uses = usesOf(tx, digest);
+    const uses = countUses(tx, digest);
     if (uses === 0 && "text" in one) tx.put(keys.sentText(digest), { text: one.text });
     // A record of its own, because every round changes it.
     tx.put(keys.sentUses(digest), { uses: uses + 1 });
@@ -42,7 +42,7 @@ export function releaseRequest(
   { request }: Pick<EffectRecord, "request">,
 ): void {
   for (const digest of request?.slice(1) ?? []) {
-    const uses = usesOf(tx, digest) - 1;
+    const uses = countUses(tx, digest) - 1;
     if (uses > 0) tx.put(keys.sentUses(digest), { uses });
     else for (const key of [keys.sentUses(digest), keys.sentText(digest)]) tx.remove(key);
   }

@@ -20,11 +20,11 @@ import type {
   SignalTotalsRecord,
   SignalWaiterRecord,
 } from "../records/signal-records.ts";
-import { type Application, refused, type Sha256 } from "./application.ts";
+import { type Application, refuseCommand, type Sha256 } from "./application.ts";
 import { listExpiry, unlistExpiry } from "./expiries.ts";
 import type { StateReader } from "./state-reader.ts";
 
-type Place = Pick<SignalWaiterRecord, "task" | "step" | "member">;
+type WaiterAddress = Pick<SignalWaiterRecord, "task" | "step" | "member">;
 
 /** A name may be any text, and may say who somebody is. So keys and the audit log have its hash. */
 export const getSignalId = (sha256: Sha256, space: string, name: string): string =>
@@ -62,14 +62,14 @@ export function checkRoom(
 ): CommandResult | undefined {
   if (listKeptSignals(tx, id).length >= limits.SIGNALS_PER_NAME_MAX) {
     const message = `this name has ${limits.SIGNALS_PER_NAME_MAX} different signals already; \`triad signals delete\` removes them`;
-    return refused("TRIAD_SIGNALS_MAX", message);
+    return refuseCommand("TRIAD_SIGNALS_MAX", message);
   }
   const { signals, bytes } = readTotals(tx, space);
   const fits =
     signals < limits.SPACE_SIGNALS_MAX && bytes + utf8Length(data) <= limits.SPACE_SIGNAL_BYTES_MAX;
   if (fits || readWaiters(tx, id, 1).length > 0) return undefined;
   const message = `the space keeps ${signals} signals with ${bytes} bytes, and no task waits for this one`;
-  return refused("TRIAD_SIGNALS_MAX", message);
+  return refuseCommand("TRIAD_SIGNALS_MAX", message);
 }
 
 export function keepSignal(
@@ -120,7 +120,7 @@ export function readWaiters(
 /** Lists the effect under the name for which it waits, or takes it off. Ignores other effects. */
 export function setWaiter(
   app: Application,
-  { task, step, member }: Place,
+  { task, step, member }: WaiterAddress,
   { n, signal }: EffectRecord,
   isListed: boolean,
 ): void {

@@ -5,7 +5,7 @@
 import type { AgentManifest } from "@triad/protocol";
 import type { Transaction } from "./transaction.ts";
 
-type Declared = readonly Pick<AgentManifest, "name" | "capabilities" | "internal">[];
+type AgentDeclarations = readonly Pick<AgentManifest, "name" | "capabilities" | "internal">[];
 
 /**
  * Limits the cached results for combinations of skills, because clients can combine skills as they
@@ -22,7 +22,7 @@ export class SkillIndex {
   /** The same without the internal agents. */
   readonly forUsers: SkillIndex;
 
-  constructor(agents: Declared) {
+  constructor(agents: AgentDeclarations) {
     const open = agents.filter(({ internal }) => internal !== true);
     this.forUsers = open.length === agents.length ? this : new SkillIndex(open);
     for (const { name, capabilities } of agents) {
@@ -40,7 +40,7 @@ export class SkillIndex {
    * skills, returns all but the routing agent and the internal ones. Returns the same array as long
    * as it is cached.
    */
-  ableTo(skills: readonly string[]): readonly string[] {
+  listAgentsWith(skills: readonly string[]): readonly string[] {
     if (skills.length === 0) return this.all;
     const [kept, key] =
       skills.length === 1
@@ -80,7 +80,7 @@ const known = new Map<string, SkillIndex>();
 const KNOWN_MAX = 2;
 
 /** The index of the team in this transaction. Empty if there is no team. */
-export function skillIndexOf(tx: Pick<Transaction, "team" | "agent">): SkillIndex {
+export function getSkillIndex(tx: Pick<Transaction, "team" | "agent">): SkillIndex {
   const team = tx.team();
   if (team === undefined) return EMPTY;
   // Agents of other versions may come and go under the same digest.

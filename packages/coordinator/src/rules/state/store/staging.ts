@@ -10,7 +10,7 @@
 import { type CommandResult, limits, type StageTeam, type TeamManifest } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MetaRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "./application.ts";
+import { type Application, ok, refuseCommand } from "./application.ts";
 
 export function stageTeam(
   app: Application,
@@ -21,13 +21,13 @@ export function stageTeam(
   const before = tx.meta().staged;
   if (before !== undefined && before.digest !== digest) {
     // Abandoned teams were removed before this command.
-    return refused(
+    return refuseCommand(
       "TRIAD_OVERLOADED",
       "another large team is being registered; this one has to wait for it",
     );
   }
   if (part >= parts || (before !== undefined && before.parts !== parts)) {
-    return refused("TRIAD_TEAM_INVALID", `part ${part} of ${parts} is none of this team's`);
+    return refuseCommand("TRIAD_TEAM_INVALID", `part ${part} of ${parts} is none of this team's`);
   }
   const key = keys.stagedPart(digest, part);
   if (tx.get(key) !== undefined) return { outcome: "duplicate" };
@@ -37,7 +37,7 @@ export function stageTeam(
 }
 
 /** The team staged under this digest, or undefined while a part is missing. */
-export function stagedTeam({ tx }: Application, digest: string): TeamManifest | undefined {
+export function readStagedTeam({ tx }: Application, digest: string): TeamManifest | undefined {
   const { staged } = tx.meta();
   if (staged?.digest !== digest) return undefined;
   const parts: TeamManifest[] = [];

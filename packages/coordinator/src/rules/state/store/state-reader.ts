@@ -37,7 +37,7 @@ import type {
   OutcomeRecord,
   VersionScoresRecord,
 } from "../records/score-records.ts";
-import { wholeEffect } from "../records/shared-texts.ts";
+import { restoreEffectTexts } from "../records/shared-texts.ts";
 import { readStep } from "../records/step-pages.ts";
 import { readTaskEvent } from "../records/task-events.ts";
 import type {
@@ -58,7 +58,7 @@ export interface StateSource {
   first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord>;
 }
 
-function sourceOf(
+function findEventSource(
   sources: NonNullable<ConversationRecord["sources"]>,
   seq: number,
 ): readonly [string, number] | undefined {
@@ -146,7 +146,7 @@ export abstract class StateReader implements StateSource {
   }
   effect(task: string, step: number, member: number, n: number): EffectRecord | undefined {
     const record = this.get(keys.effect(task, step, member, n)) as EffectRecord | undefined;
-    return record && wholeEffect(this, record);
+    return record && restoreEffectTexts(this, record);
   }
   effects(task: string, step: number, member: number): readonly EffectRecord[] {
     // Most steps call nothing external, so a single lookup is enough for them.
@@ -159,7 +159,7 @@ export abstract class StateReader implements StateSource {
     const records = numbered.includes(undefined)
       ? [...this.list(keys.effects(task, step, member)).values()]
       : numbered;
-    return records.map((record) => wholeEffect(this, record as EffectRecord));
+    return records.map((record) => restoreEffectTexts(this, record as EffectRecord));
   }
   journal(task: string, step: number, member: number): JournalRecord | undefined {
     return this.get(keys.journal(task, step, member)) as JournalRecord | undefined;
@@ -198,7 +198,7 @@ export abstract class StateReader implements StateSource {
     // A branch of a chat shares its first events.
     const [source] =
       (own === undefined
-        ? sourceOf(this.conversation(conversation)?.sources ?? [], seq)
+        ? findEventSource(this.conversation(conversation)?.sources ?? [], seq)
         : undefined) ?? [];
     return (source === undefined ? own : this.get(keys.event(source, seq))) as
       | TranscriptEvent

@@ -12,20 +12,20 @@ import type { Transaction } from "./transaction.ts";
 
 export const PAGE_STEPS = 256;
 
-const pageOf = (step: number): number => Math.floor((step - 1) / PAGE_STEPS);
-const pageAt = (tx: StateReader, key: string): UndoPage =>
+const getPageNumber = (step: number): number => Math.floor((step - 1) / PAGE_STEPS);
+const readPage = (tx: StateReader, key: string): UndoPage =>
   (tx.get(key) as UndoPage | undefined) ?? { steps: [], undone: [] };
 
-export const searchOf = (tx: StateReader, task: string): SearchRecord | undefined =>
+export const readSearch = (tx: StateReader, task: string): SearchRecord | undefined =>
   tx.get(keys.search(task)) as SearchRecord | undefined;
 
 export const isIndexed = (tx: StateReader, task: TaskRecord): boolean =>
-  task.isIndexed === true || searchOf(tx, task.id)?.isDone === true;
+  task.isIndexed === true || readSearch(tx, task.id)?.isDone === true;
 
 /** The step has a call with an undo. The steps that have called its task can then be undone too. */
 export function noteUndoable(tx: Transaction, task: string, step: number): void {
-  const key = keys.undoPage(task, pageOf(step));
-  const page = pageAt(tx, key);
+  const key = keys.undoPage(task, getPageNumber(step));
+  const page = readPage(tx, key);
   if (page.steps.includes(step)) return;
   if (step !== CHECK_STEP) tx.put(key, { ...page, steps: [...page.steps, step] });
   const parent = tx.task(task)?.parent;
@@ -34,13 +34,13 @@ export function noteUndoable(tx: Transaction, task: string, step: number): void 
 }
 
 export const isNoted = (tx: StateReader, task: string, step: number): boolean =>
-  pageAt(tx, keys.undoPage(task, pageOf(step))).steps.includes(step);
+  readPage(tx, keys.undoPage(task, getPageNumber(step))).steps.includes(step);
 
 /** The step has nothing to undo any more: it was undone, or its calls have failed. */
 export function noteSettled(tx: Transaction, task: string, step: number, isUndone: boolean): void {
   if (step === CHECK_STEP) return;
-  const key = keys.undoPage(task, pageOf(step));
-  const { steps, undone } = pageAt(tx, key);
+  const key = keys.undoPage(task, getPageNumber(step));
+  const { steps, undone } = readPage(tx, key);
   tx.put(key, {
     steps: steps.filter((n) => n !== step),
     undone: isUndone && !undone.includes(step) ? [...undone, step] : undone,
@@ -52,21 +52,21 @@ export function noteSettled(tx: Transaction, task: string, step: number, isUndon
  * always count.
  * @param lists of each page
  */
-export function* undoableSteps(
+export function* listUndoableSteps(
   tx: StateReader,
   task: TaskRecord,
   last: number,
   order: "oldestFirst" | "newestFirst",
   lists: readonly (keyof UndoPage)[] = ["steps"],
 ): Generator<number> {
-  const pages = pageOf(last) + 1;
+  const pages = getPageNumber(last) + 1;
   const hasPages = isIndexed(tx, task);
   if (order === "oldestFirst") yield CHECK_STEP;
   for (let i = 0; i < pages; i++) {
     const page = order === "oldestFirst" ? i : pages - 1 - i;
     const first = page * PAGE_STEPS + 1;
     const length = Math.min(PAGE_STEPS, last - first + 1);
-    const record = hasPages ? pageAt(tx, keys.undoPage(task.id, page)) : undefined;
+    const record = hasPages ? readPage(tx, keys.undoPage(task.id, page)) : undefined;
     const noted = record && new Set([...lists.flatMap((list) => record[list]), task.steps + 1]);
     const steps = Array.from({ length }, (_, k) => first + k).filter(
       (step) => noted?.has(step) ?? true,
@@ -77,9 +77,9 @@ export function* undoableSteps(
 }
 
 /** What the steps of a page have set, up to step `last`. */
-function factsOfSteps(tx: StateReader, task: string, last: number): FactsDelta {
+function readPageFacts(tx: StateReader, task: string, last: number): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = {};
-  for (let n = pageOf(last) * PAGE_STEPS + 1; n <= last; n++)
+  for (let n = getPageNumber(last) * PAGE_STEPS + 1; n <= last; n++)
     Object.assign(facts, tx.step(task, n)?.facts);
   return facts;
 }
@@ -88,15 +88,15 @@ function factsOfSteps(tx: StateReader, task: string, last: number): FactsDelta {
  * All that the steps of a called task have set. Only a full page counts, so a retry that goes back
  * has no record to correct.
  */
-export function calledFacts(tx: StateReader, { id, steps }: TaskRecord): FactsDelta {
+export function readCalledTaskFacts(tx: StateReader, { id, steps }: TaskRecord): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = {};
-  for (let page = 0; page <= pageOf(steps); page++) {
+  for (let page = 0; page <= getPageNumber(steps); page++) {
     const end = (page + 1) * PAGE_STEPS;
     const full =
       end > steps
         ? undefined
         : (tx.get(keys.calledFacts(id, page)) as CalledFactsRecord | undefined);
-    Object.assign(facts, full?.facts ?? factsOfSteps(tx, id, Math.min(end, steps)));
+    Object.assign(facts, full?.facts ?? readPageFacts(tx, id, Math.min(end, steps)));
   }
   return facts;
 }
@@ -104,15 +104,15 @@ export function calledFacts(tx: StateReader, { id, steps }: TaskRecord): FactsDe
 /** Call it once the step is stored. */
 export function noteFacts(tx: Transaction, { id, parent }: TaskRecord, step: number): void {
   if (parent !== undefined && step % PAGE_STEPS === 0)
-    tx.put(keys.calledFacts(id, pageOf(step)), { facts: factsOfSteps(tx, id, step) });
+    tx.put(keys.calledFacts(id, getPageNumber(step)), { facts: readPageFacts(tx, id, step) });
 }
 
 /** Call it for each step of a removed task, from the last to the first. */
 export function removeIndex(tx: Transaction, task: string, step: number): void {
   if (step % PAGE_STEPS !== 1) return;
   const own = [
-    keys.undoPage(task, pageOf(step)),
-    keys.calledFacts(task, pageOf(step)),
+    keys.undoPage(task, getPageNumber(step)),
+    keys.calledFacts(task, getPageNumber(step)),
     ...(step === 1 ? [keys.search(task)] : []),
   ];
   for (const key of own) if (tx.get(key) !== undefined) tx.remove(key);

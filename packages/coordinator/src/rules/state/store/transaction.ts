@@ -5,7 +5,7 @@
  * answers at the same applied index.
  */
 
-import { compareKeys, entriesAfter } from "../records/keys.ts";
+import { compareKeys, listEntriesAfter } from "../records/keys.ts";
 import type { StateRecord } from "../records/records.ts";
 import { GroupedMap } from "./grouped-map.ts";
 import { StateReader, type StateSource } from "./state-reader.ts";
@@ -44,7 +44,7 @@ export class Transaction extends StateReader {
   }
 
   first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
-    const mine = entriesAfter(this.changed.under(prefix), after);
+    const mine = listEntriesAfter(this.changed.under(prefix), after);
     let removed = 0;
     for (const [, record] of mine) if (record === undefined) removed++;
     const merged = this.overlay(mine, this.base.first(prefix, limit + removed, after));

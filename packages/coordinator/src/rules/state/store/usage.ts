@@ -5,12 +5,12 @@
 
 import type { Usage } from "@triad/protocol";
 import type { OpenStep, TaskRecord } from "../records/records.ts";
-import { journalOf } from "./journal.ts";
+import { readJournal } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
 
 export const NO_USAGE: Usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
-export function added(a: Usage, b: Usage): Usage {
+export function sumUsage(a: Usage, b: Usage): Usage {
   return {
     tokensIn: a.tokensIn + b.tokensIn,
     tokensOut: a.tokensOut + b.tokensOut,
@@ -19,20 +19,20 @@ export function added(a: Usage, b: Usage): Usage {
 }
 
 /** The usage of all members and attempts of a step, or undefined if no answer reports any. */
-export function paidInStep(tx: StateReader, task: string, step: OpenStep): Usage | undefined {
+export function sumStepUsage(tx: StateReader, task: string, step: OpenStep): Usage | undefined {
   let sum: Usage | undefined;
   for (const { member } of step.members) {
-    const { usage } = journalOf(tx, { task, step: step.n, member });
-    if (usage !== undefined) sum = added(sum ?? NO_USAGE, usage);
+    const { usage } = readJournal(tx, { task, step: step.n, member });
+    if (usage !== undefined) sum = sumUsage(sum ?? NO_USAGE, usage);
   }
   return sum;
 }
 
-export function charged(task: TaskRecord, used: Usage): TaskRecord {
+export function chargeTask(task: TaskRecord, used: Usage): TaskRecord {
   const isNothing = used.tokensIn === 0 && used.tokensOut === 0 && used.costUsd === 0;
   if (isNothing) return task;
   const { usage = NO_USAGE, budget } = task;
-  const paid = { ...task, usage: added(usage, used) };
+  const paid = { ...task, usage: sumUsage(usage, used) };
   return budget === undefined
     ? paid
     : { ...paid, budget: { ...budget, spentUsd: Math.max(0, budget.spentUsd + used.costUsd) } };
@@ -41,6 +41,6 @@ export function charged(task: TaskRecord, used: Usage): TaskRecord {
 /**
  * Takes a step's usage back, because the step continues. It is counted again when the step ends.
  */
-export function refunded(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
-  return charged(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
+export function refundTask(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
+  return chargeTask(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
 }

@@ -15,19 +15,19 @@ import type {
   TeamRecord,
   WorkerRecord,
 } from "../records/records.ts";
-import { canCheck, isInCheck } from "./check-state.ts";
-import { contextOf } from "./runtime-context.ts";
+import { canRunGuardrails, isInGuardrailStep } from "./check-state.ts";
+import { readRuntimeContext } from "./runtime-context.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /**
  * The version that a worker runs. If the worker did not report it, a version with the same
  * declarations.
  */
-export function versionOf(tx: StateReader, { version, digest }: WorkerRecord): string {
-  return version ?? versionOfDigest(tx, digest);
+export function getWorkerVersion(tx: StateReader, { version, digest }: WorkerRecord): string {
+  return version ?? findVersionByDigest(tx, digest);
 }
 
-export function versionOfDigest(tx: StateReader, digest: string): string {
+export function findVersionByDigest(tx: StateReader, digest: string): string {
   const current = tx.rollout()?.current;
   if (current !== undefined && digest === tx.team()?.digest) return current;
   return tx.versions().find((version) => version.digest === digest)?.id ?? digest;
@@ -36,13 +36,13 @@ export function versionOfDigest(tx: StateReader, digest: string): string {
 /**
  * The same by worker id. Undefined if the worker is unknown, or no versions have been recorded yet.
  */
-export function versionOfWorker(tx: StateReader, id: string): string | undefined {
+export function findVersionByWorkerId(tx: StateReader, id: string): string | undefined {
   const worker = tx.rollout() === undefined ? undefined : tx.worker(id);
-  return worker === undefined ? undefined : versionOf(tx, worker);
+  return worker === undefined ? undefined : getWorkerVersion(tx, worker);
 }
 
 /** Hashes a text to [0, 1), uniformly: FNV-1a, with the last bits mixed into the first. */
-export function placeOf(text: string): number {
+export function hashToFraction(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x45d9f3b);
@@ -52,19 +52,19 @@ export function placeOf(text: string): number {
 /**
  * The task that was opened from outside, and that has called this one directly or through others.
  */
-export function rootOf(tx: StateReader, task: TaskRecord): TaskRecord {
+export function findRootTask(tx: StateReader, task: TaskRecord): TaskRecord {
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
-  return caller === undefined ? task : rootOf(tx, caller);
+  return caller === undefined ? task : findRootTask(tx, caller);
 }
 
 /** The version that has run the task last. Undefined if none has begun it. */
-export function versionOfTask(
+export function findLastVersion(
   tx: StateReader,
   { id, step, failedStep, steps }: TaskRecord,
 ): string | undefined {
   const begun = (step ?? failedStep)?.members.find(({ worker }) => worker !== "");
   return (
-    (begun === undefined ? undefined : versionOfWorker(tx, begun.worker)) ??
+    (begun === undefined ? undefined : findVersionByWorkerId(tx, begun.worker)) ??
     tx.step(id, steps)?.version
   );
 }
@@ -75,10 +75,10 @@ export function versionOfTask(
 const EARLIER_TASKS = 4;
 
 /** The version that has run the task, its caller or its conversation so far. */
-function versionSoFar(tx: StateReader, task: TaskRecord): string | undefined {
+function findPinnedVersion(tx: StateReader, task: TaskRecord): string | undefined {
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
   let version =
-    versionOfTask(tx, task) ?? (caller === undefined ? undefined : versionSoFar(tx, caller));
+    findLastVersion(tx, task) ?? (caller === undefined ? undefined : findPinnedVersion(tx, caller));
   for (
     let place = task.place - 1;
     version === undefined && place > Math.max(0, task.place - 1 - EARLIER_TASKS);
@@ -91,7 +91,7 @@ function versionSoFar(tx: StateReader, task: TaskRecord): string | undefined {
           | undefined
       )?.task ?? "",
     );
-    version = earlier === undefined ? undefined : versionOfTask(tx, earlier);
+    version = earlier === undefined ? undefined : findLastVersion(tx, earlier);
   }
   return version;
 }
@@ -99,7 +99,7 @@ function versionSoFar(tx: StateReader, task: TaskRecord): string | undefined {
 /**
  * `isBound`: it has begun there, so it waits for that version rather than change to the other one.
  */
-function sideOf(
+function chooseRolloutSide(
   tx: StateReader,
   rollout: RolloutRecord,
   task: TaskRecord,
@@ -107,10 +107,10 @@ function sideOf(
   // Both versions are scored by the same code.
   if (task.scores !== undefined) return { isNew: true, isBound: true };
   if (rollout.share === 1) return { isNew: true, isBound: false };
-  const soFar = versionSoFar(tx, task);
+  const soFar = findPinnedVersion(tx, task);
   if (soFar !== undefined) return { isNew: soFar === rollout.current, isBound: true };
   return {
-    isNew: placeOf(`${rollout.current} ${task.conversation}`) < rollout.share,
+    isNew: hashToFraction(`${rollout.current} ${task.conversation}`) < rollout.share,
     isBound: false,
   };
 }
@@ -119,14 +119,14 @@ function sideOf(
  * The version that runs the task's open step, or is to run it. Of an ended task, the last one that
  * ran it.
  */
-export function versionFor(tx: StateReader, task: TaskRecord): string | undefined {
+export function chooseVersion(tx: StateReader, task: TaskRecord): string | undefined {
   const rollout = tx.rollout();
   if (rollout === undefined) return undefined;
   const isBound =
     task.phase === "ended" || task.step?.members.some(({ worker }) => worker !== "") === true;
   return (
-    (isBound ? versionOfTask(tx, task) : undefined) ??
-    (sideOf(tx, rollout, task).isNew ? rollout.current : rollout.before)
+    (isBound ? findLastVersion(tx, task) : undefined) ??
+    (chooseRolloutSide(tx, rollout, task).isNew ? rollout.current : rollout.before)
   );
 }
 
@@ -134,7 +134,7 @@ export function versionFor(tx: StateReader, task: TaskRecord): string | undefine
  * What a version declares for the whole team. The current version tells for one that is no longer
  * known.
  */
-export function settingsOf(
+export function readTeamSettings(
   tx: StateReader,
   version: string | undefined,
 ): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats" | "defaults"> {
@@ -147,7 +147,7 @@ export function settingsOf(
 }
 
 /** An agent as a version declares it. If that version lacks it, another one runs it. */
-export function manifestIn(
+export function readAgentManifest(
   tx: StateReader,
   version: string | undefined,
   agent: string,
@@ -169,7 +169,7 @@ function hasAgent(tx: StateReader, version: string, name: string): boolean {
     : tx.versionAgent(version, name) !== undefined;
 }
 
-export interface Sides {
+export interface WorkerSelection {
   /** Workers of the step's own version. */
   readonly own: readonly WorkerRecord[];
   /** Workers that take the step if none of its own version has room. */
@@ -182,52 +182,55 @@ export interface Sides {
  * steps. A version that is being tried with a share of the tasks does not get more of them because
  * the other version is busy.
  */
-export function sidesFor(
+export function selectWorkers(
   tx: StateReader,
   agent: string,
   task: TaskRecord,
   member: Member | undefined,
-): Sides {
+): WorkerSelection {
   // A worker of level 3 knows no checks, and can read neither a round that is stored as messages
   // nor a `runtimeContext`.
   const isAble = (worker: WorkerRecord): boolean =>
-    canCheck(worker) ||
+    canRunGuardrails(worker) ||
     !(
-      isInCheck(task) ||
+      isInGuardrailStep(task) ||
       tx.conversation(task.conversation)?.hasMessages ||
-      contextOf(tx, task) !== undefined
+      readRuntimeContext(tx, task) !== undefined
     );
   const isInPool = (worker: WorkerRecord): boolean =>
-    servesPool(worker, getPool(manifestIn(tx, versionOf(tx, worker), agent)));
+    servesPool(worker, getPool(readAgentManifest(tx, getWorkerVersion(tx, worker), agent)));
   const up = tx
     .workers()
     .filter((worker) => worker.state === "up" && isAble(worker) && isInPool(worker));
   const rollout = tx.rollout();
-  if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current))
+  if (
+    rollout === undefined ||
+    up.every((worker) => getWorkerVersion(tx, worker) === rollout.current)
+  )
     return { own: up, others: [] };
-  const able = up.filter((worker) => hasAgent(tx, versionOf(tx, worker), agent));
-  const wanted = sideOf(tx, rollout, task);
+  const able = up.filter((worker) => hasAgent(tx, getWorkerVersion(tx, worker), agent));
+  const wanted = chooseRolloutSide(tx, rollout, task);
   const isNew =
     wanted.isNew &&
     !(
       rollout.trial !== undefined &&
       task.scores === undefined &&
-      failedIn(tx, rollout.current, member)
+      hasFailedInVersion(tx, rollout.current, member)
     );
   const side = isNew ? rollout.current : rollout.before;
-  const own = able.filter((worker) => versionOf(tx, worker) === side);
+  const own = able.filter((worker) => getWorkerVersion(tx, worker) === side);
   if (own.length === 0) return { own: able, others: [] };
   return {
     own,
     others:
       isNew && !wanted.isBound
-        ? able.filter((worker) => versionOf(tx, worker) === rollout.before)
+        ? able.filter((worker) => getWorkerVersion(tx, worker) === rollout.before)
         : [],
   };
 }
 
 /** While a new version is unproven, a step that it failed is repeated by the previous one. */
-function failedIn(tx: StateReader, version: string, member: Member | undefined): boolean {
+function hasFailedInVersion(tx: StateReader, version: string, member: Member | undefined): boolean {
   const worker = member?.because === "retry" ? tx.worker(member.worker) : undefined;
-  return worker !== undefined && versionOf(tx, worker) === version;
+  return worker !== undefined && getWorkerVersion(tx, worker) === version;
 }

@@ -5,7 +5,7 @@
 import { getDefaults } from "@triad/protocol";
 import { listOtherVersions } from "../conversations/chat-branches.ts";
 import { addRetention } from "../conversations/chat-retention.ts";
-import { chatAt, putChat } from "../conversations/chat-store.ts";
+import { readChat, putChat } from "../conversations/chat-store.ts";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -21,7 +21,7 @@ const PAUSE_MS_MIN = 1_000;
 
 export function endAbandonedTasks(app: Application, key: string): void {
   const { tx } = app;
-  const chat = chatAt(tx, key);
+  const chat = readChat(tx, key);
   // The command may have used the chat.
   if (chat === undefined || chat.dueAt > app.at) return;
   const open = getDefaults(tx.team()).userWaitsExpire ? listOpenTasks(tx, chat) : [];

@@ -11,21 +11,21 @@ import {
   type TaskOrder,
   utf8Length,
 } from "@triad/protocol";
-import { overloadOf } from "../accounts/shares.ts";
+import { checkOverload } from "../accounts/shares.ts";
 import { isFree } from "../conversations/conversation-order.ts";
-import { deltaBytes } from "../conversations/facts.ts";
-import { filesRefusal } from "../conversations/files.ts";
-import { USER_MISSING, userNamesIn } from "../conversations/user-facts.ts";
+import { countDeltaBytes } from "../conversations/facts.ts";
+import { checkRequestFiles } from "../conversations/files.ts";
+import { USER_MISSING, listUserFactNames } from "../conversations/user-facts.ts";
 import {
   type Asker,
-  candidatesFor,
+  countCandidates,
   isOnlyForInternal,
   ONLY_INTERNAL,
-  unreachable,
+  checkReachable,
 } from "../learning/candidates.ts";
-import { unknownSkills } from "../learning/unknown-skills.ts";
+import { findUnknownSkills } from "../learning/unknown-skills.ts";
 import { SCORING_PREFIX } from "../records/score-records.ts";
-import { refused } from "../store/application.ts";
+import { refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
@@ -68,8 +68,8 @@ export function findDuplicate(
   };
 }
 
-export function requestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
-  let bytes = utf8Length(command.input) + deltaBytes(command.facts);
+export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
+  let bytes = utf8Length(command.input) + countDeltaBytes(command.facts);
   for (const observation of command.observations) bytes += utf8Length(observation.text);
   for (const { shown } of command.imported ?? []) bytes += utf8Length(shown);
   return bytes;
@@ -82,25 +82,25 @@ export function findMisfit(
   asker: Asker = "user",
 ): CommandResult | undefined {
   const team = app.tx.team();
-  if (team === undefined) return refused("TRIAD_NO_TEAM", "no team is registered yet");
+  if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "no team is registered yet");
   const unfit = checkJoiner(app, command, team.skills);
   if (unfit !== undefined) return unfit;
   const { strategy, to } = command;
   if (to !== undefined && strategy.kind === "ensemble")
-    return refused("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
-  const missing = to === undefined ? undefined : unreachable(app.tx, to, asker);
-  if (missing !== undefined) return refused("TRIAD_AGENT_UNKNOWN", missing);
-  const unknown = unknownSkills(command.requires, team.skills);
+    return refuseCommand("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
+  const missing = to === undefined ? undefined : checkReachable(app.tx, to, asker);
+  if (missing !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
+  const unknown = findUnknownSkills(command.requires, team.skills);
   if (unknown !== undefined)
-    return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+    return refuseCommand("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
   if (asker === "user" && isOnlyForInternal(app, command.requires ?? {}))
-    return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
-  if (command.user === undefined && userNamesIn(app.tx, undefined, command.facts).length > 0)
-    return refused(USER_MISSING.code, USER_MISSING.message);
+    return refuseCommand("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
+  if (command.user === undefined && listUserFactNames(app.tx, undefined, command.facts).length > 0)
+    return refuseCommand(USER_MISSING.code, USER_MISSING.message);
   // An imported chat has a limit of its own.
-  const bytes = requestBytes({ ...command, imported: [] });
+  const bytes = countRequestBytes({ ...command, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
-    return refused(
+    return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
       `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`,
     );
@@ -117,10 +117,10 @@ export function checkAdmission(
   command: OpenTask,
   asker: Asker,
 ): CommandResult | undefined {
-  const misfit = findMisfit(app, command, asker) ?? filesRefusal(app.tx, command);
+  const misfit = findMisfit(app, command, asker) ?? checkRequestFiles(app.tx, command);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
-  const overload = overloadOf(app.tx, command.task, requestBytes(command));
+  const overload = checkOverload(app.tx, command.task, countRequestBytes(command));
   if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
   const queue = conversation?.queue.length ?? 0;
@@ -128,7 +128,7 @@ export function checkAdmission(
     conversation?.id.startsWith(SCORING_PREFIX) === true &&
     app.tx.task(conversation.id)?.scores !== undefined
   )
-    return refused(
+    return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `the conversation ${conversation.id} belongs to a score, and takes no tasks`,
     );
@@ -138,13 +138,13 @@ export function checkAdmission(
     (queue > 0 || !isFree(app.tx, conversation))
   ) {
     const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
-    return refused("TRIAD_CONVERSATION_BUSY", message, {
+    return refuseCommand("TRIAD_CONVERSATION_BUSY", message, {
       task: conversation.busy ?? conversation.queue[0],
     });
   }
   // A message that interrupts empties the queue, but only once it has passed its check.
   if (queue >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
-    return refused("TRIAD_QUEUE_FULL", `${queue} tasks wait in this conversation`);
+    return refuseCommand("TRIAD_QUEUE_FULL", `${queue} tasks wait in this conversation`);
   return undefined;
 }
 
@@ -159,23 +159,24 @@ function checkJoiner(
   // The HTTP API checks this too, but not other sources of commands. Once such a command were in
   // the log, every coordinator would fail at it.
   if ((aggregationOf(aggregate).kind === "join") !== (by !== undefined)) {
-    return refused(
+    return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `aggregate ${aggregate} ${by === undefined ? "needs" : "takes no"} \`by\``,
     );
   }
   if (by === undefined) return undefined;
   if ("to" in by) {
-    const missing = unreachable(app.tx, by.to, "user");
-    return missing === undefined ? undefined : refused("TRIAD_AGENT_UNKNOWN", missing);
+    const missing = checkReachable(app.tx, by.to, "user");
+    return missing === undefined ? undefined : refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
   }
-  const unknown = unknownSkills(by.requires, skills);
+  const unknown = findUnknownSkills(by.requires, skills);
   if (unknown !== undefined)
-    return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
-  if (isOnlyForInternal(app, by.requires)) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
-  return candidatesFor(app, by.requires, "user") > 0
+    return refuseCommand("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  if (isOnlyForInternal(app, by.requires))
+    return refuseCommand("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
+  return countCandidates(app, by.requires, "user") > 0
     ? undefined
-    : refused(
+    : refuseCommand(
         "TRIAD_NO_CANDIDATE",
         `no agent has all the skills that \`by\` requires, to ${aggregate} the answers`,
       );

@@ -7,7 +7,7 @@ import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/reco
 import type { Application } from "../store/application.ts";
 
 /** Returns the task with its new event. The caller stores it. */
-export function announced(
+export function announceQuestion(
   app: Application,
   task: TaskRecord & { readonly step: OpenStep },
   asker: Member,

@@ -1,15 +1,15 @@
 /** Assigns steps to workers, and takes assignments away. Fences are created only here. */
 
 import { type Assignment, limits, type TaskError } from "@triad/protocol";
-import { waitsForMoney } from "../accounts/spaces.ts";
+import { waitsForBudget } from "../accounts/spaces.ts";
 import { pinStart } from "../conversations/pinned-view.ts";
 import { tellChanges } from "../conversations/told-calls.ts";
 import { pinUserFacts } from "../conversations/user-facts.ts";
-import { variantFor } from "../learning/draws.ts";
+import { chooseVariant } from "../learning/draws.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
-import { isInCheck } from "../store/check-state.ts";
+import { isInGuardrailStep } from "../store/check-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkDeaths } from "./suspects.ts";
 
@@ -32,7 +32,7 @@ export function hasLostWorker(tx: StateReader, member: Member): boolean {
   return worker?.token !== member.workerToken || worker.state === "down";
 }
 
-function holds(worker: WorkerRecord | undefined, token: number): boolean {
+function isWorkerCurrent(worker: WorkerRecord | undefined, token: number): boolean {
   return worker !== undefined && worker.state === "up" && worker.token === token;
 }
 
@@ -53,11 +53,11 @@ export function assignPicks(
     if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
     if (member.agent !== null && member.agent !== pick.agent) continue;
     // The leader made the pick before the last calls were counted.
-    if (waitsForMoney(app.tx, current, app.at)) break;
+    if (waitsForBudget(app.tx, current, app.at)) break;
     if (isBeingCancelled(app.tx, current)) break;
     if (
       app.tx.agent(pick.agent) === undefined ||
-      !holds(app.tx.worker(pick.worker), pick.workerToken)
+      !isWorkerCurrent(app.tx.worker(pick.worker), pick.workerToken)
     )
       continue;
     if (
@@ -80,12 +80,12 @@ function assignOne(
   pick: Assignment,
 ): TaskRecord {
   const fence = app.nextFence();
-  const isCheck = isInCheck(task);
-  const variant = isCheck ? undefined : variantFor(app, task, member, pick);
+  const isCheck = isInGuardrailStep(task);
+  const variant = isCheck ? undefined : chooseVariant(app, task, member, pick);
   if (!isCheck && task.undoing === undefined) updateHistory(app, task);
   const sees = pinStart(app, task, member);
   const assigned: Member = {
-    ...(member.variant === undefined ? member : withoutVariant(member)),
+    ...(member.variant === undefined ? member : clearVariant(member)),
     ...(variant === undefined ? {} : { variant }),
     state: "assigned",
     agent: pick.agent,
@@ -127,22 +127,22 @@ function updateHistory(app: Application, task: TaskRecord): void {
   if (conversation !== undefined && conversation !== before) app.putConversation(conversation);
 }
 
-export const withoutOutage = ({ outage: _, ...member }: Member): Member => member;
+export const clearOutage = ({ outage: _, ...member }: Member): Member => member;
 
 /** The member may wait for any service again, for the whole time. Its next start is a replay. */
-export const withoutWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
-  withoutOutage(member);
+export const clearWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
+  clearOutage(member);
 
-const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
+const clearVariant = ({ variant: _, ...member }: Member): Member => member;
 
 /** The member that waits for its next start, or the reason why the step can't start again. */
-export type Released = { readonly member: Member } | { readonly unstable: TaskError };
+export type ReleaseResult = { readonly member: Member } | { readonly unstable: TaskError };
 
 /**
  * Takes an assignment away because its worker or thread was lost. This does not count as an
  * attempt.
  */
-export function releaseLost(app: Application, member: Member, alone: boolean): Released {
+export function releaseLost(app: Application, member: Member, alone: boolean): ReleaseResult {
   app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "lost", serviceMs: 0 });
   const unstable = checkDeaths(member);
   if (unstable !== undefined) return { unstable };

@@ -2,26 +2,26 @@
  * The lists by which calls of the same tool with the same input find each other. Each user has
  * their own in a conversation. A called task uses the lists of its outermost caller.
  */
-import { nameKey } from "../accounts/person.ts";
+import { toNameKey } from "../accounts/person.ts";
 import type { EffectAddress, EqualCallsRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import type { Place } from "../store/journal.ts";
+import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 const CALLS_KEPT = 16;
 
 export interface PlacedEffect {
   readonly task: TaskRecord;
-  readonly place: Place;
+  readonly place: JournalAddress;
   readonly effect: EffectRecord;
 }
 
 const getKey = ({ user = "" }: TaskRecord, name: string): string =>
-  keys.equalCalls(nameKey(user), name);
+  keys.equalCalls(toNameKey(user), name);
 
-export const isSameStep = (a: Place, b: Place): boolean =>
+export const isSameStep = (a: JournalAddress, b: JournalAddress): boolean =>
   a.task === b.task && a.step === b.step && a.member === b.member;
 
 export const isSameEffect = (a: PlacedEffect, b: PlacedEffect): boolean =>

@@ -6,7 +6,7 @@
 import { CHECK_STEP, isAgentsDeed, kindOf } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { undoableSteps } from "../store/step-index.ts";
+import { listUndoableSteps } from "../store/step-index.ts";
 import {
   type Call,
   describeState,
@@ -18,7 +18,7 @@ import {
   type StepState,
 } from "./call-states.ts";
 import { countMembers } from "./members.ts";
-import { memberOf } from "./undoable.ts";
+import { findMember } from "./undoable.ts";
 import { findWorkState, getCalledState, type WorkState } from "./work-states.ts";
 
 export interface FoundCall extends Call {
@@ -105,7 +105,7 @@ export class CallSearch {
   private *listSteps(task: TaskRecord): Generator<number> {
     const last = task.steps + 1;
     let left = UNDO_STEPS_MAX;
-    for (const step of undoableSteps(this.tx, task, last, "newestFirst", ["steps", "undone"])) {
+    for (const step of listUndoableSteps(this.tx, task, last, "newestFirst", ["steps", "undone"])) {
       if (step === CHECK_STEP || left-- === 0) break;
       yield step;
     }
@@ -128,7 +128,7 @@ function listUndoneParts(step: StepState, { state, effects }: Call): readonly Ca
 export function findAgent(tx: StateReader, { task, step, member }: FoundCall): string {
   const stopped = task.undoing?.step ?? task.step ?? task.failedStep ?? null;
   const open = step > task.steps ? stopped : null;
-  return memberOf(tx, { ...task, step: open }, step, member)?.agent ?? "";
+  return findMember(tx, { ...task, step: open }, step, member)?.agent ?? "";
 }
 
 export const isAgentCall = ({ effect }: Call): boolean =>

@@ -28,36 +28,42 @@ import {
   type TranscriptEvent,
   utf8Length,
 } from "@triad/protocol";
-import { leftOf, noteSpent, tightestBudget } from "../accounts/budget.ts";
+import { getRemainingUsd, noteSpent, findTightestBudget } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
-import { filesField } from "../conversations/answer-files.ts";
+import { buildFilesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
-import { openStatus } from "../conversations/conversation-order.ts";
-import { deltaBytes, factBytes } from "../conversations/facts.ts";
+import { getOpenStatus } from "../conversations/conversation-order.ts";
+import { countDeltaBytes, countFactBytes } from "../conversations/facts.ts";
 import { getPinnedView, type PinnedView } from "../conversations/pinned-view.ts";
-import { userNamesIn } from "../conversations/user-facts.ts";
-import { personOfTask, userOf } from "../conversations/user-memory.ts";
+import { listUserFactNames } from "../conversations/user-facts.ts";
+import { findTaskPerson, readUser } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { journalOf, type Place, putJournal, readAskedEffects, readNews } from "../store/journal.ts";
-import { onePiece, postpone } from "../store/postponed.ts";
-import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
-import { replaceMember, withoutWaits } from "./assignment.ts";
+import {
+  readJournal,
+  type JournalAddress,
+  putJournal,
+  readAskedEffects,
+  readNews,
+} from "../store/journal.ts";
+import { createWorkBudget, postponeEnd } from "../store/postponed.ts";
+import { readCalledTaskFacts, PAGE_STEPS } from "../store/step-index.ts";
+import { replaceMember, clearWaits } from "./assignment.ts";
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { isKept, keepStep } from "./kept-steps.ts";
 import { waitForService } from "./outages.ts";
-import { type Result, writeResult } from "./results.ts";
-import { reopen, revived } from "./retry.ts";
+import { type EffectResult, writeResult } from "./results.ts";
+import { reopenTask, markTaskOpen } from "./retry.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import { searchSteps } from "./step-search.ts";
-import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
+import { findOwnedStep, isOwned, type OwnedStep } from "./steps.ts";
 import { clearDeaths } from "./suspects.ts";
 import { freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
-import { stepToUndo } from "./undoable.ts";
+import { findStepToUndo } from "./undoable.ts";
 
 /**
  * Delay before the step is replayed after the first answer (C2), for each EFFECTS_MAX effects. A
@@ -74,7 +80,7 @@ const TRANSITIONS_DEFAULT = limits.MAX_TRANSITIONS_DEFAULT;
 export function openCall(
   app: Application,
   caller: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   n: number,
   order: CallOrder,
   picks: readonly Assignment[],
@@ -93,7 +99,7 @@ export function openCall(
   };
   if (depth > limits.CALL_DEPTH_MAX) {
     const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
-    fail(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
+    failCall(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
   noteSpent(app, caller);
@@ -119,7 +125,7 @@ export function openCall(
         app,
         caller,
         view,
-        limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - deltaBytes(facts),
+        limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - countDeltaBytes(facts),
       ),
       ...(to === undefined ? {} : { to }),
       ...(requires === undefined ? {} : { requires }),
@@ -131,17 +137,17 @@ export function openCall(
     earlierCalls,
   );
   if (result.outcome === "ok") {
-    const journal = journalOf(app.tx, place);
+    const journal = readJournal(app.tx, place);
     putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
   } else
-    fail(app, place, n, {
+    failCall(app, place, n, {
       code: result.code ?? "TRIAD_CALL_FAILED",
       message: result.message ?? "",
     });
 }
 
 /** The called task undoes its work. Its end is the result of this effect. */
-function undoCall(app: Application, place: Place, n: number, id: string): void {
+function undoCall(app: Application, place: JournalAddress, n: number, id: string): void {
   const called = app.tx.task(id);
   const conversation = called === undefined ? undefined : app.tx.conversation(called.conversation);
   const effect = app.tx.effect(place.task, place.step, place.member, n);
@@ -153,8 +159,8 @@ function undoCall(app: Application, place: Place, n: number, id: string): void {
     parent !== undefined &&
     conversation !== undefined &&
     (called.phase !== "ended" ||
-      (stepToUndo(app.tx, called) !== undefined &&
-        beginUndo(app, { ...revived(app, called), parent }, conversation, {
+      (findStepToUndo(app.tx, called) !== undefined &&
+        beginUndo(app, { ...markTaskOpen(app, called), parent }, conversation, {
           status: "cancelled",
           error,
           step: null,
@@ -164,7 +170,7 @@ function undoCall(app: Application, place: Place, n: number, id: string): void {
     return;
   }
   if (called.phase !== "ended") app.putTask({ ...called, parent });
-  const journal = journalOf(app.tx, place);
+  const journal = readJournal(app.tx, place);
   putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
 }
 
@@ -176,7 +182,7 @@ function undoCall(app: Application, place: Place, n: number, id: string): void {
 export function continueCall(
   app: Application,
   caller: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   effect: EffectRecord,
   order: CallOrder,
   picks: readonly Assignment[],
@@ -189,7 +195,7 @@ export function continueCall(
       // The last to await it may have been an undo.
       const parent =
         called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
-      reopen(app, { ...called, ...parent, deadlineAt }, picks);
+      reopenTask(app, { ...called, ...parent, deadlineAt }, picks);
     } else if (called.status !== "failed") return false;
   }
   const now = app.tx.task(called.id);
@@ -197,7 +203,7 @@ export function continueCall(
     chargeCallers(app, now.id);
     writeResult(app, place, effect, createCallResult(app, now));
   } else {
-    const journal = journalOf(app.tx, place);
+    const journal = readJournal(app.tx, place);
     putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
   }
   return true;
@@ -213,13 +219,13 @@ function computeCallLimits(
   order: CallOrder,
 ): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
   const { deadlineAt } = caller;
-  const budget = tightestBudget(app.tx, caller);
+  const budget = findTightestBudget(app.tx, caller);
   const ends = [
     deadlineAt ?? undefined,
     order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs,
   ].filter((at) => at !== undefined);
   const left = [
-    budget === undefined ? undefined : Math.max(0, leftOf(budget)),
+    budget === undefined ? undefined : Math.max(0, getRemainingUsd(budget)),
     order.budgetUsd,
   ].filter((usd) => usd !== undefined);
   return {
@@ -297,8 +303,9 @@ function collectCallFacts(
   ];
   for (const [name, value] of candidates) {
     // As a fact of a request, one from a time without memory would move to the user.
-    if (Object.hasOwn(own, name) || userNamesIn(tx, caller, { [name]: value }).length > 0) continue;
-    left -= factBytes(name, value);
+    if (Object.hasOwn(own, name) || listUserFactNames(tx, caller, { [name]: value }).length > 0)
+      continue;
+    left -= countFactBytes(name, value);
     if (left >= 0) facts[name] = value;
   }
   return facts;
@@ -319,19 +326,19 @@ export function applyStepWaits(app: Application, command: StepWaits): CommandRes
 /** Releases the step's worker and voids its fence. */
 export function parkStep(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept">>,
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
-  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(withoutWaits(member));
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
   const asked = keepReachedQuestions(app, place, member.fence, wait.asks);
   const signalWaits = asked.filter(({ signal }) => signal !== undefined);
   for (const effect of signalWaits) awaitSignal(app, place, effect);
   const asksNobody = asked.every(isSleep);
   const isAsleep = asksNobody && signalWaits.length === 0;
   const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
-  const awaits = asksNobody && (asked.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
+  const awaits = asksNobody && (asked.length === 0 || (readJournal(app.tx, place).calls ?? 0) > 0);
   const why = awaits ? { awaits } : ends.length === 0 ? {} : { sleepsUntil: Math.min(...ends) };
   const parked = replaceMember(task, {
     ...rest,
@@ -342,7 +349,7 @@ export function parkStep(
     ...(wait.isKept && keepStep(app, place, member)),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
-  const waiting: TaskRecord = { ...parked, status: openStatus(app.tx, parked) };
+  const waiting: TaskRecord = { ...parked, status: getOpenStatus(app.tx, parked) };
   app.putTask(waiting);
   // A task that waits for a person does not block its conversation.
   freeConversation(app, waiting);
@@ -355,7 +362,7 @@ export function parkStep(
  */
 function keepReachedQuestions(
   app: Application,
-  { task, step, member }: Place,
+  { task, step, member }: JournalAddress,
   fence: number,
   asks: StepWaits["asks"],
 ): readonly EffectRecord[] {
@@ -375,7 +382,7 @@ function keepReachedQuestions(
  */
 export function resumeStep(
   app: Application,
-  { task: id, step, member: number }: Place,
+  { task: id, step, member: number }: JournalAddress,
   picks: readonly Assignment[],
   isReleased = false,
 ): void {
@@ -443,7 +450,7 @@ function answerCaller(
   )
     return;
   if (!isReadable(app, called)) return;
-  const journal = journalOf(app.tx, parent);
+  const journal = readJournal(app.tx, parent);
   const calls = Math.max(0, (journal.calls ?? 0) - 1);
   putJournal(app, parent, { ...journal, calls });
   writeResult(app, parent, effect, createCallResult(app, called));
@@ -461,25 +468,25 @@ function isReadable(app: Application, called: TaskRecord): boolean {
   if (
     called.status !== "completed" ||
     called.steps < PAGE_STEPS ||
-    searchSteps(app.tx, called, onePiece())
+    searchSteps(app.tx, called, createWorkBudget())
   )
     return true;
-  postpone(app, called.id, {});
+  postponeEnd(app, called.id, {});
   return false;
 }
 
-function fail(app: Application, place: Place, n: number, error: TaskError): void {
+function failCall(app: Application, place: JournalAddress, n: number, error: TaskError): void {
   const effect = app.tx.effect(place.task, place.step, place.member, n);
   if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
   writeResult(app, place, effect, { kind: "threw", error });
 }
 
 /** The result for the caller: JSON text, or the output apart from the rest. */
-function createCallResult(app: Application, called: TaskRecord): Result | EffectOutcome {
+function createCallResult(app: Application, called: TaskRecord): EffectResult | EffectOutcome {
   const { id, status, output, quality, usage } = called;
   if (status !== "completed" || output === null)
     return { kind: "threw", error: createCallError(called, reportToCaller(app.tx, called)) };
-  const facts = calledFacts(app.tx, called);
+  const facts = readCalledTaskFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
   const callReport = reportsAllCalls(app.tx, called) ? reportToCaller(app.tx, called) : "";
   const about = {
@@ -492,9 +499,9 @@ function createCallResult(app: Application, called: TaskRecord): Result | Effect
   };
   const value = JSON.stringify(about);
   // The called agent has had its user's memory, and its answer is not shown in the conversation.
-  const person = personOfTask(app.tx, called);
-  const isPrivate = person !== undefined && userOf(app.tx, person) !== undefined;
-  const marks = { ...filesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
+  const person = findTaskPerson(app.tx, called);
+  const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
+  const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
   if (typeof output === "string")
     return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
   return { kind: "returned", value, body: output, ...marks };

@@ -8,7 +8,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { markCancelled, removeCancelMark } from "../store/cancel-marks.ts";
-import { journalOf, putJournal } from "../store/journal.ts";
+import { readJournal, putJournal } from "../store/journal.ts";
 import { RECORDS_OF_END } from "../store/postponed.ts";
 import { countMembers } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
@@ -24,13 +24,13 @@ export function cancelCalls(app: Application, task: TaskRecord, step: number): v
   const { tx } = app;
   for (let member = 0; member < countMembers(task); member++) {
     const place = { task: task.id, step, member };
-    if ((journalOf(tx, place).calls ?? 0) === 0) continue;
+    if ((readJournal(tx, place).calls ?? 0) === 0) continue;
     for (const { call, outcome } of tx.effects(task.id, step, member)) {
       if (call === undefined || outcome !== null) continue;
       if (hasRoom(app)) cancelCall(app, call);
       else markCancelled(tx, call);
     }
-    putJournal(app, place, { ...journalOf(tx, place), calls: 0 });
+    putJournal(app, place, { ...readJournal(tx, place), calls: 0 });
   }
 }
 

@@ -3,7 +3,7 @@
  * task of the scoring agent (scoring.ts).
  */
 import { chatTitleOf, SCORING_AGENT } from "@triad/protocol";
-import { chatMessageOf, chatOfTask, putChat } from "../conversations/chat-store.ts";
+import { readChatMessage, findTaskChat, putChat } from "../conversations/chat-store.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -20,10 +20,10 @@ export function beginTitle(
   const { tx } = app;
   if (task.chat === undefined || task.status !== "completed" || task.refusal !== undefined) return;
   if (tx.team()?.chats?.title !== true || tx.agent(SCORING_AGENT) === undefined) return;
-  const chat = chatOfTask(tx, task);
+  const chat = findTaskChat(tx, task);
   const titling = chat === undefined || chat.titledBy !== undefined ? undefined : begin();
   if (chat === undefined || titling === undefined) return;
-  tx.put(keys.chatMessage(task.id), { ...chatMessageOf(tx, task.id), titling });
+  tx.put(keys.chatMessage(task.id), { ...readChatMessage(tx, task.id), titling });
   putChat(app, { ...chat, titledBy: "pending" });
 }
 
@@ -31,7 +31,7 @@ export function beginTitle(
  * If the model has failed, the first words stay. A title that a person gave meanwhile stays too.
  */
 export function noteTitle(app: Application, { output }: TaskRecord, about: string): void {
-  const chat = chatOfTask(app.tx, app.tx.task(about));
+  const chat = findTaskChat(app.tx, app.tx.task(about));
   if (chat?.titledBy !== "pending") return;
   putChat(app, {
     ...chat,

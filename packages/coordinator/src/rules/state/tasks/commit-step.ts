@@ -14,16 +14,16 @@ import {
   type Usage,
   type Verdict,
 } from "@triad/protocol";
-import { exhaustedBudget } from "../accounts/budget.ts";
+import { findExhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
-import { TOO_MANY_FILES, withFiles } from "../conversations/answer-files.ts";
+import { TOO_MANY_FILES, addAnswerFiles } from "../conversations/answer-files.ts";
 import { mergeConcurrentFacts } from "../conversations/concurrent-facts.ts";
 import { tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
-import { allowedFacts, setFacts } from "../conversations/user-facts.ts";
-import { candidatesFor } from "../learning/candidates.ts";
+import { selectAllowedFacts, setFacts } from "../conversations/user-facts.ts";
+import { countCandidates } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
 import { countHandOff } from "../learning/handoff-counts.ts";
-import { learnCommitted, termsOf } from "../learning/learning.ts";
+import { learnCommitted, buildNegotiationTerms } from "../learning/learning.ts";
 import { learnRouting } from "../learning/lessons.ts";
 import { keys } from "../records/keys.ts";
 import type {
@@ -37,27 +37,27 @@ import type {
   TaskRecord,
 } from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
-import { someNames } from "../records/some-names.ts";
+import { formatNames } from "../records/some-names.ts";
 import { addStep } from "../records/step-pages.ts";
-import { bodiesOfStep } from "../retention/removal.ts";
+import { listStepBodies } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
-import { eventText } from "../store/bodies.ts";
+import { toEventText } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteFacts } from "../store/step-index.ts";
-import { added, charged, paidInStep } from "../store/usage.ts";
-import { versionOfWorker } from "../store/version-choice.ts";
-import { prove } from "../team/version-trial.ts";
+import { sumUsage, chargeTask, sumStepUsage } from "../store/usage.ts";
+import { findVersionByWorkerId } from "../store/version-choice.ts";
+import { noteVersionSuccess } from "../team/version-trial.ts";
 import { assignPicks } from "./assignment.ts";
-import { choiceAfterRound } from "./failover.ts";
+import { keepRoutingChoice } from "./failover.ts";
 import { countMembers, createStep } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
-import { clearStep, withRecords } from "./undo.ts";
+import { clearStep, reuseStepRecords } from "./undo.ts";
 import { settleUndoable } from "./undoable.ts";
 
 /** The messages that are remembered with one answer, besides its own. */
 const STEERED_KEPT = 32;
 
-interface Closing {
+interface CommitOptions {
   readonly picks: readonly Assignment[];
   /** Members of an ensemble that had not answered at the deadline. */
   readonly missing: readonly number[];
@@ -88,7 +88,7 @@ export function commitStep(
   member: Member,
   partial: PartialRecord,
   next: NextMove,
-  closing: Closing,
+  closing: CommitOptions,
 ): void {
   const { tx } = app;
   const team = tx.team();
@@ -104,9 +104,9 @@ export function commitStep(
     );
   }
   const name = member.agent;
-  const wanted = allowedFacts(tx, task, partial.facts);
+  const wanted = selectAllowedFacts(tx, task, partial.facts);
   const { facts, conversation: before } = mergeConcurrentFacts(app, stored, task, member, wanted);
-  const own = withFiles(task, closing.refusal === undefined ? partial.files : []);
+  const own = addAnswerFiles(task, closing.refusal === undefined ? partial.files : []);
   const set = own
     ? setFacts(app, own, before, facts, { task: task.id, step: task.step.n, agent: name })
     : { error: TOO_MANY_FILES };
@@ -115,10 +115,10 @@ export function commitStep(
     return;
   }
   const { round, goesOn, refusal } = closing;
-  const shown = eventText(goesOn === undefined ? partial.output : (round ?? ""));
+  const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
   const event = { task: task.id, step: task.step.n, by: name, ...shown, facts: set.facts };
-  let conversation = withEvents(app, set.conversation, task, event, closing);
-  const version = versionOfWorker(tx, member.worker);
+  let conversation = appendStepEvents(app, set.conversation, task, event, closing);
+  const version = findVersionByWorkerId(tx, member.worker);
   const { count = 0, serviceMs = 0, costUsd = 0 } = task.rounds ?? {};
   const measure = {
     serviceMs: serviceMs + partial.serviceMs,
@@ -131,7 +131,8 @@ export function commitStep(
       task.step.n,
     ]);
   // Routing and scoring run none of the agents' code, so their steps prove nothing.
-  if (member.routing.reason !== "deferred" && task.scores === undefined) prove(app, version);
+  if (member.routing.reason !== "deferred" && task.scores === undefined)
+    noteVersionSuccess(app, version);
   if (
     task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0)
   )
@@ -161,7 +162,7 @@ export function commitStep(
     requires: member.requires,
     routing: member.routing,
     agreement,
-    terms: termsOf(team, tx.agent(name)),
+    terms: buildNegotiationTerms(team, tx.agent(name)),
     usage: partial.usage,
     view: partial.view,
     startedAt: member.assignedAt,
@@ -177,7 +178,7 @@ export function commitStep(
   clearStep(app, task, record.n + 1);
   noteFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
-  for (const body of bodiesOfStep(record)) app.retain(body);
+  for (const body of listStepBodies(record)) app.retain(body);
   const { worker, attempt, fence } = member;
   const announced = app.tell(set.task, {
     event: "step",
@@ -187,9 +188,9 @@ export function commitStep(
     attempt,
     fence,
   });
-  const paid = charged(
+  const paid = chargeTask(
     announced,
-    paidInStep(tx, task.id, task.step) ?? added(partial.usage, closing.others),
+    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, closing.others),
   );
   const rounds = {
     count: count + Number(round !== undefined && goesOn !== "summary"),
@@ -201,11 +202,11 @@ export function commitStep(
     step: null,
     steps: record.n,
     agreement,
-    ...(goesOn === undefined ? {} : choiceAfterRound(tx, task, member)),
+    ...(goesOn === undefined ? {} : keepRoutingChoice(tx, task, member)),
     ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
   };
   if (next.kind === "finish" && goesOn === undefined)
-    finish(app, committed, conversation, partial, closing, name);
+    finishTask(app, committed, conversation, partial, closing, name);
   else if (goesOn !== undefined)
     openNextRound(
       app,
@@ -236,12 +237,12 @@ function hasUnreportedCalls(
 }
 
 /** A step that goes on has only its round. Any other has its calls first, and then its output. */
-function withEvents(
+function appendStepEvents(
   app: Application,
   before: ConversationRecord,
   task: TaskRecord,
   event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "type">,
-  { round, goesOn }: Closing,
+  { round, goesOn }: CommitOptions,
 ): ConversationRecord {
   const { step, by } = event;
   const rounded = {
@@ -249,7 +250,7 @@ function withEvents(
     task: task.id,
     step,
     by,
-    ...eventText(round ?? ""),
+    ...toEventText(round ?? ""),
     facts: goesOn === undefined ? {} : event.facts,
   } as const;
   const withRound =
@@ -282,7 +283,7 @@ function openNextRound(
 ): void {
   if (isSteered(app, task, conversation, step.named ?? "", picks)) return;
   app.putConversation(conversation);
-  app.putTask(assignPicks(app, withRecords(app, { ...task, step }), picks));
+  app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
 }
 
 /**
@@ -317,12 +318,12 @@ function isSteered(
   return true;
 }
 
-function finish(
+function finishTask(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
   partial: PartialRecord,
-  closing: Closing,
+  closing: CommitOptions,
   settledBy: string,
 ): void {
   const { error, refusal } = closing;
@@ -353,7 +354,7 @@ function handOff(
   task: TaskRecord,
   conversation: ConversationRecord,
   next: Extract<NextMove, { kind: "handoff" }>,
-  { picks, joins, round }: Closing,
+  { picks, joins, round }: CommitOptions,
 ): void {
   if (round !== undefined && isSteered(app, task, conversation, next.to ?? "", picks)) return;
   const error = checkHandoff(app, task, next, joins === true);
@@ -366,7 +367,7 @@ function handOff(
   const requires = next.to === undefined ? (next.requires ?? null) : null;
   if (joins === true) {
     const step: OpenStep = { ...createStep(task.steps + 1, requires, next.to ?? null, 1), joins };
-    app.putTask(assignPicks(app, withRecords(app, { ...task, step }), picks));
+    app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
     return;
   }
   countHandOff(
@@ -376,7 +377,7 @@ function handOff(
   );
   const step = createStep(task.steps + 1, requires, next.to ?? null, countMembers(task));
   app.putTask(
-    assignPicks(app, withRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
+    assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );
 }
 
@@ -396,7 +397,7 @@ function checkHandoff(
       message: `one hand-off more than maxTransitions ${task.maxTransitions}`,
     };
   }
-  const budget = exhaustedBudget(app.tx, task);
+  const budget = findExhaustedBudget(app.tx, task);
   if (budget !== undefined) {
     const { limitUsd, spentUsd } = budget;
     // The budget of a called task may be that of a caller.
@@ -413,11 +414,11 @@ function checkHandoff(
   }
   if (
     next.to === undefined &&
-    candidatesFor(app, next.requires ?? {}, joins ? "user" : "agent") === 0
+    countCandidates(app, next.requires ?? {}, joins ? "user" : "agent") === 0
   ) {
     return {
       code: "TRIAD_HANDOFF_NO_CANDIDATE",
-      message: `no agent has all of: ${someNames(Object.keys(next.requires ?? {}))}`,
+      message: `no agent has all of: ${formatNames(Object.keys(next.requires ?? {}))}`,
     };
   }
   return undefined;

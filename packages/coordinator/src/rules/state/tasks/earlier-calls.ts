@@ -21,10 +21,10 @@ import { appendCopies, type CopiedEvent, countEventBytes } from "../conversation
 import type { PinnedView } from "../conversations/pinned-view.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import type { Place } from "../store/journal.ts";
+import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { calledFacts } from "../store/step-index.ts";
-import { settingsOf, versionFor } from "../store/version-choice.ts";
+import { readCalledTaskFacts } from "../store/step-index.ts";
+import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
 
 /** A step with more effects is a fan-out, whose calls have nothing to do with each other. */
 const STEP_EFFECTS_MAX = 32;
@@ -39,11 +39,11 @@ const END = "Your earlier work ends here. The conversation with the user follows
 export function findEarlierCalls(
   tx: StateReader,
   caller: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   view: PinnedView,
   agent: string | undefined,
 ): readonly TaskRecord[] {
-  if (!getDefaults(settingsOf(tx, versionFor(tx, caller))).calledAgentsRemember) return [];
+  if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).calledAgentsRemember) return [];
   if (agent === undefined || tx.agent(agent)?.manifest.instructed === undefined) return [];
   const calls = new Map<string, TaskRecord>();
   let effectsRead = 0;
@@ -66,9 +66,9 @@ export function findEarlierCalls(
 function* listEarlierSteps(
   tx: StateReader,
   caller: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   { conversation, sees }: PinnedView,
-): Generator<Place> {
+): Generator<JournalAddress> {
   // A member of an ensemble makes all its rounds in one step.
   const callingAgent = tx.agent(caller.step?.members[place.member]?.agent ?? "");
   if (caller.strategy.kind === "ensemble" && callingAgent?.manifest.instructed === "rounds")
@@ -84,7 +84,7 @@ export function recallFacts(tx: StateReader, calls: readonly TaskRecord[]): Fact
   const completed = calls.filter(({ status }) => status === "completed");
   const facts: FactsDelta = Object.assign(
     {},
-    ...completed.toReversed().map((call) => calledFacts(tx, call)),
+    ...completed.toReversed().map((call) => readCalledTaskFacts(tx, call)),
   );
   return Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== null));
 }

@@ -22,31 +22,31 @@ import {
   limits,
   seqOfOwn,
 } from "@triad/protocol";
-import { chargeBudgets, exhaustedBudget } from "../accounts/budget.ts";
+import { chargeBudgets, findExhaustedBudget } from "../accounts/budget.ts";
 import { noteCallOutcome } from "../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../accounts/usage-sums.ts";
 import { noteActingTask } from "../conversations/acting-tasks.ts";
-import { openStatus } from "../conversations/conversation-order.ts";
+import { getOpenStatus } from "../conversations/conversation-order.ts";
 import { noteSessions } from "../conversations/mcp-sessions.ts";
 import { noteAnswerer } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
-import { questionId } from "../records/question-id.ts";
+import { formatQuestionId } from "../records/question-id.ts";
 import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
-  asked,
+  listOpenWaits,
   isNews,
-  journalOf,
-  nextSeq,
+  readJournal,
+  computeNextSeq,
   noteAsked,
-  type Place,
+  type JournalAddress,
   putJournal,
 } from "../store/journal.ts";
 import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
 import { noteUndoable } from "../store/step-index.ts";
-import { added, NO_USAGE } from "../store/usage.ts";
-import { announced } from "./announce-question.ts";
+import { sumUsage, NO_USAGE } from "../store/usage.ts";
+import { announceQuestion } from "./announce-question.ts";
 import { replaceMember } from "./assignment.ts";
 import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
@@ -61,9 +61,9 @@ import {
   writeResult,
 } from "./results.ts";
 import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
-import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
+import { findOwnedStep, isOwned, type OwnedStep } from "./steps.ts";
 import { clearDeaths } from "./suspects.ts";
-import { undoGoesOn } from "./task-lifecycle.ts";
+import { continueUndo } from "./task-lifecycle.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
 
 /**
@@ -72,7 +72,7 @@ import { addressRepairQuestion } from "./undo-by-hand.ts";
 function checkWriter(
   app: Application,
   command: EffectIntended | EffectDone,
-): Owned | CommandResult {
+): OwnedStep | CommandResult {
   const found = findOwnedStep(app, command);
   if (isOwned(found) || found.outcome !== "duplicate") return found;
   return { outcome: "ended", task: command.task };
@@ -85,20 +85,21 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const equalCall =
     command.equality && recorded.effect && checkEqualCalls(app.tx, found.task, command, command.n);
   const result = equalCall === undefined ? recorded : { ...recorded, equalCall };
-  const isSpent = result.effect !== undefined && exhaustedBudget(app.tx, found.task) !== undefined;
+  const isSpent =
+    result.effect !== undefined && findExhaustedBudget(app.tx, found.task) !== undefined;
   return isSpent ? { ...result, isBudgetSpent: true } : result;
 }
 
 function recordIntent(
   app: Application,
-  { task, member }: Owned,
+  { task, member }: OwnedStep,
   command: EffectIntended,
 ): CommandResult {
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   // A call that is made again may find work that its task still has.
   const isAgain = before?.call !== undefined && before.undone === true;
   if (command.undo === true || isAgain) noteUndoable(app.tx, task.id, command.step);
-  if (before === undefined) return add(app, task, member, command);
+  if (before === undefined) return addEffect(app, task, member, command);
   // Others have written the result since this start began. The next replay gets it.
   if (isNews(before, member) && before.again !== true)
     return waitForNext(app, task, member, before, command);
@@ -113,13 +114,13 @@ function recordIntent(
   // place.
   const free = before.state === "failed" && before.fence !== member.fence;
   if (!free && (before.name !== command.name || before.inputDigest !== command.inputDigest))
-    return mismatch(before, command);
+    return refuseMismatch(before, command);
   if (before.fence === member.fence)
     return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
   if (before.undone === true) {
     // The receiver must not take it for the call that was undone.
-    forget(app, command, before);
-    return begin(app, task, member, command, { round: before.round + 1 });
+    subtractOutcome(app, command, before);
+    return beginEffect(app, task, member, command, { round: before.round + 1 });
   }
   switch (before.state) {
     case "done":
@@ -127,19 +128,22 @@ function recordIntent(
       // to call again. The exception is an answer that ended its attempt: it is requested again, as
       // a new call.
       if (before.again !== true)
-        return refused("TRIAD_EFFECT_MISMATCH", `effect ${before.n} of this step has an outcome`);
-      forget(app, command, before);
-      return begin(app, task, member, command, { round: before.round + 1 });
+        return refuseCommand(
+          "TRIAD_EFFECT_MISMATCH",
+          `effect ${before.n} of this step has an outcome`,
+        );
+      subtractOutcome(app, command, before);
+      return beginEffect(app, task, member, command, { round: before.round + 1 });
     case "failed":
-      forget(app, command, before);
-      return begin(app, task, member, command, before);
+      subtractOutcome(app, command, before);
+      return beginEffect(app, task, member, command, before);
     case "released":
       return handleReleased(app, task, member, before, command);
     case "asked":
-      return park(app, task, member, before, command);
+      return waitForAnswer(app, task, member, before, command);
     case "intended":
       // An equal call had come first, so this one was not made.
-      if (before.isSuperseded) return begin(app, task, member, command, before);
+      if (before.isSuperseded) return beginEffect(app, task, member, command, before);
       return handleDoubt(app, task, member, before, command);
   }
 }
@@ -148,13 +152,13 @@ function recordIntent(
  * Starts a new effect. Undos don't count towards the limit, or a step that has reached it could not
  * be undone.
  */
-function add(
+function addEffect(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   command: EffectIntended,
 ): CommandResult {
-  const journal = journalOf(app.tx, command);
+  const journal = readJournal(app.tx, command);
   const { count, undos = 0 } = journal;
   const isUndo = task.undoing !== undefined;
   const isCall = command.call !== undefined && !isUndo;
@@ -165,7 +169,7 @@ function add(
   if (!isUndo && (isCall ? calls >= limits.CALLS_MAX : others > limits.EFFECTS_MAX)) {
     const limit = isCall ? `${limits.CALLS_MAX} calls of agents` : `${limits.EFFECTS_MAX} effects`;
     const message = `more than ${limit} in one step: hand the rest on, to the same agent if you like`;
-    return refused("TRIAD_EFFECTS_TOO_MANY", message);
+    return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
   }
   const pin =
     count === 0 && command.pinned === true && member.sees !== undefined
@@ -178,12 +182,18 @@ function add(
     ...(isCall && fanOut && { fanOut: { ...fanOut, count: calls + 1 } }),
     ...(isUndo ? { undos: undos + 1 } : {}),
   });
-  return begin(app, task, member, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
+  return beginEffect(
+    app,
+    task,
+    member,
+    command,
+    isUndo ? { round: 0, undoes: "call" } : { round: 0 },
+  );
 }
 
 function waitForNext(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   { round }: EffectRecord,
   command: EffectIntended,
@@ -199,7 +209,7 @@ function waitForNext(
  */
 function callAgain(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   before: EffectRecord,
   command: EffectIntended,
@@ -207,8 +217,8 @@ function callAgain(
 ): CommandResult {
   cancelMarkedCall(app, before.call ?? "");
   if (before.outcome === null && app.tx.task(before.call ?? "")?.phase !== "ended")
-    return intend(app, task, before, member);
-  if (before.outcome !== null) forget(app, command, before);
+    return markIntended(app, task, before, member);
+  if (before.outcome !== null) subtractOutcome(app, command, before);
   const { again: _again, endedAt: _ended, seq: _seq, undone: _undone, ...rest } = before;
   const record: EffectRecord = {
     ...rest,
@@ -216,10 +226,10 @@ function callAgain(
     attempt: member.attempt,
     outcome: null,
   };
-  const begun = intend(app, task, record, member);
+  const begun = markIntended(app, task, record, member);
   const picks = command.assign ?? [];
   if (continueCall(app, task, command, record, order, picks)) return begun;
-  put(app, command, { ...record, state: "intended", call: order.task });
+  putEffect(app, command, { ...record, state: "intended", call: order.task });
   openCall(app, task, command, command.n, order, picks);
   return begun;
 }
@@ -230,15 +240,15 @@ function callAgain(
  */
 function handleReleased(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   before: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  if (before.question === null) return intend(app, task, before, member);
-  if (command.question !== undefined) return park(app, task, member, before, command);
+  if (before.question === null) return markIntended(app, task, before, member);
+  if (command.question !== undefined) return waitForAnswer(app, task, member, before, command);
   const { onDoubt, like } = command;
-  return intend(
+  return markIntended(
     app,
     task,
     { ...before, question: null, onDoubt, ...(like === undefined ? {} : { like }) },
@@ -252,7 +262,7 @@ function handleReleased(
  */
 function handleDoubt(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   before: EffectRecord,
   command: EffectIntended,
@@ -260,24 +270,24 @@ function handleDoubt(
   app.emit({ kind: "journal", task: task.id, outcome: "doubt" });
   switch (before.onDoubt) {
     case "sameKey":
-      return intend(app, task, { ...before, doubt: true }, member);
+      return markIntended(app, task, { ...before, doubt: true }, member);
     case "repeat":
-      return intend(app, task, { ...before, doubt: true, round: before.round + 1 }, member);
+      return markIntended(app, task, { ...before, doubt: true, round: before.round + 1 }, member);
     case "ask":
-      return park(app, task, member, before, command);
+      return waitForAnswer(app, task, member, before, command);
   }
 }
 
 /** What an effect keeps from one try to the next. */
-type Lasting = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
+type LastingFields = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
 
 /** Starts an effect that is new, or whose earlier try has failed. */
-function begin(
+function beginEffect(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   command: EffectIntended,
-  { round, doubt, undoes, key, equality }: Lasting,
+  { round, doubt, undoes, key, equality }: LastingFields,
 ): CommandResult {
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   const { fence, attempt } = member;
@@ -319,9 +329,9 @@ function begin(
   if (fresh.readOnly !== true && (isAgentsDeed(fresh) || (command.call ?? question) !== undefined))
     noteActingTask(app, task);
   const record = compareWithEqualCalls(app, task, command, fresh);
-  if (question !== undefined) return park(app, task, member, record, command);
-  if (command.call === undefined) return intend(app, task, record, member);
-  const begun = intend(
+  if (question !== undefined) return waitForAnswer(app, task, member, record, command);
+  if (command.call === undefined) return markIntended(app, task, record, member);
+  const begun = markIntended(
     app,
     task,
     { ...record, call: command.call.undoes ?? command.call.task },
@@ -332,8 +342,8 @@ function begin(
 }
 
 /** Removes a replaced outcome from the totals. */
-function forget(app: Application, place: Place, before: EffectRecord): void {
-  const journal = journalOf(app.tx, place);
+function subtractOutcome(app: Application, place: JournalAddress, before: EffectRecord): void {
+  const journal = readJournal(app.tx, place);
   const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
   putJournal(app, place, addOutcomeBytes(journal, before, -bytes));
   if (before.outcome?.kind === "returned") app.release(before.outcome.body);
@@ -341,14 +351,14 @@ function forget(app: Application, place: Place, before: EffectRecord): void {
   setWaiter(app, place, before, false);
 }
 
-function intend(
+function markIntended(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   record: EffectRecord,
   member: Member,
 ): CommandResult {
   const { fence, attempt } = member;
-  put(
+  putEffect(
     app,
     { task: task.id, step: task.step.n, member: member.member },
     { ...record, fence, attempt, state: "intended", outcome: null },
@@ -361,9 +371,9 @@ function intend(
  * Releases the step's worker and waits for a person. If the step has more questions or calls
  * (`more`), it keeps its worker until it sends StepWaits.
  */
-function park(
+function waitForAnswer(
   app: Application,
-  task: Owned["task"],
+  task: OwnedStep["task"],
   member: Member,
   record: EffectRecord,
   command: EffectIntended,
@@ -371,7 +381,7 @@ function park(
   const { more } = command;
   const { state, round } = record;
   const open: EffectRecord = { ...record, fence: member.fence, state: "asked" };
-  put(app, command, open);
+  putEffect(app, command, open);
   noteAsked(app, command, record.n);
   if (open.signal !== undefined) awaitSignal(app, command, open);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
@@ -379,8 +389,8 @@ function park(
   const told =
     state === "asked" || open.signal !== undefined
       ? task
-      : { ...announced(app, task, member, record), step: task.step };
-  if (more === true) app.putTask({ ...told, status: openStatus(app.tx, told) });
+      : { ...announceQuestion(app, task, member, record), step: task.step };
+  if (more === true) app.putTask({ ...told, status: getOpenStatus(app.tx, told) });
   else parkStep(app, told, member, command);
   return { ...ok, task: task.id, effect: { round, parked: more !== true } };
 }
@@ -391,7 +401,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   const isAsleep = before !== undefined && isSleep(before);
   if (before === undefined || (before.fence !== command.fence && !isAsleep)) {
-    return refused(
+    return refuseCommand(
       "TRIAD_EFFECT_MISMATCH",
       `effect ${command.n} was not begun by this start of the step`,
     );
@@ -399,19 +409,19 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   const { outcome, at } = command;
   if (isAsleep && isNews(before, found.member) && command.seq !== undefined) {
     // The sleep also ended here. What counts is when the code got.
-    put(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
+    putEffect(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
     return { ...ok, task: command.task };
   }
   if (before.state !== "intended" && !(isAsleep && before.state === "asked"))
     return { outcome: "duplicate", task: command.task };
-  const seq = command.seq ?? nextSeq(app.tx, command, seqOfOwn(found.member.start));
+  const seq = command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(found.member.start));
   const { doubt, ...rest } = before;
   // With the same key, a result is that of all tries. With new keys, a lost try may have happened
   // too.
   const isInDoubt =
     command.doubt === true ||
     (doubt === true && (outcome.kind === "threw" || before.onDoubt === "repeat"));
-  const error = record(app, command, {
+  const error = recordOutcome(app, command, {
     ...rest,
     seq,
     ...(at === undefined ? {} : { at }),
@@ -433,10 +443,10 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     noteSessions(app, command.task, found.member.worker ?? "", command.sessions);
   if (command.usage !== undefined) {
     chargeBudgets(app, command.task, command.usage.costUsd);
-    const journal = journalOf(app.tx, command);
+    const journal = readJournal(app.tx, command);
     putJournal(app, command, {
       ...journal,
-      usage: added(journal.usage ?? NO_USAGE, command.usage),
+      usage: sumUsage(journal.usage ?? NO_USAGE, command.usage),
     });
   }
   app.emit({
@@ -448,10 +458,10 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
 }
 
 /** A step that gets further has not killed its workers. */
-function noteProgress(app: Application, owned: Owned): Owned {
+function noteProgress(app: Application, owned: OwnedStep): OwnedStep {
   if (owned.member.deaths === undefined) return owned;
   const member = clearDeaths(owned.member);
-  const task = replaceMember(owned.task, member) as Owned["task"];
+  const task = replaceMember(owned.task, member) as OwnedStep["task"];
   app.putTask(task);
   return { task, member };
 }
@@ -459,7 +469,7 @@ function noteProgress(app: Application, owned: Owned): Owned {
 /**
  * Writes an outcome if it is within the limits. Otherwise returns the refusal and changes nothing.
  */
-function record(
+function recordOutcome(
   app: Application,
   place: EffectDone,
   before: EffectRecord,
@@ -467,22 +477,22 @@ function record(
   const { outcome } = place;
   const size = countOutcomeBytes(outcome);
   if (size > limits.INLINE_BODY_BYTES_MAX) {
-    return refused(
+    return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
       `the ${size} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
     );
   }
-  const journal = journalOf(app.tx, place);
+  const journal = readJournal(app.tx, place);
   const bytes = countOwnBytes(journal) + size;
   if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
-    return refused(
+    return refuseCommand(
       "TRIAD_EFFECTS_TOO_LARGE",
       `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
     );
   }
   putJournal(app, place, addOutcomeBytes(journal, before, size));
   if (outcome.kind === "returned") app.retain(outcome.body);
-  put(app, place, {
+  putEffect(app, place, {
     ...before,
     ...retainRequest(app, place.request),
     state: outcome.kind === "returned" ? "done" : "failed",
@@ -498,13 +508,13 @@ function record(
  */
 export function applyEffectResolved(app: Application, command: EffectResolved): CommandResult {
   const task = app.tx.task(command.task);
-  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   if (task.resolutions.includes(command.request))
     return { outcome: "duplicate", task: task.id, status: task.status };
   const waiting =
     task.step === null
       ? []
-      : asked(app.tx, task.id, task.step).filter(({ effect }) => effect.n === command.n);
+      : listOpenWaits(app.tx, task.id, task.step).filter(({ effect }) => effect.n === command.n);
   const fitting =
     command.member === undefined
       ? waiting
@@ -515,18 +525,21 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     task.step === null ||
     (command.step !== undefined && command.step !== task.step.n)
   ) {
-    return refused("TRIAD_EFFECT_NOT_WAITING", whyNotWaiting(app, task, command));
+    return refuseCommand("TRIAD_EFFECT_NOT_WAITING", explainNotWaiting(app, task, command));
   }
   if (others.length > 0) {
     const members = fitting.map(({ member }) => member.member);
-    return refused(
+    return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `several members wait at effect ${command.n}; name one of them`,
       { members },
     );
   }
-  if (command.questionId !== undefined && command.questionId !== questionId(first.effect))
-    return refused("TRIAD_EFFECT_NOT_WAITING", "the step now asks another question at this place");
+  if (command.questionId !== undefined && command.questionId !== formatQuestionId(first.effect))
+    return refuseCommand(
+      "TRIAD_EFFECT_NOT_WAITING",
+      "the step now asks another question at this place",
+    );
   const place = { task: task.id, step: task.step.n, member: first.member.member };
   const { verdict, by, who } = command;
   const effect: EffectRecord = {
@@ -535,35 +548,35 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     ...(who === undefined ? {} : { who }),
   };
   if (isSleep(effect) && verdict.kind !== "late") {
-    return refused("TRIAD_EFFECT_NOT_WAITING", `task ${task.id} sleeps, and asks nobody`);
+    return refuseCommand("TRIAD_EFFECT_NOT_WAITING", `task ${task.id} sleeps, and asks nobody`);
   }
   if (verdict.kind === "late" && (effect.until === undefined || effect.until > app.at)) {
-    return refused(
+    return refuseCommand(
       "TRIAD_EFFECT_NOT_WAITING",
       `effect ${command.n} of task ${task.id} still waits for an answer`,
     );
   }
   if (verdict.kind === "repeat")
-    put(app, place, { ...effect, round: effect.round + 1, state: "released" });
+    putEffect(app, place, { ...effect, round: effect.round + 1, state: "released" });
   else if (verdict.kind === "done") writeResult(app, place, effect, createResult(verdict.value));
   else {
     // Other questions whose time is over end with this one, in the order of their times.
-    const late = asked(app.tx, task.id, task.step).filter(
+    const late = listOpenWaits(app.tx, task.id, task.step).filter(
       ({ member, effect: one }) => member.member === place.member && isLate(one, app.at),
     );
     for (const { effect: one } of late.sort(
       (a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0),
     )) {
-      if (one.signal === undefined) writeResult(app, place, one, lateResult(one));
+      if (one.signal === undefined) writeResult(app, place, one, createTimeoutResult(one));
       else timeOutSignalWait(app, place, one);
     }
   }
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
-  app.putTask({ ...task, status: openStatus(app.tx, task), resolutions });
+  app.putTask({ ...task, status: getOpenStatus(app.tx, task), resolutions });
   noteAnswerer(app, task, effect, command);
   if (effect.undoes === "step" && verdict.kind === "done")
-    undoGoesOn(app, { ...task, status: "running", resolutions }, command.assign);
+    continueUndo(app, { ...task, status: "running", resolutions }, command.assign);
   else resumeStep(app, place, command.assign, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
@@ -571,7 +584,7 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
 const isLate = ({ until }: EffectRecord, at: number): boolean => until !== undefined && until <= at;
 
 /** Explains to a second or late answer why it does not count. */
-function whyNotWaiting(
+function explainNotWaiting(
   { tx }: Application,
   task: TaskRecord,
   { n, member = 0 }: EffectResolved,
@@ -585,7 +598,10 @@ function whyNotWaiting(
 }
 
 /** The result if nobody answered in time. */
-function lateResult({ answer, question }: EffectRecord): Parameters<typeof writeResult>[3] {
+function createTimeoutResult({
+  answer,
+  question,
+}: EffectRecord): Parameters<typeof writeResult>[3] {
   if (answer?.otherwise !== undefined) return createResult(answer.otherwise);
   // The error may reach the model and the user.
   const subject = answer?.answeredBy === "staff" ? "a question for the staff" : (question ?? "");
@@ -595,14 +611,18 @@ function lateResult({ answer, question }: EffectRecord): Parameters<typeof write
   };
 }
 
-function put(app: Application, { task, step, member }: Place, effect: EffectRecord): void {
+function putEffect(
+  app: Application,
+  { task, step, member }: JournalAddress,
+  effect: EffectRecord,
+): void {
   app.tx.put(keys.effect(task, step, member, effect.n), effect);
 }
 
-function mismatch(before: EffectRecord, command: EffectIntended): CommandResult {
+function refuseMismatch(before: EffectRecord, command: EffectIntended): CommandResult {
   const what =
     before.name === command.name
       ? `"${before.name}" with another input`
       : `"${before.name}", not "${command.name}"`;
-  return refused("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${what}`);
+  return refuseCommand("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${what}`);
 }

@@ -28,7 +28,7 @@ import {
   type Vote,
 } from "../../aggregation/aggregate.ts";
 import { joinFacts } from "../../aggregation/join-facts.ts";
-import { filesField } from "../conversations/answer-files.ts";
+import { buildFilesField } from "../conversations/answer-files.ts";
 import { learnCommitted } from "../learning/learning.ts";
 import type {
   Member,
@@ -39,9 +39,9 @@ import type {
 } from "../records/records.ts";
 import { removePartials } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
-import { answerText, eventText } from "../store/bodies.ts";
-import { added, NO_USAGE } from "../store/usage.ts";
-import { versionOfWorker } from "../store/version-choice.ts";
+import { toComparableText, toEventText } from "../store/bodies.ts";
+import { sumUsage, NO_USAGE } from "../store/usage.ts";
+import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { endTask, freeConversation } from "./task-lifecycle.ts";
@@ -106,7 +106,7 @@ export function settleEnsemble(
   return false;
 }
 
-type Outcome = "decided" | "open" | "impossible";
+type VoteState = "decided" | "open" | "impossible";
 
 function settleVote(
   app: Application,
@@ -115,7 +115,7 @@ function settleVote(
   answers: readonly MemberOutput[],
   picks: readonly Assignment[],
   closing: boolean,
-): Outcome {
+): VoteState {
   const { step } = task;
   const { aggregate: kind, agents, quorum = agents, moreThan, awaitAll } = strategy;
   const isVote = aggregationOf(kind).kind === "vote";
@@ -154,7 +154,7 @@ function settleVote(
   return "decided";
 }
 
-interface Voted {
+interface VoteResult {
   readonly winner: MemberOutput;
   readonly agreeing: readonly MemberOutput[];
   readonly answers: readonly MemberOutput[];
@@ -166,7 +166,7 @@ interface Voted {
 function commitVote(
   app: Application,
   task: OpenTask,
-  voted: Voted,
+  voted: VoteResult,
   picks: readonly Assignment[],
   closing: boolean,
   verdict: Verdict,
@@ -191,7 +191,7 @@ function commitVote(
   const closed = { picks, members, others, verdict, missing: closing ? missing : [] };
   const next: NextMove = { kind: "finish" };
   if (!vote.enough) {
-    const error = noMajority(task, voted);
+    const error = createNoMajorityError(task, voted);
     commitStep(
       app,
       task,
@@ -217,7 +217,10 @@ function commitVote(
   });
 }
 
-function noMajority({ step, strategy }: OpenTask, { vote: { votes, share } }: Voted): TaskError {
+function createNoMajorityError(
+  { step, strategy }: OpenTask,
+  { vote: { votes, share } }: VoteResult,
+): TaskError {
   const moreThan = strategy.kind === "ensemble" ? (strategy.moreThan ?? 0) : 0;
   const percent = (part: number): string => `${Math.round(1000 * part) / 10} %`;
   const message = `the answer with the most votes has ${percent(share)} of them, and more than ${percent(moreThan)} are demanded`;
@@ -249,7 +252,7 @@ function toVote(member: Member, rank: number, answers: readonly MemberOutput[]):
 }
 
 const getComparedText = ({ partial }: MemberOutput): string =>
-  plainText(answerText(partial.output));
+  plainText(toComparableText(partial.output));
 
 /**
  * Follows E2. Once all members have answered, or some have failed but a quorum remains, commits
@@ -262,7 +265,7 @@ function settleJoin(
   answers: readonly MemberOutput[],
   picks: readonly Assignment[],
   closing: boolean,
-): Outcome {
+): VoteState {
   const { step, strategy } = task;
   const { aggregate: kind, agents, quorum = agents } = strategy as Ensemble;
   // At a deadline, no time is left to join them.
@@ -279,7 +282,7 @@ function settleJoin(
       task: task.id,
       step: step.n,
       by: agent,
-      ...eventText(partial.output),
+      ...toEventText(partial.output),
       facts: {},
     });
   }
@@ -347,9 +350,9 @@ function learnOthers(
       member.requires,
       measure,
       partial.quality,
-      versionOfWorker(app.tx, member.worker),
+      findVersionByWorkerId(app.tx, member.worker),
     );
-    used = added(used, partial.usage);
+    used = sumUsage(used, partial.usage);
   }
   return used;
 }
@@ -369,6 +372,6 @@ function toStepMember(
     outcome,
     output: answer?.partial.output ?? null,
     ...(Object.keys(facts).length === 0 ? {} : { facts }),
-    ...filesField(answer?.partial.files ?? []),
+    ...buildFilesField(answer?.partial.files ?? []),
   };
 }

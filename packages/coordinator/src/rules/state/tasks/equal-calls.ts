@@ -16,15 +16,15 @@ import {
   isAgentsDeed,
   kindOf,
 } from "@triad/protocol";
-import { withBranches } from "../conversations/chat-store.ts";
+import { listBranches } from "../conversations/chat-store.ts";
 import { waitsForPeople } from "../conversations/conversation-order.ts";
-import { cut } from "../conversations/notes.ts";
+import { truncateText } from "../conversations/notes.ts";
 import type { EarlierCall } from "../records/effect-records.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import type { Place } from "../store/journal.ts";
+import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { rootOf } from "../store/version-choice.ts";
+import { findRootTask } from "../store/version-choice.ts";
 import {
   isSameEffect,
   isSameStep,
@@ -75,8 +75,10 @@ function readEqualCalls(
 }
 
 function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly EqualCall[] {
-  const root = rootOf(tx, task);
-  return readEqualCalls(tx, root, digest).filter((call) => rootOf(tx, call.task).id === root.id);
+  const root = findRootTask(tx, task);
+  return readEqualCalls(tx, root, digest).filter(
+    (call) => findRootTask(tx, call.task).id === root.id,
+  );
 }
 
 /** A repeat may take over the key of such a call. */
@@ -95,7 +97,7 @@ interface Lookup {
 export function lookUpEqualCall(
   tx: StateReader,
   task: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   digest: string,
 ): Lookup {
   const calls = readCallsOfTask(tx, task, digest);
@@ -114,7 +116,7 @@ export function lookUpEqualCall(
 export function compareWithEqualCalls(
   app: Application,
   task: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   effect: EffectRecord,
 ): EffectRecord {
   const { equality, inTool } = effect;
@@ -124,16 +126,16 @@ export function compareWithEqualCalls(
   if (kindOf(effect) === "approval") return listApproval(app, begun, equality.digest);
   if (isLookup(effect)) noteLookup(app, begun, equality.digest);
   if (!isAgentsDeed(effect)) return effect;
-  const root = rootOf(app.tx, task);
+  const root = findRootTask(app.tx, task);
   const others = listCall(app, begun, equality.digest).filter(
-    (call) => rootOf(app.tx, call.task).id === root.id,
+    (call) => findRootTask(app.tx, call.task).id === root.id,
   );
   return equality.rule === undefined ? effect : chooseKey(app, begun, others);
 }
 
 /** Returns the other calls of the list. */
 function listCall(app: Application, begun: PlacedEffect, digest: string): readonly EqualCall[] {
-  const root = rootOf(app.tx, begun.task);
+  const root = findRootTask(app.tx, begun.task);
   const { inTool } = begun.effect;
   const isSameTool = ({ place, effect }: EqualCall): boolean =>
     inTool?.digest === digest &&
@@ -195,7 +197,7 @@ const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
 export function checkEqualCalls(
   tx: StateReader,
   task: TaskRecord,
-  place: Place,
+  place: JournalAddress,
   n: number,
 ): CommandResult["equalCall"] {
   const effect = tx.effect(place.task, place.step, place.member, n);
@@ -213,7 +215,7 @@ export function checkEqualCalls(
 
 /** Follows Q1. */
 function listApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
-  const root = rootOf(app.tx, asked.task);
+  const root = findRootTask(app.tx, asked.task);
   const open = readOpenApprovals(app.tx, root, digest).filter((one) => !isSameEffect(one, asked));
   writeList(app, root, getApprovalList(digest), [...open, asked]);
   return {
@@ -238,8 +240,8 @@ export function updateOpenApprovals(app: Application, task: TaskRecord, ended: E
   const { tx } = app;
   const digest = (ended.inTool ?? ended.equality)?.digest;
   if (digest === undefined) return;
-  const root = rootOf(tx, task);
-  for (const branch of withBranches(tx, root.conversation))
+  const root = findRootTask(tx, task);
+  for (const branch of listBranches(tx, root.conversation))
     for (const open of readOpenApprovals(tx, root, digest, branch))
       putEffect(app, { ...open, effect: addEarlierCalls(tx, root, digest, open.effect) });
 }
@@ -250,7 +252,7 @@ function addEarlierCalls(
   digest: string,
   { earlierCalls: _, ...approval }: EffectRecord,
 ): EffectRecord {
-  const earlierCalls = withBranches(tx, root.conversation)
+  const earlierCalls = listBranches(tx, root.conversation)
     .flatMap((branch) => readEqualCalls(tx, root, digest, branch))
     .map(toEarlierCall)
     .sort((a, b) => a.at - b.at)
@@ -264,5 +266,5 @@ function toEarlierCall({ task, effect, state, call }: EqualCall): EarlierCall {
     return { ...earlier, state: effect.state === "done" ? "done" : "unknown", isBeingUndone: true };
   if (state !== "done") return { ...earlier, state: state === "unknown" ? state : "waiting" };
   const result = readToolResult(call);
-  return { ...earlier, state, ...(result && { result: cut(result, RESULT_LENGTH_MAX) }) };
+  return { ...earlier, state, ...(result && { result: truncateText(result, RESULT_LENGTH_MAX) }) };
 }

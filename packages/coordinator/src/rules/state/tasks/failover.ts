@@ -19,14 +19,14 @@ import {
   type TaskError,
   withoutTexts,
 } from "@triad/protocol";
-import { ableAgents, neededSkills } from "../learning/candidates.ts";
+import { listCapableAgents, listRequiredSkills } from "../learning/candidates.ts";
 import { countReplaced } from "../learning/count-scores.ts";
-import { firstAgent } from "../learning/first-agent.ts";
+import { chooseFirstAgent } from "../learning/first-agent.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { withoutWaits } from "./assignment.ts";
+import { clearWaits } from "./assignment.ts";
 
 /** If so many fail at one step, the task is the cause. */
 const REPLACEMENTS_MAX = 2;
@@ -47,19 +47,19 @@ export function findReplacement(
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
   if (step === null || manifest?.failover !== true || task.strategy.kind !== "single")
     return undefined;
-  const choice = choiceOf(tx, task, step, failed);
+  const choice = findRoutingChoice(tx, task, step, failed);
   if (choice === undefined || failed.routing === null) return undefined;
   const replaces = [
-    ...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)),
+    ...(failed.routing.replaces ?? listReplacedAgents(tx, task, step.n)),
     manifest.name,
   ];
   if (replaces.length > REPLACEMENTS_MAX) return undefined;
-  const agent = mostAlike(tx, manifest, step, choice, replaces);
+  const agent = findMostSimilarAgent(tx, manifest, step, choice, replaces);
   return agent === undefined ? undefined : { agent, routing: { ...failed.routing, replaces } };
 }
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
-export function withReplacement(
+export function failOverTask(
   app: Application,
   task: TaskRecord,
   failed: Member,
@@ -90,7 +90,7 @@ export function routeAgain(
   if (conversation === undefined || !isNew || !isGone || failed.attempt > limits.STARTS_MAX)
     return undefined;
   if (!hasOnlyRead(tx, task, task.step.n)) return undefined;
-  const agent = firstAgent(tx, { ...task, step: null }, conversation);
+  const agent = chooseFirstAgent(tx, { ...task, step: null }, conversation);
   return replaceAgent(app, task, failed, { agent, routing: null });
 }
 
@@ -113,7 +113,7 @@ function replaceAgent(
     if (effect.outcome !== null && isLookUp(effect))
       tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
-    ...withoutWaits(failed),
+    ...clearWaits(failed),
     agent,
     state: "waiting",
     fence: 0,
@@ -135,7 +135,7 @@ function replaceAgent(
  * Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it
  * as a field for the task.
  */
-export function choiceAfterRound(
+export function keepRoutingChoice(
   tx: StateReader,
   task: TaskRecord & { readonly step: OpenStep },
   member: Member,
@@ -143,14 +143,14 @@ export function choiceAfterRound(
   if (tx.agent(member.agent ?? "")?.manifest.failover !== true || task.strategy.kind !== "single")
     return {};
   const { n } = task.step;
-  const routing = choiceOf(tx, task, task.step, member) ?? null;
+  const routing = findRoutingChoice(tx, task, task.step, member) ?? null;
   const replaces =
-    member.routing?.replaces ?? (routing === null ? [] : replacedBefore(tx, task, n));
+    member.routing?.replaces ?? (routing === null ? [] : listReplacedAgents(tx, task, n));
   return { choice: { step: n, routing, replaces } };
 }
 
 /** The agents that have failed in the rounds before this step. */
-function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readonly string[] {
+function listReplacedAgents(tx: StateReader, task: TaskRecord, step: number): readonly string[] {
   for (let n = step - 1; ; n--) {
     if (task.choice?.step === n) return task.choice.replaces;
     const before = tx.step(task.id, n);
@@ -163,7 +163,7 @@ function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readon
  * The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a
  * replacement.
  */
-function choiceOf(
+function findRoutingChoice(
   tx: StateReader,
   task: TaskRecord,
   open: OpenStep,
@@ -190,14 +190,14 @@ function choiceOf(
  * By the cosine of the declared capabilities. If the agent declares none, the router's next choice
  * for the text.
  */
-function mostAlike(
+function findMostSimilarAgent(
   tx: StateReader,
   failed: AgentManifest,
   step: OpenStep,
   choice: RoutingDecision,
   tried: readonly string[],
 ): string | undefined {
-  const skills = neededSkills(step.requires ?? {});
+  const skills = listRequiredSkills(step.requires ?? {});
   const manifestsOf = (names: readonly string[]): readonly AgentManifest[] =>
     names.flatMap((name) => tx.agent(name)?.manifest ?? []);
   // R3
@@ -206,14 +206,14 @@ function mostAlike(
       ? []
       : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name),
   );
-  const able = ableAgents(tx, skills, "user").filter(
+  const able = listCapableAgents(tx, skills, "user").filter(
     (name) => !tried.includes(name) && !noTexts.has(name),
   );
   if (Object.keys(failed.capabilities).length === 0)
     return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
   let best: { readonly name: string; readonly likeness: number } | undefined;
   for (const { name, capabilities } of manifestsOf(able)) {
-    const likeness = likenessOf(failed.capabilities, capabilities);
+    const likeness = computeSimilarity(failed.capabilities, capabilities);
     // Of equal ones, the first is the best at the required skills.
     if (likeness > (best?.likeness ?? 0) * (1 + 1e-9)) best = { name, likeness };
   }
@@ -221,7 +221,7 @@ function mostAlike(
 }
 
 /** The square of the cosine, apart from a factor that is the same for every `other`. */
-function likenessOf(
+function computeSimilarity(
   own: AgentManifest["capabilities"],
   other: AgentManifest["capabilities"],
 ): number {

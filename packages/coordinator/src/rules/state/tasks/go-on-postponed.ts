@@ -7,7 +7,7 @@ import type { PostponedRecord } from "../store/postponed.ts";
 import { endTask, getConversation } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 
-export function goOnPostponed(app: Application): void {
+export function resumePostponed(app: Application): void {
   const { tx } = app;
   const { hasPostponed, ...meta } = tx.meta();
   if (hasPostponed !== true) return;
@@ -17,13 +17,13 @@ export function goOnPostponed(app: Application): void {
     tx.remove(key);
     const task = tx.task(key.slice(keys.allPostponed.length));
     const { undo } = record as PostponedRecord;
-    if (task !== undefined && undo !== undefined) goOnEnding(app, task, undo);
+    if (task !== undefined && undo !== undefined) resumeEnding(app, task, undo);
     // Its caller waits for the answer.
     else if (task?.phase === "ended") app.over.push({ task: task.id });
   }
 }
 
-function goOnEnding(
+function resumeEnding(
   app: Application,
   { undoing, ...held }: TaskRecord,
   undo: NonNullable<PostponedRecord["undo"]>,

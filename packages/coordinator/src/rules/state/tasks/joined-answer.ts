@@ -6,11 +6,11 @@
 import { choiceOf, type TaskError, type Verdict } from "@triad/protocol";
 import type { PartialRecord, StepMember, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { answerText } from "../store/bodies.ts";
+import { toComparableText } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answers that the task's open step must join, in the order of the members. */
-export function answersToJoin(
+export function listAnswersToJoin(
   { tx }: { readonly tx: StateReader },
   { id, step }: TaskRecord,
 ): readonly StepMember[] {
@@ -19,16 +19,16 @@ export function answersToJoin(
 }
 
 /** Returns the joined answer, or an error if the judge's choice is invalid. */
-export function joinedAnswer(
+export function buildJoinedAnswer(
   app: Application,
   task: TaskRecord,
   partial: PartialRecord,
 ): { readonly partial: PartialRecord; readonly verdict: Verdict } | TaskError {
   const aggregate = task.strategy.kind === "ensemble" ? task.strategy.aggregate : "merge";
   if (aggregate !== "judge") return { partial, verdict: { aggregate } };
-  const answers = answersToJoin(app, task);
+  const answers = listAnswersToJoin(app, task);
   const agents = answers.map(({ agent }) => agent);
-  const choice = choiceOf(answerText(partial.output), agents);
+  const choice = choiceOf(toComparableText(partial.output), agents);
   if (typeof choice === "string") return { code: "TRIAD_CHOICE_INVALID", message: choice };
   const chosen = answers[agents.indexOf(choice.answer)];
   const files = [...(chosen?.files ?? []), ...(partial.files ?? [])];

@@ -6,11 +6,15 @@
 
 import type { Member } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { journalOf, type Place, putJournal, readNews } from "../store/journal.ts";
+import { readJournal, type JournalAddress, putJournal, readNews } from "../store/journal.ts";
 
 /** Call this before the member gives its worker back. */
-export function keepStep(app: Application, place: Place, member: Member): Pick<Member, "kept"> {
-  const journal = journalOf(app.tx, place);
+export function keepStep(
+  app: Application,
+  place: JournalAddress,
+  member: Member,
+): Pick<Member, "kept"> {
+  const journal = readJournal(app.tx, place);
   if (journal.fanOut === undefined) return {};
   const news = readNews(app.tx, place, member).map(({ n }) => n);
   putJournal(app, place, { ...journal, fanOut: { ...journal.fanOut, news } });

@@ -12,15 +12,15 @@
 
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
-import { filesOfStep, withFiles } from "../conversations/answer-files.ts";
+import { listStepFiles, addAnswerFiles } from "../conversations/answer-files.ts";
 import { applyImportVerdicts } from "../conversations/imported-checks.ts";
 import type { InputRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { charged, paidInStep } from "../store/usage.ts";
-import { versionOfWorker } from "../store/version-choice.ts";
-import { endTask, getConversation, interrupt, startIfFree } from "./task-lifecycle.ts";
+import { chargeTask, sumStepUsage } from "../store/usage.ts";
+import { findVersionByWorkerId } from "../store/version-choice.ts";
+import { endTask, getConversation, interruptEarlierTasks, startIfFree } from "./task-lifecycle.ts";
 
 export function finishCheck(
   app: Application,
@@ -30,11 +30,11 @@ export function finishCheck(
 ): void {
   app.over.push({ task: task.id, step: CHECK_STEP });
   const paid: TaskRecord = {
-    ...charged(task, paidInStep(app.tx, task.id, task.step) ?? command.usage),
+    ...chargeTask(task, sumStepUsage(app.tx, task.id, task.step) ?? command.usage),
     step: null,
   };
   if (command.refusal !== undefined) {
-    refuse(app, paid, member, command);
+    refuseMessage(app, paid, member, command);
     return;
   }
   const input = app.tx.input(task.id);
@@ -42,16 +42,16 @@ export function finishCheck(
   const { dropped = [], facts, rewritten } = command;
   if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
     app.tx.put(keys.input(task.id), {
-      ...without(input, dropped),
+      ...dropRefusedMessages(input, dropped),
       ...applyImportVerdicts(input, command),
       facts: { ...input.facts, ...facts },
       ...(rewritten && { rewritten }),
     });
-  admit(
+  admitMessage(
     app,
     task,
     {
-      ...(withFiles(paid, filesOfStep(app.tx, command)) ?? paid),
+      ...(addAnswerFiles(paid, listStepFiles(app.tx, command)) ?? paid),
       check: {
         ...task.check,
         state: "passed",
@@ -65,7 +65,7 @@ export function finishCheck(
 /**
  * The refused messages of a history go, and with them their files and the answers that they got.
  */
-function without(input: InputRecord, refused: readonly number[]): InputRecord {
+function dropRefusedMessages(input: InputRecord, refused: readonly number[]): InputRecord {
   const { files = [], ...rest } = input;
   const messages = (input.history ?? []).filter(({ observation }) => refused.includes(observation));
   if (messages.length === 0) return input;
@@ -84,13 +84,13 @@ function without(input: InputRecord, refused: readonly number[]): InputRecord {
  * While earlier tasks are cancelled, this one still counts as being checked. So no later one starts
  * in between.
  */
-function admit(
+function admitMessage(
   app: Application,
   before: TaskRecord,
   admitted: TaskRecord,
   picks: StepFinished["assign"],
 ): void {
-  if (before.check?.interrupts === true) interrupt(app, before);
+  if (before.check?.interrupts === true) interruptEarlierTasks(app, before);
   app.putTask({ ...admitted, phase: "queued", status: "queued" });
   startIfFree(app, getConversation(app, before), picks);
 }
@@ -99,12 +99,17 @@ function admit(
  * Clients get the guardrail's text as the output of the task's only step. That step has no event in
  * the conversation.
  */
-function refuse(app: Application, task: TaskRecord, member: Member, command: StepFinished): void {
+function refuseMessage(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  command: StepFinished,
+): void {
   const { agent, worker, attempt, start, fence, requires, routing } = member;
   if (agent === null || routing === null)
     throw new Error(`task ${task.id}: a check is finished without an assignment`);
   const { output, usage, serviceMs } = command;
-  const version = versionOfWorker(app.tx, worker);
+  const version = findVersionByWorkerId(app.tx, worker);
   const record: StepRecord = {
     n: 1,
     agent,

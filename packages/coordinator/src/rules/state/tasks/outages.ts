@@ -16,9 +16,9 @@ import { keys } from "../records/keys.ts";
 import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { assignPicks, replaceMember, withoutOutage } from "./assignment.ts";
+import { assignPicks, replaceMember, clearOutage } from "./assignment.ts";
 import { findReplacement } from "./failover.ts";
-import type { Owned } from "./steps.ts";
+import type { OwnedStep } from "./steps.ts";
 
 /** The last one repeats. It bounds how long a task still waits after the service's return. */
 const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
@@ -27,7 +27,7 @@ const STRIKE_PAUSE_MS = 2_000;
 
 export function waitForService(
   app: Application,
-  { task, member }: Owned,
+  { task, member }: OwnedStep,
   outage: Outage,
   picks: StepWaits["assign"],
 ): void {
@@ -79,7 +79,7 @@ export function waitForService(
 /** A call of the step has an outcome. That ends its wait, unless a service is still away. */
 export function noteCallEnded(
   app: Application,
-  { task, member }: Owned,
+  { task, member }: OwnedStep,
   { reached, again }: EffectDone,
 ): void {
   if (reached !== undefined) {
@@ -87,7 +87,7 @@ export function noteCallEnded(
     app.emit({ kind: "reached", service: reached });
   }
   if (member.outage === undefined || again === true) return;
-  app.putTask(replaceMember(task, withoutOutage(member)));
+  app.putTask(replaceMember(task, clearOutage(member)));
   announceOutage(app, task);
 }
 
@@ -100,7 +100,7 @@ export function findOutage({ step }: TaskRecord): OutageWait | undefined {
 
 function endWait(member: Member, { services }: Outage, why: EndedWait["why"]): Member {
   const ended = [...(member.endedWaits ?? []), ...services.map((service) => ({ service, why }))];
-  return { ...withoutOutage(member), endedWaits: ended.slice(-limits.SERVICES_MAX) };
+  return { ...clearOutage(member), endedWaits: ended.slice(-limits.SERVICES_MAX) };
 }
 
 function readReachedServices({ tx }: Application): readonly string[] {

@@ -13,7 +13,7 @@ import { addToShare } from "../accounts/shares.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { ListedQuestion, Rest } from "../records/rest-records.ts";
-import { type Place, questions } from "../store/journal.ts";
+import { type JournalAddress, listStepQuestions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
@@ -21,7 +21,7 @@ import type { Transaction } from "../store/transaction.ts";
 export function settleRest(tx: Transaction, id: string): void {
   const task = tx.task(id);
   if (task === undefined || task.scores !== undefined) return;
-  const rests = restOf(tx, task);
+  const rests = computeRest(tx, task);
   if (rests === undefined && task.rests === undefined) return;
   const { rests: before, ...plain } = task;
   const { openedAt, parent } = task;
@@ -51,10 +51,10 @@ export function settleRest(tx: Transaction, id: string): void {
   if (!hasWoken || tx.task(parent.task)?.rests !== undefined) settleRest(tx, parent.task);
 }
 
-function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
+function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
   if (phase === "queued" && startAt !== undefined)
-    return { isForPerson: false, dueAt: earlier(deadlineAt, startAt), questions: [] };
+    return { isForPerson: false, dueAt: pickEarlierTime(deadlineAt, startAt), questions: [] };
   if (
     phase !== "open" ||
     step === null ||
@@ -72,7 +72,7 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
         isForPerson ||= !isSleep(effect);
         isForSignal ||= effect.signal !== undefined;
         isForUser ||= effect.answer?.answeredBy === "user";
-        dueAt = earlier(dueAt, effect.until);
+        dueAt = pickEarlierTime(dueAt, effect.until);
       } else if (effect.call !== undefined && effect.outcome === null) {
         const called = tx.task(effect.call)?.rests;
         if (called === undefined) return undefined;
@@ -85,12 +85,12 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
     ...(isForSignal && { isForSignal }),
     ...(isForUser && { isForUser }),
     dueAt,
-    questions: isForPerson ? listedQuestions(tx, task) : [],
+    questions: isForPerson ? listInboxQuestions(tx, task) : [],
   };
 }
 
 /** A shortcut for a fan-out, whose newest calls are the last to end or to rest. */
-function hasBusyCall(tx: StateReader, { task, step, member }: Place): boolean {
+function hasBusyCall(tx: StateReader, { task, step, member }: JournalAddress): boolean {
   const { count = 0, calls = 0 } = tx.journal(task, step, member) ?? {};
   for (let n = count; calls > 0 && n > 0; n--) {
     const { call, outcome } = tx.effect(task, step, member, n) ?? {};
@@ -100,12 +100,12 @@ function hasBusyCall(tx: StateReader, { task, step, member }: Place): boolean {
 }
 
 /** For the inbox, which is the staff's. So it lacks those that only the user may answer. */
-export function listedQuestions(
+export function listInboxQuestions(
   tx: StateReader,
   { id, step, openedAt, deadlineAt }: TaskRecord,
 ): readonly ListedQuestion[] {
   if (step === null) return [];
-  const listed = questions(tx, id, step).filter(
+  const listed = listStepQuestions(tx, id, step).filter(
     ({ effect }) => effect.answer?.answeredBy !== "user",
   );
   return listed.map(
@@ -116,11 +116,11 @@ export function listedQuestions(
         n,
         agent: agent ?? "",
         askedAt,
-        dueAt: earlier(deadlineAt, until),
+        dueAt: pickEarlierTime(deadlineAt, until),
       };
     },
   );
 }
 
-const earlier = (a: number | null, b: number | undefined): number | null =>
+const pickEarlierTime = (a: number | null, b: number | undefined): number | null =>
   b === undefined ? a : Math.min(a ?? b, b);

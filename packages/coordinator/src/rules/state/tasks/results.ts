@@ -20,11 +20,11 @@ import type { FanOutTotals, JournalRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { journalOf, nextSeq, type Place, putJournal } from "../store/journal.ts";
+import { readJournal, computeNextSeq, type JournalAddress, putJournal } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The result as one text, or as a short text and one that may be stored apart. */
-export interface Result {
+export interface EffectResult {
   readonly whole: string;
   readonly value: string;
   readonly apart: string;
@@ -38,16 +38,20 @@ export interface Result {
 const REFERENCE_BYTES = 640;
 const HEAD_LENGTH = 128;
 
-export const createResult = (value: string): Result => ({ whole: value, value: "", apart: value });
+export const createResult = (value: string): EffectResult => ({
+  whole: value,
+  value: "",
+  apart: value,
+});
 
 export function writeResult(
   app: Application,
-  place: Place,
+  place: JournalAddress,
   effect: EffectRecord,
-  result: Result | EffectOutcome,
+  result: EffectResult | EffectOutcome,
 ): void {
   const { task, step, member } = place;
-  const journal = journalOf(app.tx, place);
+  const journal = readJournal(app.tx, place);
   const outcome = "kind" in result ? result : fitOutcome(app, effect, result, journal);
   const start = app.tx.task(task)?.step?.members[member]?.start ?? 0;
   if (outcome.kind === "returned") app.retain(outcome.body);
@@ -68,14 +72,22 @@ export function writeResult(
   });
 }
 
-function chooseSeq(tx: StateReader, place: Place, { fanOut }: JournalRecord, from: number): number {
+function chooseSeq(
+  tx: StateReader,
+  place: JournalAddress,
+  { fanOut }: JournalRecord,
+  from: number,
+): number {
   const last = from + SEQS_APART;
-  if (fanOut === undefined || fanOut.lastSeq > last) return nextSeq(tx, place, from);
+  if (fanOut === undefined || fanOut.lastSeq > last) return computeNextSeq(tx, place, from);
   return Math.min(last, Math.max(from, fanOut.lastSeq) + 1);
 }
 
 /** The totals of a step that has none yet. */
-export function computeFanOutTotals(tx: StateReader, { task, step, member }: Place): FanOutTotals {
+export function computeFanOutTotals(
+  tx: StateReader,
+  { task, step, member }: JournalAddress,
+): FanOutTotals {
   const effects = tx.effects(task, step, member);
   const calls = effects.filter(({ call }) => call !== undefined);
   return {
@@ -108,7 +120,7 @@ export const countOwnBytes = ({ bytes, fanOut }: JournalRecord): number =>
 function fitOutcome(
   app: Application,
   { name, n, call }: EffectRecord,
-  { whole, value, apart, marks = {} }: Result,
+  { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
 ): EffectOutcome {
   const { fanOut } = journal;

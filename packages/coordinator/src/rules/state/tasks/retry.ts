@@ -10,26 +10,26 @@ import {
   type RetryTask,
   type TaskStatus,
 } from "@triad/protocol";
-import { overloadOf } from "../accounts/shares.ts";
-import { spaceRefusal } from "../accounts/spaces.ts";
+import { checkOverload } from "../accounts/shares.ts";
+import { checkSpaceLimits } from "../accounts/spaces.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { removeCancelMark } from "../store/cancel-marks.ts";
 import { unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
-import { withoutWaits } from "./assignment.ts";
-import { unscore } from "./scoring.ts";
+import { NO_USAGE, sumStepUsage, refundTask } from "../store/usage.ts";
+import { clearWaits } from "./assignment.ts";
+import { removeScores } from "./scoring.ts";
 import { clearDeaths } from "./suspects.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
-import { rewound } from "./undo.ts";
+import { rewindTask } from "./undo.ts";
 
 export function retryTask(app: Application, command: RetryTask): CommandResult {
   const { tx } = app;
   const task = tx.task(command.task);
-  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   if (task.resolutions.includes(command.request))
     return { outcome: "duplicate", task: task.id, status: task.status };
   if (
@@ -44,16 +44,20 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
         : task.status !== "failed"
           ? `it is ${task.status}`
           : "it did not fail in a step";
-    return refused("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
   }
   if (!isAwaited(tx, task)) {
     const message = `task ${task.id} can't be retried: its caller has gone on without it, so its work could be done twice`;
-    return refused("TRIAD_TASK_NOT_RETRYABLE", message);
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
-  const full = overloadOf(tx, task.id, 0) ?? spaceRefusal(tx, task.id, app.at);
+  const full = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
   if (full !== undefined) return full;
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
-  return { ...ok, task: task.id, status: reopen(app, { ...task, resolutions }, command.assign) };
+  return {
+    ...ok,
+    task: task.id,
+    status: reopenTask(app, { ...task, resolutions }, command.assign),
+  };
 }
 
 /**
@@ -71,7 +75,7 @@ function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
 }
 
 /** Opens an ended task again, at the step in which it ended. Returns its status. */
-export function reopen(
+export function reopenTask(
   app: Application,
   task: TaskRecord,
   picks: readonly Assignment[],
@@ -80,17 +84,17 @@ export function reopen(
   if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
   removeCancelMark(app.tx, task.id);
   const open: TaskRecord = {
-    ...rewound(app, revived(app, task), failedStep.n),
-    step: onceMore(failedStep),
+    ...rewindTask(app, markTaskOpen(app, task), failedStep.n),
+    step: resetStep(failedStep),
     // Removes a deadline that has passed, because it would end the task immediately.
     deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
   };
-  const unpaid = refunded(open, paidInStep(app.tx, task.id, failedStep) ?? NO_USAGE);
+  const unpaid = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
   return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
 }
 
 /** An ended task counts as open again. The caller stores it. */
-export function revived(app: Application, task: TaskRecord): TaskRecord {
+export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   const { tx } = app;
   const { failedStep: _, keepsWork: _keepsWork, endedAt, ...rest } = task;
   if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
@@ -105,27 +109,27 @@ export function revived(app: Application, task: TaskRecord): TaskRecord {
     endedAt: null,
     error: null,
   };
-  unscore(app, open);
+  removeScores(app, open);
   return open;
 }
 
 /** Gives failed members all their attempts again. Those that were interrupted go on. */
-function onceMore(step: OpenStep): OpenStep {
+function resetStep(step: OpenStep): OpenStep {
   return {
     ...step,
     members: step.members
-      .map(withoutWaits)
+      .map(clearWaits)
       .map(clearDeaths)
-      .map((member) => (member.state === "failed" ? again(member) : goingOn(member))),
+      .map((member) => (member.state === "failed" ? restartMember(member) : resumeMember(member))),
   };
 }
 
-function goingOn(member: Member): Member {
+function resumeMember(member: Member): Member {
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   return { ...rest, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "lost" };
 }
 
-function again(member: Member): Member {
+function restartMember(member: Member): Member {
   return {
     ...member,
     state: "waiting",

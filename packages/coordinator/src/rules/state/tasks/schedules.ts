@@ -21,12 +21,12 @@ import {
 } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { ScheduleRecord } from "../records/schedule-records.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { findMisfit } from "./admission.ts";
 import { openTask } from "./task-lifecycle.ts";
 
-const notFound = (id: string): CommandResult =>
-  refused("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
+const refuseUnknownSchedule = (id: string): CommandResult =>
+  refuseCommand("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
 
 export function addSchedule(app: Application, command: AddSchedule): CommandResult {
   const { schedule: id, requestDigest, cron, zone, conversation, order, nextAt } = command;
@@ -40,14 +40,14 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
     };
   }
   if (nextAt === undefined || nextAt <= app.at)
-    return refused("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
+    return refuseCommand("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
   const misfit = findMisfit(app, order);
   if (misfit !== undefined) return misfit;
   const all =
     before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
   const own = all.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
   if (!hasShare(own, all.length, limits.SCHEDULES_MAX))
-    return refused("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
+    return refuseCommand("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
   const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
   const record: ScheduleRecord = {
     last: null,
@@ -70,21 +70,21 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
 }
 
 export function removeSchedule(app: Application, { schedule: id }: RemoveSchedule): CommandResult {
-  if (app.tx.schedule(id) === undefined) return notFound(id);
+  if (app.tx.schedule(id) === undefined) return refuseUnknownSchedule(id);
   app.tx.remove(keys.schedule(id));
   return ok;
 }
 
 export function startSlot(app: Application, command: StartSlot): CommandResult {
   const schedule = app.tx.schedule(command.schedule);
-  if (schedule === undefined) return notFound(command.schedule);
+  if (schedule === undefined) return refuseUnknownSchedule(command.schedule);
   const { from, slot, task, nextAt = null } = command;
   const isReplaced = command.of !== undefined && command.of !== schedule.requestDigest;
   if (schedule.nextAt !== from || isReplaced) return { outcome: "duplicate" }; // Follows S1 and S3.
   if (slot < from || slot > app.at || (nextAt !== null && nextAt <= slot)) {
-    return refused("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
+    return refuseCommand("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
   }
-  const error = open(app, schedule, command);
+  const error = openScheduledTask(app, schedule, command);
   const passed =
     command.passed === undefined ? undefined : { at: command.passed.last, error: NOBODY_LED };
   const missed = error === undefined ? passed : { at: slot, error };
@@ -104,7 +104,7 @@ const NOBODY_LED: TaskError = {
 };
 
 /** Returns why no task was opened, or undefined if one was. */
-function open(
+function openScheduledTask(
   app: Application,
   { conversation, order }: ScheduleRecord,
   { task, embedding, assign }: StartSlot,

@@ -18,21 +18,21 @@ import {
   TITLE_TASK,
   utf8Bytes,
 } from "@triad/protocol";
-import { shareOf } from "../accounts/shares.ts";
+import { readShare } from "../accounts/shares.ts";
 import { hasFailed, putOutcome } from "../learning/count-scores.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { NO_OUTCOME, SCORING_PREFIX, type ScoreResult } from "../records/score-records.ts";
 import { removeScorings } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
-import { placeOf } from "../store/version-choice.ts";
+import { hashToFraction } from "../store/version-choice.ts";
 import { beginTitle, noteTitle } from "./chat-titles.ts";
 import { addTask } from "./task-lifecycle.ts";
 
-const cut = (text: string): string =>
+const truncateReason = (text: string): string =>
   text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`;
 
 /** Called after each command for the tasks that it has ended. @param sees the task's last event */
-export function afterEnd(app: Application, id: string, sees: number): void {
+export function handleTaskEnded(app: Application, id: string, sees: number): void {
   const { tx } = app;
   const task = tx.task(id);
   if (task?.phase !== "ended" || task.parent !== undefined) return;
@@ -47,7 +47,7 @@ export function afterEnd(app: Application, id: string, sees: number): void {
   // All tasks of a conversation are scored or none, and a smaller share is a part of a larger one.
   const declared =
     task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
-  const due = declared.filter(({ share }) => placeOf(`score ${task.conversation}`) < share);
+  const due = declared.filter(({ share }) => hashToFraction(`score ${task.conversation}`) < share);
   const outcome = due.length > 0 || hasFailed(task) ? tx.outcome(id) : undefined;
   if (due.length === 0 && outcome === undefined) return;
   putOutcome(app, task, {
@@ -57,11 +57,11 @@ export function afterEnd(app: Application, id: string, sees: number): void {
 }
 
 const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
-  hasShare(shareOf(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
+  hasShare(readShare(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
 
 function beginScore(app: Application, scored: TaskRecord, name: string, sees: number): ScoreResult {
   if (!hasRoom(app, scored)) {
-    const own = shareOf(app.tx, spaceOf(scored.id)).scorings;
+    const own = readShare(app.tx, spaceOf(scored.id)).scorings;
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
     return { name, score: null, error: `skipped, because ${own} scores were waiting` };
   }
@@ -100,8 +100,8 @@ function noteScore(
     status === "completed"
       ? reason === ""
         ? {}
-        : { reason: cut(reason) }
-      : { error: cut(error?.message ?? status) };
+        : { reason: truncateReason(reason) }
+      : { error: truncateReason(error?.message ?? status) };
   const result: ScoreResult = { name: of.name, task: id, score: quality ?? null, ...why };
   putOutcome(app, scored, {
     ...outcome,
@@ -117,7 +117,7 @@ function noteScore(
 }
 
 /** An ended task is open again. Its scores go, and its ratings stay. */
-export function unscore(app: Application, task: TaskRecord): void {
+export function removeScores(app: Application, task: TaskRecord): void {
   const outcome = app.rehearsal ? undefined : app.tx.outcome(task.id);
   if (outcome === undefined) return;
   removeScorings(app, outcome.scores);

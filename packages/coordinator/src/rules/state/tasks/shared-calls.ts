@@ -10,10 +10,10 @@
 import { kindOf } from "@triad/protocol";
 import type { EffectRecord, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { withCallers } from "../store/callers.ts";
+import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteUndoable } from "../store/step-index.ts";
-import { rootOf } from "../store/version-choice.ts";
+import { findRootTask } from "../store/version-choice.ts";
 import {
   getAddress,
   isSameEffect,
@@ -39,7 +39,7 @@ function listReuses(tx: StateReader, root: TaskRecord, digest: string): readonly
 }
 
 export function noteLookup(app: Application, lookup: PlacedEffect, digest: string): void {
-  const root = rootOf(app.tx, lookup.task);
+  const root = findRootTask(app.tx, lookup.task);
   const others = listReuses(app.tx, root, digest).filter((one) => !isSameEffect(one, lookup));
   writeList(app, root, getListName(digest), [...others, lookup]);
 }
@@ -49,19 +49,19 @@ function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffec
   const { equality, undo, state } = owner.effect;
   const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");
   if (equality === undefined || undo !== true || !isShared || hasAsked(owner.effect)) return [];
-  const root = rootOf(tx, owner.task);
+  const root = findRootTask(tx, owner.task);
   const makers = readList(tx, root, equality.digest).filter(
     ({ effect }) => effect.undoneBy !== undefined && effect.undone !== true,
   );
   return [...makers, ...listReuses(tx, root, equality.digest)].filter(
-    (one) => !isSameEffect(one, owner) && rootOf(tx, one.task).id === root.id,
+    (one) => !isSameEffect(one, owner) && findRootTask(tx, one.task).id === root.id,
   );
 }
 
 function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
   const isAlive = ({ phase, status, keepsWork }: TaskRecord): boolean =>
     phase !== "ended" || status === "completed" || keepsWork === true;
-  return findWorkState(tx, task) !== "undoing" && withCallers(tx, task).every(isAlive);
+  return findWorkState(tx, task) !== "undoing" && listCallChain(tx, task).every(isAlive);
 }
 
 /** Call this before the step starts its undo. The task's record must say that it undoes its work. */

@@ -13,18 +13,18 @@ import { type EffectOutcome, spaceOf } from "@triad/protocol";
 import type { EffectRecord } from "../records/effect-records.ts";
 import type { SignalRecord } from "../records/signal-records.ts";
 import type { Application } from "../store/application.ts";
-import type { Place } from "../store/journal.ts";
+import type { JournalAddress } from "../store/journal.ts";
 import { getSignalId, listKeptSignals, readSignal, setWaiter } from "../store/signal-store.ts";
-import { createResult, type Result, writeResult } from "./results.ts";
+import { createResult, type EffectResult, writeResult } from "./results.ts";
 
 /** Follows W1 and W3. The caller resumes the step. */
-export function awaitSignal(app: Application, place: Place, effect: EffectRecord): void {
+export function awaitSignal(app: Application, place: JournalAddress, effect: EffectRecord): void {
   if (takeKeptSignal(app, place, effect)) return;
   setWaiter(app, place, effect, true);
   announceChange(app, place.task);
 }
 
-function takeKeptSignal(app: Application, place: Place, effect: EffectRecord): boolean {
+function takeKeptSignal(app: Application, place: JournalAddress, effect: EffectRecord): boolean {
   if (effect.signal === undefined) throw new Error(`effect ${effect.n} waits for no signal`);
   const { name, after } = effect.signal;
   const id = getSignalId(app.sha256, spaceOf(place.task), name);
@@ -36,7 +36,7 @@ function takeKeptSignal(app: Application, place: Place, effect: EffectRecord): b
 /** The result is a ReceivedSignal. The caller resumes the step. */
 export function receiveSignal(
   app: Application,
-  place: Place,
+  place: JournalAddress,
   effect: EffectRecord,
   { seq, data, who }: SignalRecord,
 ): void {
@@ -46,7 +46,11 @@ export function receiveSignal(
 }
 
 /** The deadline has passed. A signal that is still on its way to this waiter counts. */
-export function timeOutSignalWait(app: Application, place: Place, effect: EffectRecord): void {
+export function timeOutSignalWait(
+  app: Application,
+  place: JournalAddress,
+  effect: EffectRecord,
+): void {
   if (takeKeptSignal(app, place, effect)) return;
   const otherwise = effect.answer?.otherwise;
   const error = { code: "TRIAD_SIGNAL_LATE", message: `the deadline ended the ${effect.question}` };
@@ -60,9 +64,9 @@ export function timeOutSignalWait(app: Application, place: Place, effect: Effect
 
 export function endSignalWait(
   app: Application,
-  place: Place,
+  place: JournalAddress,
   effect: EffectRecord,
-  result: Result | EffectOutcome,
+  result: EffectResult | EffectOutcome,
 ): void {
   setWaiter(app, place, effect, false);
   writeResult(app, place, effect, result);

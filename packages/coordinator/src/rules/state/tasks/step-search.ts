@@ -4,17 +4,23 @@
  */
 import { CHECK_STEP } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
-import type { Budget } from "../records/long-task-records.ts";
+import type { WorkBudget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
-import { isIndexed, noteFacts, noteSettled, noteUndoable, searchOf } from "../store/step-index.ts";
+import {
+  isIndexed,
+  noteFacts,
+  noteSettled,
+  noteUndoable,
+  readSearch,
+} from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 
 /** Returns whether the task has all its records now. */
-export function searchSteps(tx: Transaction, task: TaskRecord, budget: Budget): boolean {
+export function searchSteps(tx: Transaction, task: TaskRecord, budget: WorkBudget): boolean {
   if (isIndexed(tx, task)) return true;
-  let next = searchOf(tx, task.id)?.next ?? CHECK_STEP;
+  let next = readSearch(tx, task.id)?.next ?? CHECK_STEP;
   while (next <= task.steps + 1 && budget.records > 0 && searchStep(tx, task, next, budget)) next++;
   const isDone = next > task.steps + 1;
   tx.put(keys.search(task.id), { next, isDone });
@@ -22,7 +28,7 @@ export function searchSteps(tx: Transaction, task: TaskRecord, budget: Budget): 
 }
 
 /** Returns false if the budget has ended in a called task. */
-function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: Budget): boolean {
+function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBudget): boolean {
   const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),
   ).flat();

@@ -15,37 +15,37 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { addUsageOfFailure, addUsageOfStep } from "../accounts/usage-sums.ts";
-import { filesField, filesOfStep } from "../conversations/answer-files.ts";
-import { deltaBytes } from "../conversations/facts.ts";
+import { buildFilesField, listStepFiles } from "../conversations/answer-files.ts";
+import { countDeltaBytes } from "../conversations/facts.ts";
 import { chargeVariant } from "../learning/draws.ts";
 import { learnFailed } from "../learning/learning.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, PartialRecord, TaskRecord } from "../records/records.ts";
 import { removePartials } from "../retention/removal.ts";
-import { type Application, ok, refused } from "../store/application.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
-import { isInCheck } from "../store/check-state.ts";
-import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
+import { isInGuardrailStep } from "../store/check-state.ts";
+import { isNews, readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
-import { sidesFor, versionOf, versionOfWorker } from "../store/version-choice.ts";
-import { blame, isRejected } from "../team/version-trial.ts";
+import { selectWorkers, getWorkerVersion, findVersionByWorkerId } from "../store/version-choice.ts";
+import { noteVersionFailure, isRejected } from "../team/version-trial.ts";
 import {
   assignPicks,
   hasLostWorker,
   releaseLost,
   replaceMember,
   voidOthers,
-  withoutOutage,
+  clearOutage,
 } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
-import { routeAgain, withReplacement } from "./failover.ts";
-import { joinedAnswer } from "./joined-answer.ts";
+import { routeAgain, failOverTask } from "./failover.ts";
+import { buildJoinedAnswer } from "./joined-answer.ts";
 import { finishCheck } from "./message-check.ts";
-import { endTask, undoGoesOn } from "./task-lifecycle.ts";
+import { endTask, continueUndo } from "./task-lifecycle.ts";
 import { askToUndo } from "./undo-by-hand.ts";
 
-export interface Owned {
+export interface OwnedStep {
   readonly task: TaskRecord & { readonly step: OpenStep };
   readonly member: Member;
 }
@@ -61,9 +61,9 @@ type StepReport = {
  * Returns the open step if the report's fence still owns it. Otherwise returns the answer, and
  * changes nothing.
  */
-export function findOwnedStep(app: Application, report: StepReport): Owned | CommandResult {
+export function findOwnedStep(app: Application, report: StepReport): OwnedStep | CommandResult {
   const task = app.tx.task(report.task);
-  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${report.task}`);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${report.task}`);
   // A committed step's record contains the fences that won. The same fence again means a repeated
   // report.
   if (
@@ -80,7 +80,7 @@ export function findOwnedStep(app: Application, report: StepReport): Owned | Com
     return rejectFenced(app, task, member);
   if (isBeingCancelled(app.tx, task))
     return { outcome: "ended", task: task.id, status: "cancelled" };
-  return { task: task as Owned["task"], member };
+  return { task: task as OwnedStep["task"], member };
 }
 
 function rejectFenced(
@@ -92,7 +92,7 @@ function rejectFenced(
   return { outcome: "fenced", task: task.id };
 }
 
-export function isOwned(value: Owned | CommandResult): value is Owned {
+export function isOwned(value: OwnedStep | CommandResult): value is OwnedStep {
   return "member" in value;
 }
 
@@ -104,7 +104,7 @@ function checkResult(command: StepFinished, task: TaskRecord): TaskError | undef
   // small.
   const bytes =
     (typeof command.output === "string" ? utf8Length(command.output) : 0) +
-    deltaBytes(command.facts);
+    countDeltaBytes(command.facts);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return {
       code: "TRIAD_BODY_TOO_LARGE",
@@ -128,7 +128,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (!isOwned(found)) return found;
   const { task, member } = found;
   if (task.undoing !== undefined) {
-    undoGoesOn(app, task, command.assign);
+    continueUndo(app, task, command.assign);
     return { ...ok, task: task.id };
   }
   const invalid = (error: TaskError): CommandResult =>
@@ -142,14 +142,14 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     });
   const error = checkResult(command, task);
   if (error !== undefined) return invalid(error);
-  if (isInCheck(task)) {
+  if (isInGuardrailStep(task)) {
     finishCheck(app, task, member, command);
     return { ...ok, task: task.id };
   }
   const partial: PartialRecord = {
     output: command.output,
     facts: command.facts,
-    ...filesField(filesOfStep(app.tx, command)),
+    ...buildFilesField(listStepFiles(app.tx, command)),
     quality: command.quality ?? null,
     usage: command.usage,
     serviceMs: command.serviceMs,
@@ -157,7 +157,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   };
   const joined =
     task.step.joins === true && command.refusal === undefined
-      ? joinedAnswer(app, task, partial)
+      ? buildJoinedAnswer(app, task, partial)
       : undefined;
   if (joined !== undefined && "code" in joined) return invalid(joined);
   app.emit({
@@ -200,17 +200,17 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const name = member.agent ?? "";
   app.emit({ kind: "attempt", agent: name, outcome: "failed", serviceMs: 0 });
   addUsageOfFailure(app, member, task.id);
-  const version = versionOfWorker(app.tx, member.worker);
+  const version = findVersionByWorkerId(app.tx, member.worker);
   learnFailed(app, task, name, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
-  const isBlamed = task.scores === undefined && blame(app, version, command.error);
+  const isBlamed = task.scores === undefined && noteVersionFailure(app, version, command.error);
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
     isBlamed &&
     isRejected(app.tx, version) &&
-    sidesFor(app.tx, name, task, member).own.every(
-      (worker) => versionOf(app.tx, worker) === version,
+    selectWorkers(app.tx, name, task, member).own.every(
+      (worker) => getWorkerVersion(app.tx, worker) === version,
     );
   const rerouted = isStranded ? routeAgain(app, task, member) : undefined;
   if (rerouted !== undefined) {
@@ -223,7 +223,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const mayRetry = !command.terminal && task.undoing === undefined;
   if (isVersions || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
     const waiting: Member = {
-      ...withoutOutage(member),
+      ...clearOutage(member),
       ...(isVersions ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
       state: "waiting",
       fence: 0,
@@ -247,9 +247,14 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 }
 
 /** Records the failure for display, and marks the calls that the next attempt must repeat. */
-function noteFailure(app: Application, place: Place, member: Member, command: StepFailed): void {
+function noteFailure(
+  app: Application,
+  place: JournalAddress,
+  member: Member,
+  command: StepFailed,
+): void {
   const { agent, worker, attempt, assignedAt } = member;
-  const journal = journalOf(app.tx, place);
+  const journal = readJournal(app.tx, place);
   const k = (journal.failures ?? 0) + 1;
   putJournal(app, place, { ...journal, failures: k });
   const { error, stack } = command;
@@ -299,7 +304,7 @@ function failMember(
     settleEnsemble(app, replaceMember(task, failed), picks, false);
     return;
   }
-  const replaced = withReplacement(app, task, failed, error);
+  const replaced = failOverTask(app, task, failed, error);
   if (replaced !== undefined) {
     app.putTask(assignPicks(app, replaced, picks));
     return;
@@ -351,7 +356,7 @@ export function loseAssignment(
 }
 
 /** Assigns waiting steps to workers. Skips steps that no longer wait. */
-export function assign(app: Application, command: Assign): CommandResult {
+export function applyAssign(app: Application, command: Assign): CommandResult {
   const tasks = new Set(command.assign.map((pick) => pick.task));
   for (const id of tasks) {
     const task = app.tx.task(id);

@@ -17,11 +17,11 @@ import {
   type TaskStatus,
 } from "@triad/protocol";
 import { noteWriter } from "../accounts/owners.ts";
-import { spaceRefusal } from "../accounts/spaces.ts";
+import { checkSpaceLimits } from "../accounts/spaces.ts";
 import { countForUser } from "../accounts/user-limit.ts";
 import { listEarlierTasks } from "../conversations/acting-tasks.ts";
-import { chatRefusal, enterChat } from "../conversations/chats.ts";
-import { isFree, openStatus, waitsForPeople } from "../conversations/conversation-order.ts";
+import { checkChatPlace, enterChat } from "../conversations/chats.ts";
+import { isFree, getOpenStatus, waitsForPeople } from "../conversations/conversation-order.ts";
 import {
   appendCopies,
   checkFromStep,
@@ -30,13 +30,13 @@ import {
 } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { readLinkedFiles } from "../conversations/linked-files.ts";
-import { stoppedAnswer } from "../conversations/stopped-answer.ts";
+import { buildStoppedAnswer } from "../conversations/stopped-answer.ts";
 import { tellChanges, tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
 import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
-import { namedIsGone, unservable } from "../learning/candidates.ts";
-import { firstAgent } from "../learning/first-agent.ts";
-import { heardInput } from "../records/input-records.ts";
+import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
+import { chooseFirstAgent } from "../learning/first-agent.ts";
+import { getAgentInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
@@ -45,19 +45,24 @@ import type {
   ParentRecord,
   TaskRecord,
 } from "../records/records.ts";
-import { removalRefusal } from "../retention/forget.ts";
+import { checkRemoval } from "../retention/forget.ts";
 import { removePartials } from "../retention/removal.ts";
 import { scheduleRemoval } from "../retention/retention.ts";
-import { type Application, ok, refused } from "../store/application.ts";
-import { checksMessages, isInCheck, isOutside, isUnchecked } from "../store/check-state.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
+import {
+  hasInputGuardrails,
+  isInGuardrailStep,
+  isHeldByGuardrail,
+  isUnchecked,
+} from "../store/check-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
-import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
-import { checkAdmission, findDuplicate, requestBytes } from "./admission.ts";
+import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
+import { checkAdmission, findDuplicate, countRequestBytes } from "./admission.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
-import { beginUndo, retriedStep, stepUndone } from "./undo.ts";
+import { beginUndo, chooseRetryStep, applyStepUndone } from "./undo.ts";
 
 export function createConversation(id: string): ConversationRecord {
   return {
@@ -87,15 +92,15 @@ export function openTask(
   parent?: ParentRecord,
   earlierCalls: readonly TaskRecord[] = [],
 ): CommandResult {
-  const full = parent === undefined ? spaceRefusal(app.tx, command.task, app.at) : undefined;
+  const full = parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
   const seen =
     findDuplicate(app, command) ??
-    removalRefusal(app.tx, command) ??
+    checkRemoval(app.tx, command) ??
     full ??
     checkAdmission(app, command, parent === undefined ? "user" : "agent");
   return (
     seen ??
-    chatRefusal(app.tx, command) ??
+    checkChatPlace(app.tx, command) ??
     checkFromStep(app.tx, command) ??
     countForUser(app, command) ??
     addTask(app, command, parent === undefined ? {} : { parent }, earlierCalls)
@@ -111,10 +116,10 @@ export function addTask(
 ): CommandResult {
   const { tx } = app;
   const isChecked =
-    origin.parent === undefined && origin.scores === undefined && checksMessages(tx);
+    origin.parent === undefined && origin.scores === undefined && hasInputGuardrails(tx);
   const interrupts = command.whenBusy === "interrupt";
   if (interrupts && !isChecked)
-    interrupt(app, {
+    interruptEarlierTasks(app, {
       id: command.task,
       conversation: command.conversation,
       place: Number.POSITIVE_INFINITY,
@@ -175,7 +180,7 @@ export function addTask(
     facts: command.facts,
     ...takeFiles(app, command),
     embedding: command.embedding ?? null,
-    bytes: requestBytes(command),
+    bytes: countRequestBytes(command),
     ...(reported.length > 0 && { otherVersions: reported }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.fromStep && { fromStep: command.fromStep }),
@@ -237,7 +242,7 @@ function beginCheck(
   const step = createStep(
     CHECK_STEP,
     task.requires,
-    task.to ?? firstAgent(app.tx, task, conversation),
+    task.to ?? chooseFirstAgent(app.tx, task, conversation),
     1,
   );
   app.putTask(assignPicks(app, { ...task, phase: "open", status: "running", step }, picks));
@@ -246,7 +251,7 @@ function beginCheck(
 /** The team may have changed while the task was queued. */
 function checkServable(app: Application, task: TaskRecord): TaskError | undefined {
   return task.scores === undefined
-    ? (namedIsGone(app.tx, task) ?? unservable(app, task, task.requires))
+    ? (checkNamedAgent(app.tx, task) ?? checkRequirements(app, task, task.requires))
     : undefined;
 }
 
@@ -254,7 +259,7 @@ function checkServable(app: Application, task: TaskRecord): TaskError | undefine
  * The user now wants the newest task, so all earlier ones are cancelled. The queued ones come
  * first, so that none of them starts.
  */
-export function interrupt(
+export function interruptEarlierTasks(
   app: Application,
   { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">,
 ): void {
@@ -297,11 +302,11 @@ function cancelReplaced(app: Application, ids: readonly string[]): void {
 /** Starts a task whose start time has come. */
 export function startDue(app: Application, { task: id, assign: picks }: StartTask): CommandResult {
   const task = app.tx.task(id);
-  if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
   if (task.phase === "ended") return { outcome: "ended", task: id, status: task.status };
   const { startAt, ...due } = task;
   if (startAt === undefined) return { outcome: "duplicate", task: id, status: task.status };
-  if (startAt > app.at) return refused("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
+  if (startAt > app.at) return refuseCommand("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
   takeTurn(app, due, getConversation(app, task), picks);
   return { ...ok, task: id };
 }
@@ -375,7 +380,7 @@ export function startTask(
   const files = input.files ?? seen?.opened.files;
   const message = {
     ...author,
-    text: heardInput(input),
+    text: getAgentInput(input),
     ...readLinkedFiles(app.tx, task),
     facts: after.facts,
     ...(files === undefined ? {} : { files }),
@@ -396,7 +401,7 @@ export function startTask(
     step: createStep(
       1,
       task.requires,
-      task.to ?? firstAgent(app.tx, task, conversation),
+      task.to ?? chooseFirstAgent(app.tx, task, conversation),
       countMembers(task),
     ),
   };
@@ -409,7 +414,7 @@ export function startTask(
   app.putTask(assignPicks(app, started, picks));
 }
 
-export interface Ending {
+export interface EndOptions {
   /** The step whose failure ends the task. The task can continue from there. */
   readonly failedStep?: OpenStep;
   readonly output?: Body;
@@ -433,12 +438,12 @@ export function endTask(
   before: TaskRecord,
   earlier: ConversationRecord,
   status: EndStatus,
-  ending: Ending,
+  ending: EndOptions,
 ): void {
   const { tx } = app;
   const step = ending.failedStep ?? before.step;
   const conversation =
-    ending.isUndone === true || isOutside(before)
+    ending.isUndone === true || isHeldByGuardrail(before)
       ? earlier
       : tellOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
@@ -448,7 +453,7 @@ export function endTask(
   const task =
     before.step === null
       ? before
-      : charged(before, paidInStep(tx, before.id, before.step) ?? NO_USAGE);
+      : chargeTask(before, sumStepUsage(tx, before.id, before.step) ?? NO_USAGE);
   if (task.step !== null) {
     voidOthers(app, task.step, -1);
     removePartials(app, task.id);
@@ -469,7 +474,7 @@ export function endTask(
     ...(endedStep === null ? {} : { failedStep: endedStep }),
     ...(ending.quality === undefined ? {} : { quality: ending.quality }),
   };
-  if (isInCheck(task)) app.over.push({ task: task.id, step: CHECK_STEP });
+  if (isInGuardrailStep(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
   app.putTask(
     app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }),
@@ -486,19 +491,19 @@ export function endTask(
     app,
     ended,
     conversation,
-    { ...ending, stopped: stoppedAnswer(task) },
-    !isOutside(task) && (task.phase === "open" || task.step !== null),
+    { ...ending, stopped: buildStoppedAnswer(task) },
+    !isHeldByGuardrail(task) && (task.phase === "open" || task.step !== null),
   );
 }
 
 /** The task's open step is undone. An earlier step follows, or the task ends. */
-export function undoGoesOn(
+export function continueUndo(
   app: Application,
   before: TaskRecord,
   picks: readonly Assignment[],
 ): void {
-  stepUndone(app, before, (task, { status, error, step, from: first = step }) => {
-    const from = first === null ? null : retriedStep(app, task, first);
+  applyStepUndone(app, before, (task, { status, error, step, from: first = step }) => {
+    const from = first === null ? null : chooseRetryStep(app, task, first);
     const ending = {
       picks,
       isUndone: true as const,
@@ -513,7 +518,7 @@ function leaveConversation(
   app: Application,
   task: TaskRecord,
   before: ConversationRecord,
-  { stopped, ...ending }: Ending & { readonly stopped: ReturnType<typeof stoppedAnswer> },
+  { stopped, ...ending }: EndOptions & { readonly stopped: ReturnType<typeof buildStoppedAnswer> },
   hasBegun: boolean,
 ): void {
   const queue = before.queue.filter((id) => id !== task.id);
@@ -577,7 +582,7 @@ function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskR
     const task = tx.task(id);
     if (
       task !== undefined &&
-      !(isOutside(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))
+      !(isHeldByGuardrail(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))
     )
       return task;
   }
@@ -599,7 +604,7 @@ function startNext(
   else {
     app.putConversation(occupyConversation(app, { ...conversation, queue }, next.id));
     app.putTask(
-      assignPicks(app, { ...next, phase: "open", status: openStatus(app.tx, next) }, picks),
+      assignPicks(app, { ...next, phase: "open", status: getOpenStatus(app.tx, next) }, picks),
     );
   }
 }
@@ -613,11 +618,11 @@ export function resumeTask(
   before: TaskRecord,
   picks: readonly Assignment[],
 ): TaskStatus {
-  const task: TaskRecord = { ...before, status: openStatus(app.tx, before) };
+  const task: TaskRecord = { ...before, status: getOpenStatus(app.tx, before) };
   const conversation = getConversation(app, task);
-  if (isOutside(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
+  if (isHeldByGuardrail(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
     const { queue } = conversation;
-    if (isOutside(task))
+    if (isHeldByGuardrail(task))
       app.putConversation({
         ...conversation,
         queue: queue.includes(task.id) ? queue : [...queue, task.id],

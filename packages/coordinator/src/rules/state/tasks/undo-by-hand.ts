@@ -6,8 +6,8 @@ import { getDefaults, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { journalOf, noteAsked, putJournal } from "../store/journal.ts";
-import { announced } from "./announce-question.ts";
+import { readJournal, noteAsked, putJournal } from "../store/journal.ts";
+import { announceQuestion } from "./announce-question.ts";
 import { replaceMember, voidOthers } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";
 import { canUndo } from "./undoable.ts";
@@ -51,7 +51,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   const question =
     `Step ${step.n} could not undo its work: ${why.message.slice(0, WHY_LENGTH_MAX)}. ` +
     `Undo these calls yourself, unless the task shows their undo, and then say so: ${calls.join(", ")}`;
-  const journal = journalOf(app.tx, place);
+  const journal = readJournal(app.tx, place);
   putJournal(app, place, { ...journal, count: journal.count + 1, undos: (journal.undos ?? 0) + 1 });
   const record: EffectRecord = {
     n: Math.max(0, ...effects.map(({ n }) => n)) + 1,
@@ -74,7 +74,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   voidOthers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
-  const parked = replaceMember(announced(app, { ...task, step }, member, record), {
+  const parked = replaceMember(announceQuestion(app, { ...task, step }, member, record), {
     ...rest,
     state: "parked",
     fence: 0,

@@ -5,28 +5,28 @@
  */
 
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
-import { losesFiles, withoutFilesFrom, withoutFilesOf } from "../conversations/answer-files.ts";
+import { losesFiles, dropFilesFromStep, dropEffectFiles } from "../conversations/answer-files.ts";
 import { isInRounds } from "../conversations/pinned-view.ts";
 import { watchTasks } from "../conversations/told-calls.ts";
 import { keys } from "../records/keys.ts";
 import type { UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
-import { endOfPage } from "../records/step-pages.ts";
+import { getPageEnd } from "../records/step-pages.ts";
 import { removePartials, removeStepsFrom } from "../retention/removal.ts";
 import { type Application, ok } from "../store/application.ts";
-import { isOutside } from "../store/check-state.ts";
-import { journalOf, type Place, putJournal } from "../store/journal.ts";
-import { onePiece, type PostponedRecord, postpone } from "../store/postponed.ts";
+import { isHeldByGuardrail } from "../store/check-state.ts";
+import { readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
+import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteSettled } from "../store/step-index.ts";
-import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
+import { NO_USAGE, sumStepUsage, refundTask } from "../store/usage.ts";
 import { voidOthers } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
 import { countMembers, createMember } from "./members.ts";
 import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
 import { searchSteps } from "./step-search.ts";
-import { canUndo, lifeOf, memberOf, stepToUndo } from "./undoable.ts";
-import { withoutUndone } from "./undone-work.ts";
+import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable.ts";
+import { revertUndoneWork } from "./undone-work.ts";
 
 /**
  * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many
@@ -41,7 +41,7 @@ export function beginUndo(
   sofar?: PostponedRecord["undo"],
 ): boolean {
   if (before.undoing !== undefined || undoing.status === "completed") return false;
-  if (!isOutside(before)) watchTasks(app, conversation, [before.id], "own");
+  if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
   const stop = (walks?: UndoWalks): true => {
     if (sofar === undefined && before.step !== null) voidOthers(app, before.step, -1);
     const idle: Member = { ...createMember(0, null), state: "finished" };
@@ -53,15 +53,15 @@ export function beginUndo(
     };
     app.putConversation(conversation);
     app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
-    postpone(app, before.id, {
+    postponeEnd(app, before.id, {
       undo: { step: before.step, deadlineAt: before.deadlineAt, ...(walks && { walks }) },
     });
     return true;
   };
-  if (!searchSteps(app.tx, before, onePiece())) return stop();
-  const step = stepToUndo(app.tx, before);
+  if (!searchSteps(app.tx, before, createWorkBudget())) return stop();
+  const step = findStepToUndo(app.tx, before);
   if (step === undefined) return false;
-  const without = withoutUndone(app, before, conversation, sofar?.walks);
+  const without = revertUndoneWork(app, before, conversation, sofar?.walks);
   if ("walks" in without) return stop(without.walks);
   app.putConversation(without);
   if (before.step !== null) {
@@ -78,7 +78,7 @@ export function beginUndo(
 }
 
 /** A step has undone its work. A retry makes it again, under new keys. @param end ends the task */
-export function stepUndone(
+export function applyStepUndone(
   app: Application,
   before: TaskRecord,
   end: (task: TaskRecord, undoing: NonNullable<TaskRecord["undoing"]>) => void,
@@ -102,20 +102,21 @@ export function stepUndone(
       updateOpenApprovals(app, before, effect);
     }
   }
-  const task = withoutFilesOf(before, app.tx.effects(id, step.n, k).filter(losesFiles));
+  const task = dropEffectFiles(before, app.tx.effects(id, step.n, k).filter(losesFiles));
   const { undoing: _, ...rest } = task;
   const ended = { ...task, step: undoing.step };
-  const next = stepToUndo(app.tx, ended, step.n);
+  const next = findStepToUndo(app.tx, ended, step.n);
   if (next?.n !== step.n) noteSettled(app.tx, id, step.n, true);
   const { from = undoing.step } = undoing;
   // A message that has passed is not checked again.
-  const first = from?.n === step.n || step.n === CHECK_STEP ? from : begun(app.tx, ended, step.n);
+  const first =
+    from?.n === step.n || step.n === CHECK_STEP ? from : rebuildStep(app.tx, ended, step.n);
   const sofar =
     first === null
       ? undoing
       : {
           ...undoing,
-          from: { ...first, members: first.members.map((member) => laterOf(member, step)) },
+          from: { ...first, members: first.members.map((member) => keepLatestStart(member, step)) },
         };
   if (next === undefined) end({ ...rest, step: undoing.step }, sofar);
   else {
@@ -128,14 +129,14 @@ export function stepUndone(
 }
 
 /** The undo was a start too. */
-function laterOf(member: Member, { members }: OpenStep): Member {
+function keepLatestStart(member: Member, { members }: OpenStep): Member {
   return { ...member, start: Math.max(member.start, members[member.member]?.start ?? 0) };
 }
 
 /** An earlier step, as a retry finds it. All its members get all attempts again. */
-function begun(tx: StateReader, task: TaskRecord, n: number): OpenStep {
+function rebuildStep(tx: StateReader, task: TaskRecord, n: number): OpenStep {
   const members = Array.from({ length: countMembers(task) }, (_, k): Member => {
-    const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
+    const { agent = null, attempt = 1, start = 1 } = findMember(tx, task, n, k) ?? {};
     return { ...createMember(k, agent), attempt, start, state: "failed" };
   });
   return {
@@ -151,13 +152,13 @@ function begun(tx: StateReader, task: TaskRecord, n: number): OpenStep {
  * the task ended, reads what was undone, and decides anew.
  * @param first the earliest step that was undone
  */
-export function retriedStep(app: Application, task: TaskRecord, first: OpenStep): OpenStep {
+export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenStep): OpenStep {
   const [member] = first.members;
   if (member?.agent == null || first.n === CHECK_STEP || !isInRounds(app.tx, task, member.agent))
     return first;
   const n = task.steps + 1;
   const place = { task: task.id, step: n, member: 0 };
-  seeAnew(app, task, place, true);
+  resetView(app, task, place, true);
   const { attempt, start } = task.step?.members[0] ?? member;
   const later = {
     attempt: Math.max(attempt, member.attempt),
@@ -175,8 +176,13 @@ export function retriedStep(app: Application, task: TaskRecord, first: OpenStep)
  * A step that is made again must see what the steps before it have done this time. A round sees
  * everything, and asks its model anew: the recorded answer was about results that hold no longer.
  */
-function seeAnew(app: Application, task: TaskRecord, place: Place, isRound: boolean): void {
-  const journal = journalOf(app.tx, place);
+function resetView(
+  app: Application,
+  task: TaskRecord,
+  place: JournalAddress,
+  isRound: boolean,
+): void {
+  const journal = readJournal(app.tx, place);
   const redone = app.tx.conversation(task.conversation)?.events ?? 0;
   if (journal.sees !== undefined)
     putJournal(app, place, { ...journal, redone, sees: isRound ? redone : journal.sees });
@@ -189,11 +195,11 @@ function seeAnew(app: Application, task: TaskRecord, place: Place, isRound: bool
 /**
  * The task goes on with step `n`, although later ones were committed. They are made again after it.
  */
-export function rewound(app: Application, task: TaskRecord, n: number): TaskRecord {
+export function rewindTask(app: Application, task: TaskRecord, n: number): TaskRecord {
   if (task.steps < n || n === CHECK_STEP) return task;
   const stepsMax = Math.max(task.stepsMax ?? 0, task.steps);
   clearStep(app, { ...task, stepsMax }, n);
-  const { choice: _, ...rest } = withoutFilesFrom(app.tx, task, n);
+  const { choice: _, ...rest } = dropFilesFromStep(app.tx, task, n);
   return { ...rest, steps: n - 1, handoffs: Math.min(task.handoffs, n - 1), stepsMax };
 }
 
@@ -203,32 +209,32 @@ export function rewound(app: Application, task: TaskRecord, n: number): TaskReco
  * `StateReader.step` hides them.
  */
 export function clearStep(app: Application, { id, stepsMax = 0 }: TaskRecord, n: number): void {
-  if (n <= stepsMax) removeStepsFrom(app, { id, steps: Math.min(stepsMax, endOfPage(n)) }, n);
+  if (n <= stepsMax) removeStepsFrom(app, { id, steps: Math.min(stepsMax, getPageEnd(n)) }, n);
 }
 
 /** A step that is made again after an undo goes on with its records, and is charged only once. */
-export function withRecords(
+export function reuseStepRecords(
   app: Application,
   task: TaskRecord & { readonly step: OpenStep },
 ): TaskRecord {
   const { step, stepsMax = 0 } = task;
   const effects = step.n > stepsMax + 1 || stepsMax === 0 ? [] : app.tx.effects(task.id, step.n, 0);
   if (effects.length === 0) return task;
-  seeAnew(
+  resetView(
     app,
     task,
     { task: task.id, step: step.n, member: 0 },
     isInRounds(app.tx, task, step.named ?? ""),
   );
-  const { attempt, start } = lifeOf(effects);
+  const { attempt, start } = findLatestStart(effects);
   const members = step.members.map((member) => ({
     ...member,
     attempt: attempt + 1,
     forgiven: attempt,
     start,
   }));
-  return refunded(
+  return refundTask(
     { ...task, step: { ...step, members } },
-    paidInStep(app.tx, task.id, step) ?? NO_USAGE,
+    sumStepUsage(app.tx, task.id, step) ?? NO_USAGE,
   );
 }

@@ -2,7 +2,7 @@
 import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { isNoted, noteSettled, undoableSteps } from "../store/step-index.ts";
+import { isNoted, noteSettled, listUndoableSteps } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { countMembers, createMember } from "./members.ts";
 
@@ -10,16 +10,16 @@ import { countMembers, createMember } from "./members.ts";
  * The newest step with work that can be undone. Of an ensemble, one member undoes its work at a
  * time, and the others count as finished.
  */
-export function stepToUndo(
+export function findStepToUndo(
   tx: StateReader,
   task: TaskRecord,
   newest: number = task.steps + 1,
 ): OpenStep | undefined {
   const members = countMembers(task);
-  for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
+  for (const n of listUndoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
       if (!hasWorkToUndo(tx, task, n, k)) continue;
-      const { agent = null, attempt = 1, start = 1, deaths } = memberOf(tx, task, n, k) ?? {};
+      const { agent = null, attempt = 1, start = 1, deaths } = findMember(tx, task, n, k) ?? {};
       const others = Array.from(
         { length: k },
         (_, i): Member => ({ ...createMember(i, null), state: "finished" }),
@@ -66,23 +66,28 @@ export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): vo
     noteSettled(tx, task.id, n, false);
 }
 
-type Known = Pick<Member, "agent" | "attempt" | "start" | "deaths">;
+type MemberHistory = Pick<Member, "agent" | "attempt" | "start" | "deaths">;
 
-export function memberOf(
+export function findMember(
   tx: StateReader,
   { id, step, check }: TaskRecord,
   n: number,
   k: number,
-): Known | undefined {
+): MemberHistory | undefined {
   if (step?.n === n) return step.members[k];
-  if (n === CHECK_STEP) return { agent: check?.agent ?? null, ...lifeOf(tx.effects(id, n, k)) };
+  if (n === CHECK_STEP)
+    return { agent: check?.agent ?? null, ...findLatestStart(tx.effects(id, n, k)) };
   const record = tx.step(id, n);
   const member = record?.members?.find((one) => one.member === k);
-  return member === undefined ? record : { agent: member.agent, ...lifeOf(tx.effects(id, n, k)) };
+  return member === undefined
+    ? record
+    : { agent: member.agent, ...findLatestStart(tx.effects(id, n, k)) };
 }
 
 /** The attempt and the latest start that recorded these effects. */
-export function lifeOf(effects: readonly EffectRecord[]): Pick<Member, "attempt" | "start"> {
+export function findLatestStart(
+  effects: readonly EffectRecord[],
+): Pick<Member, "attempt" | "start"> {
   const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
   return {
     attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)),
@@ -99,6 +104,7 @@ export function canUndo(
   const called = call === undefined ? undefined : tx.task(call);
   return (
     undo === true ||
-    (called !== undefined && (called.undoing !== undefined || stepToUndo(tx, called) !== undefined))
+    (called !== undefined &&
+      (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
   );
 }

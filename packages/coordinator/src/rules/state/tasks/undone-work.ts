@@ -3,16 +3,16 @@
  * may wait for a person, and the conversation goes on meanwhile. told-calls.ts tells of the calls.
  */
 import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
-import { factChange, factsOf, mergeFacts } from "../conversations/facts.ts";
+import { readFactChange, readFacts, mergeFacts } from "../conversations/facts.ts";
 import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
-import type { Budget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
+import type { WorkBudget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
-import { someNames } from "../records/some-names.ts";
+import { formatNames } from "../records/some-names.ts";
 import type { Application } from "../store/application.ts";
-import { onePiece } from "../store/postponed.ts";
+import { createWorkBudget } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { undoableSteps } from "../store/step-index.ts";
+import { listUndoableSteps } from "../store/step-index.ts";
 import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 
@@ -32,7 +32,7 @@ interface UndoneStep {
  * If the facts have changed too often for one command, it changes nothing, and returns what it has
  * found. The next call gets that as `sofar`.
  */
-export function withoutUndone(
+export function revertUndoneWork(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
@@ -43,12 +43,12 @@ export function withoutUndone(
   const known = new Map<number, UndoneStep | undefined>();
   const stepAt = (n: number): UndoneStep | undefined => {
     if (!known.has(n))
-      known.set(n, n < first.n || n > task.steps + 1 ? undefined : undoneStep(app.tx, task, n));
+      known.set(n, n < first.n || n > task.steps + 1 ? undefined : readUndoneStep(app.tx, task, n));
     return known.get(n);
   };
   const isUndone = (step: number, name: string): boolean =>
     stepAt(step)?.lasting.includes(name) === false;
-  const budget = onePiece();
+  const budget = createWorkBudget();
   const walks = {
     notes: walkNotes(app.tx, task, isUndone, budget, sofar?.notes),
     facts: walkFacts(
@@ -62,7 +62,7 @@ export function withoutUndone(
   if (walks.notes.left + walks.facts.left > 0) return { walks };
   undoUserFacts(app, task, walks.notes);
   const origin = { task: task.id, step: 0, agent: "" };
-  const earlier = earlierFacts(app.tx, conversation, task.id, walks.facts);
+  const earlier = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
   let facts: FactsDelta = Object.fromEntries(
     [...earlier].map(([name, fact]) => [name, fact?.value ?? null]),
   );
@@ -81,12 +81,12 @@ export function withoutUndone(
 
 function describeUndo(lost: readonly string[]): string {
   if (lost.length === 0) return FACTS_RESTORED;
-  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${someNames(lost)}.`;
+  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${formatNames(lost)}.`;
 }
 
 function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | undefined {
-  for (const n of undoableSteps(tx, task, task.steps + 1, "oldestFirst")) {
-    const step = n === CHECK_STEP ? undefined : undoneStep(tx, task, n);
+  for (const n of listUndoableSteps(tx, task, task.steps + 1, "oldestFirst")) {
+    const step = n === CHECK_STEP ? undefined : readUndoneStep(tx, task, n);
     if (step?.sees !== undefined) return step;
   }
   return undefined;
@@ -97,7 +97,7 @@ function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | un
  * outside, whose facts may only repeat theirs. Work of earlier releases does not count, because
  * nothing has kept the values that it replaced.
  */
-function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
+function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
   const members = Array.from({ length: countMembers(task) }, (_, k) => ({
     k,
     effects: tx.effects(task.id, n, k),
@@ -110,20 +110,20 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
     );
   });
   if (undone.length === 0 && all.some(isOutside)) return undefined;
-  const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
+  const taken = new Set(undone.flatMap(({ effect }) => listFactNames(effect)));
   const standing = all.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
   return {
     n,
     sees: undone[0]?.sees,
-    lasting: all.flatMap(factNames).filter((name) => !taken.has(name)),
-    shared: standing.flatMap(factNames).filter((name) => taken.has(name)),
+    lasting: all.flatMap(listFactNames).filter((name) => !taken.has(name)),
+    shared: standing.flatMap(listFactNames).filter((name) => taken.has(name)),
   };
 }
 
 const isOutside = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;
 
-const factNames = ({ outcome }: EffectRecord): readonly string[] =>
+const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
   outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
 
 interface UndoneSteps {
@@ -141,15 +141,15 @@ function walkFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   { task, sees, isUndone }: UndoneSteps,
-  budget: Budget,
+  budget: WorkBudget,
   sofar: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
 ): FactsWalk {
-  const now = new Map(Object.entries(factsOf(tx, id)));
+  const now = new Map(Object.entries(readFacts(tx, id)));
   const earlier = new Map(sofar.earlier);
   const touched = new Set(sofar.touched);
   let { left } = sofar;
   for (; left > 0 && budget.records > 0; left--, budget.records--) {
-    const change = factChange(tx, id, left);
+    const change = readFactChange(tx, id, left);
     // An earlier undo of this task has taken back all that came before it.
     if (change === undefined || change.after < sees || (change.task === task && change.step === 0))
       return { ...sofar, left: 0, earlier: [...earlier] };
@@ -164,7 +164,7 @@ function walkFacts(
   return { ...sofar, left, earlier: [...earlier], touched: [...touched] };
 }
 
-function earlierFacts(
+function collectEarlierFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   task: string,
@@ -173,7 +173,7 @@ function earlierFacts(
   const earlier = new Map(walk.earlier);
   // Another task may have run between the pieces.
   for (let k = factChanges; k > walk.from; k--)
-    for (const [name] of factChange(tx, id, k)?.before ?? []) earlier.delete(name);
+    for (const [name] of readFactChange(tx, id, k)?.before ?? []) earlier.delete(name);
   return new Map(
     [...earlier].map(([name, fact]) => [
       name,
@@ -182,7 +182,7 @@ function earlierFacts(
   );
 }
 
-/** Whether its own task has taken this value back, by the rule of `undoneStep`. */
+/** Whether its own task has taken this value back, by the rule of `readUndoneStep`. */
 function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
   const task = tx.task(id);
   if (task === undefined || task.status === "completed") return false;
@@ -192,7 +192,7 @@ function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
   const lists = task.undoing === undefined ? (["undone"] as const) : (["undone", "steps"] as const);
   const steps = tx.effects(id, step, 0).some(isOutside)
     ? [step]
-    : undoableSteps(tx, task, step, "newestFirst", lists);
+    : listUndoableSteps(tx, task, step, "newestFirst", lists);
   for (const n of steps) if (tx.effects(id, n, 0).some(isUndone)) return true;
   return false;
 }

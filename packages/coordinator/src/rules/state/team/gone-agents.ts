@@ -9,7 +9,7 @@
  * - G3: Until then, any other task is checked before a command for it is applied.
  */
 
-import { unservable } from "../learning/candidates.ts";
+import { checkRequirements } from "../learning/candidates.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
@@ -75,7 +75,7 @@ function failIfGone(app: Application, id: string, gone: readonly string[]): bool
     lost !== undefined
       ? { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${lost.agent}" is no longer in the team` }
       : open
-        ? unservable(app, task, task.step.requires)
+        ? checkRequirements(app, task, task.step.requires)
         : undefined;
   const conversation = error === undefined ? undefined : tx.conversation(task.conversation);
   if (error === undefined || conversation === undefined) return false;

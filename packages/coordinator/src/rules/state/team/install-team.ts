@@ -11,7 +11,7 @@ import {
   type TeamManifest,
 } from "@triad/protocol";
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
-import { initialStatistics } from "../../routing/statistics.ts";
+import { createStatistics } from "../../routing/statistics.ts";
 import { forgetVariants } from "../learning/arms.ts";
 import { forgetLessons } from "../learning/lesson-store.ts";
 import { keys } from "../records/keys.ts";
@@ -20,17 +20,17 @@ import type { Application } from "../store/application.ts";
 import { failWhatIsGone } from "./gone-agents.ts";
 
 /** An agent that exists only in another version whose workers are still running. */
-export interface Extra {
+export interface ExtraAgent {
   readonly manifest: AgentManifest;
   readonly prototypes: readonly Uint8Array[];
 }
 
 /** @param manifest its alpha must have been checked against the bound already */
-export function install(
+export function installTeam(
   app: Application,
   manifest: TeamManifest,
   digest: string,
-  extras: readonly Extra[] = [],
+  extras: readonly ExtraAgent[] = [],
 ): void {
   const { tx } = app;
   // The scoring agent has a record, but is not among the team's agents. Only the current version
@@ -42,14 +42,14 @@ export function install(
     const declared = Object.hasOwn(manifest.prototypes, agent.name)
       ? (manifest.prototypes[agent.name] ?? [])
       : [];
-    tx.put(keys.agent(agent.name), agentRecord(agent, declared, tx.agent(agent.name)));
+    tx.put(keys.agent(agent.name), buildAgentRecord(agent, declared, tx.agent(agent.name)));
   }
   for (const extra of extras) {
     const known = tx.agent(extra.manifest.name);
     if (known === undefined)
       tx.put(
         keys.agent(extra.manifest.name),
-        agentRecord(extra.manifest, extra.prototypes, undefined),
+        buildAgentRecord(extra.manifest, extra.prototypes, undefined),
       );
   }
   const added = extras.map((extra) => extra.manifest.name);
@@ -113,7 +113,7 @@ const FORMER_SKILLS_MAX = 64;
  * Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill
  * starts with its declared quality.
  */
-function agentRecord(
+function buildAgentRecord(
   manifest: AgentManifest,
   declared: readonly Uint8Array[],
   before: AgentRecord | undefined,
@@ -121,7 +121,7 @@ function agentRecord(
   const skills: Record<string, SkillStatistics> = {};
   const learned = new Map(Object.entries({ ...before?.formerSkills, ...before?.skills }));
   for (const skill of Object.keys(manifest.capabilities).sort()) {
-    skills[skill] = learned.get(skill) ?? initialStatistics(manifest.capabilities[skill] ?? 0);
+    skills[skill] = learned.get(skill) ?? createStatistics(manifest.capabilities[skill] ?? 0);
     learned.delete(skill);
   }
   const former = [...learned].filter(([, { samples }]) => samples > 0).slice(-FORMER_SKILLS_MAX);

@@ -15,59 +15,62 @@ import {
   type WorkerLost,
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
-import { retentionWarning } from "../conversations/memory-retention.ts";
+import { describeDelayedRetention } from "../conversations/memory-retention.ts";
 import { keys } from "../records/keys.ts";
 import type { WorkerRecord } from "../records/records.ts";
-import { someNames } from "../records/some-names.ts";
-import { type Application, ok, refused } from "../store/application.ts";
-import { canCheck } from "../store/check-state.ts";
+import { formatNames } from "../records/some-names.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
+import { canRunGuardrails } from "../store/check-state.ts";
 import { noteHistory } from "../store/history.ts";
-import { dropStaged, stagedTeam } from "../store/staging.ts";
-import { versionOf, versionOfDigest } from "../store/version-choice.ts";
+import { dropStaged, readStagedTeam } from "../store/staging.ts";
+import { getWorkerVersion, findVersionByDigest } from "../store/version-choice.ts";
 import { releaseLostSteps } from "./lost-steps.ts";
 import {
-  adopt,
-  arrive,
-  begin,
-  comeBack,
-  declaredOf,
-  direct,
+  adoptVersion,
+  addVersion,
+  recordFirstVersion,
+  readmitVersion,
+  findManifestByDigest,
+  setCurrentVersion,
   followRollback,
   followWorkers,
-  replacedBy,
+  followReplacement,
 } from "./versions.ts";
 
 /** The digest that identifies a team: SHA-256 of the canonical manifest. */
-export function digestOf(manifest: TeamManifest, sha256: (bytes: Uint8Array) => string): string {
+export function hashManifest(
+  manifest: TeamManifest,
+  sha256: (bytes: Uint8Array) => string,
+): string {
   return sha256(encodeCanonical(manifest as never));
 }
 
 export function registerTeam(app: Application, command: RegisterTeam): CommandResult {
   const { tx } = app;
   const { digest, share = 1 } = command;
-  const version = command.version ?? versionOfDigest(tx, digest);
+  const version = command.version ?? findVersionByDigest(tx, digest);
   const current = tx.team();
   if (tx.rollout() === undefined && current !== undefined)
-    begin(app, current.digest === digest ? version : current.digest);
+    recordFirstVersion(app, current.digest === digest ? version : current.digest);
   // If only the code changed and the declarations did not, no manifest is needed either.
   if (tx.version(version) !== undefined) {
-    comeBack(app, version);
+    readmitVersion(app, version);
     return { outcome: "duplicate" };
   }
-  const declared = command.manifest === undefined ? declaredOf(tx, digest) : undefined;
-  const manifest = command.manifest ?? declared ?? stagedTeam(app, digest);
+  const declared = command.manifest === undefined ? findManifestByDigest(tx, digest) : undefined;
+  const manifest = command.manifest ?? declared ?? readStagedTeam(app, digest);
   if (manifest === undefined)
-    return refused("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
+    return refuseCommand("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
   // The leader's rehearsal stops here. Installing thousands of agents on its copy as well would be
   // too expensive, and apply decides anyway.
   if (command.manifest === undefined && app.rehearsal) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
-    return refused("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
-  if (declared === undefined && digestOf(manifest, app.sha256) !== digest)
-    return refused("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
+    return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
+  if (declared === undefined && hashManifest(manifest, app.sha256) !== digest)
+    return refuseCommand("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
   const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
-    return refused(
+    return refuseCommand(
       "TRIAD_TEAM_INVALID",
       `routing.fallback: "${fallback}" is internal, so no message may go to it`,
     );
@@ -75,7 +78,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   if (reckless !== undefined) return reckless;
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok) {
-    return refused(
+    return refuseCommand(
       "TRIAD_STEP_TOO_LARGE",
       `alpha ${manifest.negotiation.alpha} is above the proven bound ${alpha.alphaMax}`,
       {
@@ -86,9 +89,10 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const foreign = refuseOtherTeam(app, manifest);
   if (foreign !== undefined) return foreign;
   const warning =
-    [sameNumber(app, manifest), retentionWarning(app, manifest)].filter(Boolean).join("; ") ||
-    undefined;
-  arrive(
+    [checkPromptVersions(app, manifest), describeDelayedRetention(app, manifest)]
+      .filter(Boolean)
+      .join("; ") || undefined;
+  addVersion(
     app,
     { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) },
     share,
@@ -112,11 +116,11 @@ function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandRe
   )
     return undefined;
   const message = `the workers that are up run the team "${current.name}", and this is the team "${name}": stop them first, or give both the same name`;
-  return refused("TRIAD_TEAM_VERSION", message);
+  return refuseCommand("TRIAD_TEAM_VERSION", message);
 }
 
 /** The author numbers the prompts; 0 means no number. */
-function sameNumber(app: Application, manifest: TeamManifest): string | undefined {
+function checkPromptVersions(app: Application, manifest: TeamManifest): string | undefined {
   const changed = manifest.agents.filter(({ name, prompt }) => {
     const before = app.tx.agent(name)?.manifest.prompt;
     return (
@@ -126,7 +130,7 @@ function sameNumber(app: Application, manifest: TeamManifest): string | undefine
     );
   });
   if (changed.length === 0) return undefined;
-  return `the prompt has another text under the same version number: ${someNames(changed.map(({ name }) => name))}`;
+  return `the prompt has another text under the same version number: ${formatNames(changed.map(({ name }) => name))}`;
 }
 
 /**
@@ -141,10 +145,15 @@ function refuseReckless(
   if (stepPolicy === "unsafe" && app.tx.config().experiment !== true) {
     const message =
       "stepPolicy unsafe is for experiments, and this cluster was not begun as one (TRIAD_EXPERIMENT=1)";
-    return refused("TRIAD_STEP_TOO_LARGE", message, { alphaMax: 1 / (2 * (2 * lambda + beta)) });
+    return refuseCommand("TRIAD_STEP_TOO_LARGE", message, {
+      alphaMax: 1 / (2 * (2 * lambda + beta)),
+    });
   }
   if (experiment !== undefined && stepPolicy !== "unsafe") {
-    return refused("TRIAD_TEAM_INVALID", "negotiation.experiment goes with stepPolicy unsafe only");
+    return refuseCommand(
+      "TRIAD_TEAM_INVALID",
+      "negotiation.experiment goes with stepPolicy unsafe only",
+    );
   }
   return undefined;
 }
@@ -152,9 +161,9 @@ function refuseReckless(
 export function registerWorker(app: Application, command: RegisterWorker): CommandResult {
   const { tx } = app;
   const team = tx.team();
-  if (team === undefined) return refused("TRIAD_NO_TEAM", "register the team first");
+  if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "register the team first");
   const { worker: id, bootId, digest, pid, threads, http } = command;
-  const version = command.version ?? versionOfDigest(tx, digest);
+  const version = command.version ?? findVersionByDigest(tx, digest);
   const before = tx.worker(id);
   const isSame = before !== undefined && before.state !== "down" && before.bootId === bootId;
   const { checksMessages } = command;
@@ -162,10 +171,10 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const isNews =
     isSame &&
     ((before.version === undefined && command.version !== undefined) ||
-      (!canCheck(before) && checksMessages !== undefined));
+      (!canRunGuardrails(before) && checksMessages !== undefined));
   if (isSame && !isNews) return { outcome: "duplicate", token: before.token };
-  if (!adopt(app, version, digest))
-    return refused(
+  if (!adoptVersion(app, version, digest))
+    return refuseCommand(
       "TRIAD_TEAM_VERSION",
       `the cluster does not know this version of the team "${team.name}"`,
     );
@@ -175,7 +184,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     return { outcome: "ok", token: before.token };
   }
   const replaced =
-    before === undefined || before.state === "down" ? undefined : versionOf(tx, before);
+    before === undefined || before.state === "down" ? undefined : getWorkerVersion(tx, before);
   tx.put(keys.worker(id), {
     id,
     bootId,
@@ -192,7 +201,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   if (before !== undefined && before.state !== "down")
     noteHistory(app, { kind: "workerLost", of: id });
   noteHistory(app, { kind: "workerUp", of: id });
-  if (replaced !== undefined) replacedBy(app, replaced, version);
+  if (replaced !== undefined) followReplacement(app, replaced, version);
   followRollback(app);
   followWorkers(app);
   app.emit({ kind: "worker", worker: id });
@@ -202,7 +211,8 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
 
 export function drainWorker(app: Application, command: DrainWorker): CommandResult {
   const worker = app.tx.worker(command.worker);
-  if (worker === undefined) return refused("TRIAD_WORKER_NOT_FOUND", `no worker ${command.worker}`);
+  if (worker === undefined)
+    return refuseCommand("TRIAD_WORKER_NOT_FOUND", `no worker ${command.worker}`);
   if (worker.state !== "up") return { outcome: "duplicate", status: worker.state };
   app.tx.put(keys.worker(worker.id), { ...worker, state: "draining" });
   followRollback(app);
@@ -210,7 +220,7 @@ export function drainWorker(app: Application, command: DrainWorker): CommandResu
   return { ...ok, status: "draining" };
 }
 
-export function workerLost(app: Application, command: WorkerLost): CommandResult {
+export function applyWorkerLost(app: Application, command: WorkerLost): CommandResult {
   const worker: WorkerRecord | undefined = app.tx.worker(command.worker);
   if (worker === undefined || worker.token !== command.token || worker.state === "down")
     return { outcome: "duplicate" };
@@ -237,7 +247,7 @@ function forgetOldest(app: Application): void {
 }
 
 export function shareVersion(app: Application, { version, share }: ShareVersion): CommandResult {
-  return direct(app, version, share)
+  return setCurrentVersion(app, version, share)
     ? ok
-    : refused("TRIAD_VERSION_NOT_FOUND", `no worker runs a version ${version} of the team`);
+    : refuseCommand("TRIAD_VERSION_NOT_FOUND", `no worker runs a version ${version} of the team`);
 }

@@ -9,13 +9,13 @@ import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { noteHistory } from "../store/history.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { versionOf } from "../store/version-choice.ts";
-import { direct } from "./versions.ts";
+import { getWorkerVersion } from "../store/version-choice.ts";
+import { setCurrentVersion } from "./versions.ts";
 
 const REASON_LENGTH = 512;
 
 const hasWorkerUp = (tx: StateReader, version: string | undefined): boolean =>
-  tx.workers().some((worker) => worker.state === "up" && versionOf(tx, worker) === version);
+  tx.workers().some((worker) => worker.state === "up" && getWorkerVersion(tx, worker) === version);
 
 /** Whether the version was taken back, and the one that has replaced it still runs. */
 export function isRejected(tx: StateReader, version: string | undefined): boolean {
@@ -31,7 +31,7 @@ export function isVersionFailing(tx: StateReader, version: string): boolean {
 }
 
 /** Call this when a step of this version has succeeded. */
-export function prove(app: Application, version: string | undefined): void {
+export function noteVersionSuccess(app: Application, version: string | undefined): void {
   const rollout = app.tx.rollout();
   if (rollout?.trial === undefined || rollout.current !== version) return;
   const { trial: _trial, ...rest } = rollout;
@@ -42,7 +42,7 @@ export function prove(app: Application, version: string | undefined): void {
  * Call this when a step failed in this version. Returns true if the failure counts against the
  * version, and workers of the previous one can repeat the step.
  */
-export function blame(
+export function noteVersionFailure(
   app: Application,
   version: string | undefined,
   { code, message }: TaskError,
@@ -65,7 +65,7 @@ export function blame(
     REASON_LENGTH,
   );
   noteHistory(app, { kind: "rolledBack", of: version });
-  direct(app, before, 1);
+  setCurrentVersion(app, before, 1);
   const after = tx.rollout();
   if (after !== undefined)
     tx.put(keys.rollout, { ...after, takenBack: { version, at: app.at, reason } });

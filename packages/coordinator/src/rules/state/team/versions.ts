@@ -16,8 +16,8 @@ import type { VersionRecord } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { noteRollout } from "../store/history.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { versionOf } from "../store/version-choice.ts";
-import { dropExtras, type Extra, install } from "./install-team.ts";
+import { getWorkerVersion } from "../store/version-choice.ts";
+import { dropExtras, type ExtraAgent, installTeam } from "./install-team.ts";
 
 export interface NewVersion {
   readonly id: string;
@@ -27,16 +27,21 @@ export interface NewVersion {
 }
 
 /** Versions with a worker that is running or draining. */
-function versionsWithWorkers(tx: Transaction): ReadonlySet<string> {
+function listRunningVersions(tx: Transaction): ReadonlySet<string> {
   return new Set(
-    tx.workers().flatMap((worker) => (worker.state === "down" ? [] : [versionOf(tx, worker)])),
+    tx
+      .workers()
+      .flatMap((worker) => (worker.state === "down" ? [] : [getWorkerVersion(tx, worker)])),
   );
 }
 
-const kept = (known: readonly string[], version: string): readonly string[] =>
+const addKnownVersion = (known: readonly string[], version: string): readonly string[] =>
   [...known.filter((one) => one !== version), version].slice(-limits.VERSIONS_KNOWN);
 
-function recordOf(app: Application, { id, digest, manifest, warning }: NewVersion): VersionRecord {
+function toVersionRecord(
+  app: Application,
+  { id, digest, manifest, warning }: NewVersion,
+): VersionRecord {
   const { agents, prototypes: _prototypes, ...team } = manifest;
   const names = agents.map(({ name }) => name);
   const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
@@ -52,7 +57,7 @@ function recordOf(app: Application, { id, digest, manifest, warning }: NewVersio
 }
 
 /** Records the existing team as version `id` when versions are used for the first time. */
-export function begin(app: Application, id: string): void {
+export function recordFirstVersion(app: Application, id: string): void {
   const { tx } = app;
   const team = tx.team();
   if (team === undefined || tx.rollout() !== undefined) return;
@@ -80,7 +85,7 @@ function saveAgents(app: Application, id: string, names: readonly string[]): voi
 }
 
 /** The manifest of a version that is not the current one, or undefined if it is no longer known. */
-function savedManifest(
+function readSavedManifest(
   tx: Transaction,
   id: string,
 ): { readonly manifest: TeamManifest; readonly digest: string } | undefined {
@@ -97,10 +102,10 @@ function savedManifest(
 }
 
 /** The manifest of any version with this digest, whatever its code. */
-export function declaredOf(tx: Transaction, digest: string): TeamManifest | undefined {
+export function findManifestByDigest(tx: Transaction, digest: string): TeamManifest | undefined {
   const like = tx.versions().find((version) => version.digest === digest);
   if (like === undefined) return undefined;
-  if (like.id !== tx.rollout()?.current) return savedManifest(tx, like.id)?.manifest;
+  if (like.id !== tx.rollout()?.current) return readSavedManifest(tx, like.id)?.manifest;
   const agents = like.agents.flatMap((name) => tx.agent(name) ?? []);
   const prototypes = Object.fromEntries(
     agents.map((agent) => [agent.manifest.name, agent.prototypes]),
@@ -112,9 +117,9 @@ export function declaredOf(tx: Transaction, digest: string): TeamManifest | unde
  * Accepts the version of a worker that registered before the level rose, or whose version was
  * dropped meanwhile. Returns false if it is unknown.
  */
-export function adopt(app: Application, id: string, digest: string): boolean {
+export function adoptVersion(app: Application, id: string, digest: string): boolean {
   const { tx } = app;
-  if (tx.rollout() === undefined && tx.team()?.digest === digest) begin(app, id);
+  if (tx.rollout() === undefined && tx.team()?.digest === digest) recordFirstVersion(app, id);
   if (tx.version(id) !== undefined) return true;
   const rollout = tx.rollout();
   const like = tx.versions().find((version) => version.digest === digest);
@@ -125,7 +130,7 @@ export function adopt(app: Application, id: string, digest: string): boolean {
   const isNamed = rollout.before === like.id && like.id === digest;
   tx.put(keys.rollout, {
     ...rollout,
-    known: kept(rollout.known, id),
+    known: addKnownVersion(rollout.known, id),
     ...(isNamed ? { before: id } : {}),
   });
   return true;
@@ -137,18 +142,18 @@ function copyAgent(tx: Transaction, from: string, to: string, name: string): voi
 }
 
 /** A worker brings a version without a record. V1 decides whether it takes over. */
-export function arrive(app: Application, version: NewVersion, share: number): void {
+export function addVersion(app: Application, version: NewVersion, share: number): void {
   const { tx } = app;
   const rollout = tx.rollout();
   if (
     rollout === undefined ||
     !rollout.known.includes(version.id) ||
-    versionsWithWorkers(tx).size === 0
+    listRunningVersions(tx).size === 0
   ) {
     takeOver(app, version, share);
     return;
   }
-  tx.put(keys.version(version.id), recordOf(app, version));
+  tx.put(keys.version(version.id), toVersionRecord(app, version));
   for (const manifest of version.manifest.agents) {
     const prototypes = Object.hasOwn(version.manifest.prototypes, manifest.name)
       ? (version.manifest.prototypes[manifest.name] ?? [])
@@ -158,24 +163,24 @@ export function arrive(app: Application, version: NewVersion, share: number): vo
 }
 
 /** Applies V1 to a version that has a record. */
-export function comeBack(app: Application, id: string): void {
-  if (app.tx.rollout()?.current !== id && versionsWithWorkers(app.tx).size === 0)
-    direct(app, id, 1);
+export function readmitVersion(app: Application, id: string): void {
+  if (app.tx.rollout()?.current !== id && listRunningVersions(app.tx).size === 0)
+    setCurrentVersion(app, id, 1);
 }
 
 /** Makes a known version the current one, or changes its share. Returns false if it is unknown. */
-export function direct(app: Application, id: string, share: number): boolean {
+export function setCurrentVersion(app: Application, id: string, share: number): boolean {
   const { tx } = app;
   const rollout = tx.rollout();
   if (rollout?.current === id) {
     holdRetention(app);
-    const isAlone = rollout.before === undefined || !versionsWithWorkers(tx).has(rollout.before);
+    const isAlone = rollout.before === undefined || !listRunningVersions(tx).has(rollout.before);
     tx.put(keys.rollout, { ...rollout, share: isAlone ? 1 : share, since: app.at });
     if (tx.rollout()?.share !== rollout.share) noteRollout(app);
     app.emit({ kind: "team" });
     return true;
   }
-  const saved = savedManifest(tx, id);
+  const saved = readSavedManifest(tx, id);
   if (saved === undefined) return false;
   takeOver(app, { id, ...saved }, share);
   return true;
@@ -185,10 +190,10 @@ export function direct(app: Application, id: string, share: number): boolean {
  * Follows V1: a process of another version replaced the last worker of the current one. That is an
  * update, not a crash.
  */
-export function replacedBy(app: Application, replaced: string, version: string): void {
+export function followReplacement(app: Application, replaced: string, version: string): void {
   const current = app.tx.rollout()?.current;
-  if (replaced === current && version !== current && !versionsWithWorkers(app.tx).has(replaced))
-    direct(app, version, 1);
+  if (replaced === current && version !== current && !listRunningVersions(app.tx).has(replaced))
+    setCurrentVersion(app, version, 1);
 }
 
 /**
@@ -199,17 +204,18 @@ export function followRollback(app: Application): void {
   const { tx } = app;
   const { current, share, takenBack } = tx.rollout() ?? {};
   const running = tx.workers().filter(({ state }) => state !== "down");
-  const ofCurrent = running.filter((worker) => versionOf(tx, worker) === current);
+  const ofCurrent = running.filter((worker) => getWorkerVersion(tx, worker) === current);
   const successor = running.find(
     (worker) =>
       worker.state === "up" &&
-      versionOf(tx, worker) !== takenBack?.version &&
+      getWorkerVersion(tx, worker) !== takenBack?.version &&
       ofCurrent.every(({ token }) => token < worker.token) &&
       ofCurrent.some(
         ({ state, pools }) => state === "draining" && String(pools) === String(worker.pools),
       ),
   );
-  if (share === 1 && successor !== undefined) direct(app, versionOf(tx, successor), 1);
+  if (share === 1 && successor !== undefined)
+    setCurrentVersion(app, getWorkerVersion(tx, successor), 1);
 }
 
 function takeOver(app: Application, version: NewVersion, share: number): void {
@@ -224,10 +230,10 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
   }
   for (const name of tx.version(version.id)?.agents ?? [])
     tx.remove(keys.versionAgent(version.id, name));
-  tx.put(keys.version(version.id), recordOf(app, version));
-  const running = versionsWithWorkers(tx);
+  tx.put(keys.version(version.id), toVersionRecord(app, version));
+  const running = listRunningVersions(tx);
   for (const { id, agents } of tx.versions())
-    if (id !== version.id && !running.has(id)) forget(tx, id, agents);
+    if (id !== version.id && !running.has(id)) forgetVersion(tx, id, agents);
   // A version that was only tried with a share is not the one that the next version falls back to.
   const proven =
     rollout === undefined
@@ -246,20 +252,20 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
     ...(before === undefined ? {} : { before, trial: { failures: 0 } }),
     share: before === undefined ? 1 : share,
     since: app.at,
-    known: kept(rollout?.known ?? [], version.id),
+    known: addKnownVersion(rollout?.known ?? [], version.id),
     ...(rollout?.takenBack === undefined || rollout.takenBack.version === version.id
       ? {}
       : { takenBack: rollout.takenBack }),
   });
   noteRollout(app);
-  install(app, version.manifest, version.digest, extrasOf(tx, version));
+  installTeam(app, version.manifest, version.digest, listExtraAgents(tx, version));
   app.emit({ kind: "team" });
 }
 
 /** Follows V2. */
-function extrasOf(tx: Transaction, { id, manifest }: NewVersion): readonly Extra[] {
+function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonly ExtraAgent[] {
   const own = new Set(manifest.agents.map(({ name }) => name));
-  const extras = new Map<string, Extra>();
+  const extras = new Map<string, ExtraAgent>();
   for (const other of tx.versions()) {
     if (other.id === id) continue;
     for (const name of other.agents) {
@@ -270,7 +276,7 @@ function extrasOf(tx: Transaction, { id, manifest }: NewVersion): readonly Extra
   return [...extras.values()];
 }
 
-function forget(tx: Transaction, id: string, agents: readonly string[]): void {
+function forgetVersion(tx: Transaction, id: string, agents: readonly string[]): void {
   for (const name of agents) tx.remove(keys.versionAgent(id, name));
   tx.remove(keys.version(id));
 }
@@ -283,7 +289,7 @@ export function followWorkers(app: Application): void {
   const { tx } = app;
   const current = tx.rollout()?.current;
   if (current === undefined) return;
-  const running = versionsWithWorkers(tx);
+  const running = listRunningVersions(tx);
   let oldest: number | undefined;
   for (const version of tx.versions()) {
     const { emptyAt = app.at, ...rest } = version;
@@ -297,7 +303,7 @@ export function followWorkers(app: Application): void {
     if (version.id === current && running.size === 0) continue;
     if (!isDue) oldest = Math.min(oldest ?? emptyAt, emptyAt);
     else if (version.id !== current) giveUp(app, version);
-    else if (succeed(app, running)) {
+    else if (promoteSuccessor(app, running)) {
       followWorkers(app);
       return;
     }
@@ -308,19 +314,19 @@ export function followWorkers(app: Application): void {
 }
 
 /** The current version has no workers any more. The latest version that has some replaces it. */
-function succeed(app: Application, running: ReadonlySet<string>): boolean {
+function promoteSuccessor(app: Application, running: ReadonlySet<string>): boolean {
   const next = app.tx
     .versions()
     .filter(({ id }) => running.has(id))
     .sort((a, b) => b.at - a.at)[0];
-  return next !== undefined && direct(app, next.id, 1);
+  return next !== undefined && setCurrentVersion(app, next.id, 1);
 }
 
 /** Drops a version (V2). */
 function giveUp(app: Application, { id, agents }: VersionRecord): void {
   const { tx } = app;
   holdRetention(app);
-  forget(tx, id, agents);
+  forgetVersion(tx, id, agents);
   const rollout = tx.rollout();
   if (rollout?.before === id) {
     const { before: _before, trial: _trial, ...rest } = rollout;
