@@ -7,8 +7,10 @@ export { type Lessons, Matcher } from "./matcher.ts";
 export {
   type Described,
   descriptionOf,
+  findSharedJobs,
   type Purposes,
   purposesOf,
+  type SharedJobs,
   takersOf,
   withoutTexts,
 } from "./purposes.ts";

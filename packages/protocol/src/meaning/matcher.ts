@@ -8,7 +8,7 @@ import type { TextRating } from "../wire/near-lessons.ts";
 import { computeAffinity, type Evidence, type Known } from "./affinity.ts";
 import { Columns } from "./columns.ts";
 import { computeNoneAffinity, computeProbability } from "./confidence.ts";
-import type { Purposes } from "./purposes.ts";
+import type { Purposes, SharedJobs } from "./purposes.ts";
 import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
 
 /**
@@ -172,8 +172,13 @@ export class Matcher {
   }
 
   /** The probability that a text is for this agent, or for a copy of it, which would do as well. */
-  estimateProbability(agent: string, affinities: ReadonlyMap<string, number>): number {
-    const findOriginal = (name: string): string => this.profiles.get(name)?.original ?? name;
+  estimateProbability(
+    agent: string,
+    affinities: ReadonlyMap<string, number>,
+    jobs?: SharedJobs,
+  ): number {
+    const findOriginal = (name: string): string =>
+      this.profiles.get(jobs?.get(name) ?? name)?.original ?? name;
     const best = new Map<string, number>();
     for (const [name, affinity] of affinities) {
       const original = findOriginal(name);

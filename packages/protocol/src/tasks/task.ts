@@ -107,6 +107,8 @@ const routing = z.object({
    */
   confidence: optional(finite),
   lessons: optional(whole),
+  /** Set if the text says little (leader/router/short-messages.ts). From feature level 6. */
+  textKind: optional(z.enum(["greeting", "vague", "reply"])),
   /**
    * If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps
    * the conversation. From feature level 3.

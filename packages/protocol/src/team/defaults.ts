@@ -217,6 +217,20 @@ const ROWS = {
     ],
     without: [false, "only declared skills count, and only new agents are tried"],
   }),
+  detectsShortMessages: defineRow({
+    "0.7": [
+      true,
+      "[greetings and short replies](routing.md#greetings-and-short-replies) need no decision of the router, and the reply to a question tends to stay with the agent that asked",
+    ],
+    without: [false, "a greeting can go to the fallback, and its agent has the bonus afterwards"],
+  }),
+  endsRouterQuestion: defineRow({
+    "0.7": [
+      true,
+      "the user's next message ends [the router's question](routing.md#when-the-router-is-not-sure)",
+    ],
+    without: [false, "it stays open for a day, and then the chat gets `words.sorry`"],
+  }),
   mergesFacts: defineRow({
     "0.7": [
       true,

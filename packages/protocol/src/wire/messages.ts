@@ -226,6 +226,8 @@ export const dispatchBodySchema = z.object({
       lessons: whole,
       /** What the incumbent gets on top if an embedding model reads the text. From level 5. */
       extraBonus: optional(z.number()),
+      /** A greeting or a short reply: the best agent gets it, however unsure. From level 6. */
+      takesBest: optional(z.literal(true)),
       candidates: list(
         z.object({
           agent: token,

@@ -3,9 +3,11 @@ import { type Defaults, type DispatchBody, limits, quantiseScaled } from "@triad
 import {
   confidenceOf,
   type Described,
+  findSharedJobs,
   Matcher,
   type Purposes,
   purposesOf,
+  type SharedJobs,
   scaleToUnit,
 } from "@triad/protocol/meaning";
 import type { VectorPorts } from "./vector-types.ts";
@@ -21,13 +23,15 @@ const NEAREST = limits.COMPARED_AGENTS_MAX - KEPT;
 
 export class ModelRanking {
   readonly texts: readonly string[];
+  private readonly jobs: SharedJobs;
   private readonly purposes: Purposes;
   private readonly names: readonly string[];
   private readonly defaults: Defaults;
   private matcher: Matcher | undefined;
 
   constructor(agents: readonly Described[], defaults: Defaults) {
-    this.purposes = purposesOf(agents);
+    this.jobs = findSharedJobs(defaults.drawsAmongAgents ? agents : []);
+    this.purposes = purposesOf(agents, this.jobs);
     this.names = [...this.purposes.keys()];
     this.texts = Matcher.textsFor(this.purposes);
     this.defaults = defaults;
@@ -64,7 +68,7 @@ export class ModelRanking {
     if (best === undefined) return 0;
     const affinities = new Map(ranked.map(({ agent, affinity }) => [agent, affinity]));
     return this.defaults.routesByProbability
-      ? matcher.estimateProbability(best.agent, affinities)
+      ? matcher.estimateProbability(best.agent, affinities, this.jobs)
       : confidenceOf([...affinities.values()], matcher.counts.declared + lessons);
   }
 }

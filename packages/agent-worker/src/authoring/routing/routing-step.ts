@@ -45,7 +45,10 @@ export async function routingStep(turn: RoutingTurn, plan: RoutingPlan): Promise
   const given = turn.choice ?? { confidence: 0, lessons: 0, candidates: [] };
   const choice = (await plan.ranking?.rank(turn.input, given, turn)) ?? given;
   const to =
-    (await chosen(turn, choice, plan)) ?? plan.fallback ?? (await askUser(turn, choice, plan));
+    (turn.choice?.takesBest && choice.candidates[0]?.agent) ??
+    (await chosen(turn, choice, plan)) ??
+    plan.fallback ??
+    (await askUser(turn, choice, plan));
   return to === undefined ? turn.finish({ output: plan.words.sorry }) : turn.handoff({ to });
 }
 

@@ -11,21 +11,30 @@ import {
   type RoutingDecision,
 } from "@triad/protocol";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
+import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { routingOf } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { computeIncumbentBonus } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
+import { isBareReply, needsNoDecision } from "./short-messages.ts";
 
 /** Undefined if the router's own choice stands. */
 export function inDoubt(
   tx: StateReader,
-  { confidence, candidates }: RoutingDecision,
+  decision: RoutingDecision,
+  { input, incumbent }: RoutedText,
   mayHandOff: boolean,
 ): { readonly agent: string; readonly reason: RouteReason } | undefined {
+  const { confidence, candidates } = decision;
   const routing = confidence === undefined ? undefined : routingOf(tx);
   if (confidence === undefined || routing === undefined) return undefined;
   const { minConfidence, modelBelow, fallback } = routing;
   const deferred = mayHandOff ? ({ agent: ROUTING_AGENT, reason: "deferred" } as const) : undefined;
+  // The fallback is no candidate, so no bonus keeps the replies to its questions.
+  if (fallback !== undefined && incumbent === fallback && isBareReply(input, decision))
+    return { agent: fallback, reason: "fallback" };
+  // An embedding model ranks every text. It may read a word that the built-in vectors can't.
+  if (needsNoDecision(decision)) return modelBelow === 1 ? deferred : undefined;
   if (confidence < modelBelow && mayHandOff) return deferred;
   // "Yes, please" fits no agent, but it belongs to the conversation.
   if (confidence >= minConfidence || candidates.some(({ parts }) => parts.incumbent > 0))
@@ -47,10 +56,15 @@ export function describeChoice(
     bonus: (score - parts.affinity) / ROUTER_DEFAULTS.textAffinityWeight,
     isIncumbent: parts.incumbent > 0,
   }));
-  const choice = { confidence, lessons, candidates };
+  const choice = {
+    confidence,
+    lessons,
+    candidates,
+    ...(needsNoDecision(decision) && { takesBest: true as const }),
+  };
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
   if (incumbent === undefined || !getDefaults(tx.team()).adaptsIncumbentBonus) return { choice };
   const readability = VECTORS.measureReadability(tx.input(task)?.input ?? "");
-  const given = incumbent.parts.incumbent / ROUTER_DEFAULTS.textAffinityWeight;
+  const given = computeIncumbentBonus(readability, "built-in");
   return { choice: { ...choice, extraBonus: computeIncumbentBonus(readability, "model") - given } };
 }

@@ -8,6 +8,9 @@ import { type Readability, scaleToUnit } from "@triad/protocol/meaning";
 /** For a team without `defaults`. */
 export const FIXED_BONUS = 0.35;
 
+/** Applies if the agent has asked something. "My booking code is 7HD" then is no new subject. */
+const QUESTION_FACTOR = 1.5;
+
 const REPLY_BONUS = 0.45;
 const SENTENCE_BONUS = 0.31;
 /** Outside English, the built-in vectors give all agents about half the affinity. */
@@ -24,12 +27,15 @@ const KNOWN_MIN = 0.1;
 export function computeIncumbentBonus(
   readability: Readability,
   reader: "built-in" | "model",
+  followsQuestion = false,
 ): number {
   const { english, hasChineseSigns } = readability;
   // Chinese signs give wrong agents high affinities too, so a lower bonus loses more than it gains.
   const clarity = reader === "model" || hasChineseSigns ? 1 : scaleToUnit(english, ...ENGLISH);
   const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
-  return REPLY_BONUS + measureSubstance(readability) * (forSentence - REPLY_BONUS);
+  const bonus = REPLY_BONUS + measureSubstance(readability) * (forSentence - REPLY_BONUS);
+  // With more, "Where is my parcel?" could not leave an agent that has asked "Anything else?".
+  return followsQuestion ? Math.min(REPLY_BONUS, QUESTION_FACTOR * bonus) : bonus;
 }
 
 /** 0 for a short reply, and 1 for a sentence that can have a subject of its own. */

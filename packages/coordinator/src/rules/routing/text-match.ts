@@ -8,6 +8,8 @@ export interface RoutedText {
   readonly lastTurn: Uint8Array | null;
   /** The agent of the conversation's last step. */
   readonly incumbent: string | null;
+  /** The incumbent's last answer has asked the user something. */
+  readonly followsQuestion?: boolean;
 }
 
 export interface Fit {

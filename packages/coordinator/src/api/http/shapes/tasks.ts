@@ -64,6 +64,13 @@ export const routingDecision = z.object({
     "The agents that had the step before and failed for good. The router chose the first.",
   ),
   confidence,
+  textKind: z.exactOptional(
+    z
+      .enum(["greeting", "vague", "reply"])
+      .describe(
+        "Set if the text says little: it is a greeting, a short request that fits no agent clearly, or a short reply.",
+      ),
+  ),
   lessons: z.exactOptional(
     whole.describe("With `confidence`: how many texts the router had learned."),
   ),

@@ -29,6 +29,12 @@ const RATER_LENGTH = 6;
  */
 const mayTeach = ({ id }: TaskRecord): boolean => spaceOf(id) === "";
 
+/** One customer's "Hi" or "Yes" must not decide where those of all others go. */
+function saysLittle(tx: StateReader, { id }: TaskRecord): boolean {
+  const kind = tx.step(id, 1)?.routing.textKind;
+  return kind === "greeting" || kind === "reply";
+}
+
 /** The settings of the current version of the team, if it has any. */
 export function routingOf(tx: StateReader): AgentManifest["routing"] {
   return tx.team()?.extras?.includes(ROUTING_AGENT) === true
@@ -44,7 +50,7 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
   const { tx } = app;
   if (task.handoffs === 0 || task.requires !== null || task.firstAgent === settledBy) return;
   const text = tx.input(task.id)?.embedding ?? null;
-  if (text === null || !mayTeach(task)) return;
+  if (text === null || !mayTeach(task) || saysLittle(tx, task)) return;
   if (task.firstAgent === ROUTING_AGENT && tx.step(task.id, 2)?.agent === settledBy) {
     // What a model chose is a guess too.
     if (!tx.effects(task.id, 1, 0).some(({ question }) => question !== null)) return;
@@ -61,7 +67,7 @@ export function learnFromFeedback(
   rated: StepRecord,
   { quality, embedding }: Feedback,
 ): void {
-  if (embedding === undefined || !mayTeach(task)) return;
+  if (embedding === undefined || !mayTeach(task) || saysLittle(app.tx, task)) return;
   if (task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
   // A digest, because lessons outlive the user's other records.

@@ -37,6 +37,7 @@ import { forgetExchanges, rememberExchange } from "../conversations/user-memory.
 import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
 import { getAgentInput } from "../records/input-records.ts";
+import { listIgnoredQuestions } from "../learning/router-question.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
@@ -126,6 +127,7 @@ export function addTask(
     });
   const { replaced = [], reported = [] } = command.sender?.otherVersions ?? {};
   cancelReplaced(app, replaced);
+  if (origin.scores === undefined) endRouterQuestions(app, command);
   const before = enterChat(
     app,
     tx.conversation(command.conversation) ??
@@ -206,6 +208,19 @@ export function addTask(
     app.putConversation(conversation);
   }
   return { ...ok, task: task.id, conversation: conversation.id, status: "running" };
+}
+
+function endRouterQuestions(app: Application, command: OpenTask): void {
+  const error = {
+    code: "TRIAD_INTERRUPTED",
+    message: "the user wrote another message in place of an answer to the router's question",
+  };
+  for (const task of listIgnoredQuestions(app.tx, command))
+    endTask(app, task, getConversation(app, task), "cancelled", {
+      error,
+      picks: [],
+      keepsWork: true,
+    });
 }
 
 /** Starts the task now, or queues it behind earlier ones. */

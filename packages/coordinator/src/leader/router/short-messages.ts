@@ -1,0 +1,91 @@
+/**
+ * Greetings and short replies need no decision, and must spoil no later one. They are told by their
+ * length and by how much their words say, so no language needs a list of them.
+ */
+import { getDefaults, type RoutingDecision } from "@triad/protocol";
+import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
+import type { RoutedText } from "../../rules/routing/text-match.ts";
+import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
+import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { isShortReply } from "./incumbent-bonus.ts";
+import { VECTORS } from "./meaning-match.ts";
+
+/** From this confidence on, even a single word names a subject. */
+const CLEAR_FROM = 0.8;
+/** If the word table knows less of a text, only the number of its words tells how much it says. */
+const KNOWN_MIN = 0.7;
+const TERSE_WORDS_MAX = 2;
+const GREETING_WORDS_MAX = 3;
+const GREETING_CONTENT_MAX = 0.95;
+const QUESTION_MARK = /[?？؟]/;
+const WORDS = new Intl.Segmenter("en", { granularity: "word" });
+
+function countWords(text: string): number {
+  const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
+  return [...segments].filter(({ isWordLike }) => isWordLike).length;
+}
+
+/**
+ * Undefined for a text that needs an ordinary decision.
+ * @param confidence that of the agent which the text has chosen
+ */
+export function classifyText(
+  tx: StateReader,
+  { input, incumbent }: RoutedText,
+  confidence: number,
+): RoutingDecision["textKind"] {
+  if (!getDefaults(tx.team()).detectsShortMessages) return undefined;
+  const readability = VECTORS.measureReadability(input);
+  if (!isShortReply(readability)) return undefined;
+  const words = countWords(input);
+  const isReadable = readability.known >= KNOWN_MIN;
+  if (incumbent !== null) return isReadable || words <= TERSE_WORDS_MAX ? "reply" : undefined;
+  const isPhrase =
+    isReadable && words <= GREETING_WORDS_MAX && readability.content < GREETING_CONTENT_MAX;
+  if ((words <= 1 || isPhrase) && confidence < CLEAR_FROM) return "greeting";
+  return confidence < CONFIDENCE_OF_CHANCE ? "vague" : undefined;
+}
+
+/** Whether the best agent gets the text without a model, a question or the fallback. */
+export function needsNoDecision({ textKind, candidates }: RoutingDecision): boolean {
+  const stays = (candidates[0]?.parts.incumbent ?? 0) > 0;
+  return textKind === "greeting" || (textKind === "reply" && stays);
+}
+
+/** "By e-mail" is only a reply. "I lost my card" is short too, but has a subject of its own. */
+export function isBareReply(input: string, { textKind, confidence = 0 }: RoutingDecision): boolean {
+  return textKind === "reply" && (confidence < CLEAR_FROM || countWords(input) <= TERSE_WORDS_MAX);
+}
+
+/**
+ * Adds what the earlier messages say about a new one. Its context is the last message that had a
+ * subject. If there is none, the last agent was a guess, and has no bonus.
+ * @param place that of the new message
+ */
+export function addContext(
+  tx: StateReader,
+  text: RoutedText,
+  conversation: ConversationRecord | undefined,
+  place: number = (conversation?.opened ?? 0) + 1,
+): RoutedText {
+  if (conversation === undefined || text.embedding === null) return text;
+  if (!getDefaults(tx.team()).detectsShortMessages) return text;
+  const earlier = listRecentTasks(tx, conversation, place);
+  if (earlier.length === 0) return text;
+  const said = earlier.filter((task) => !wasGuessed(tx, task));
+  if (said.length === 0) return { ...text, incumbent: null, lastTurn: null };
+  const subject = said.find(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
+  return {
+    ...text,
+    lastTurn: subject === undefined ? null : (tx.input(subject.id)?.embedding ?? null),
+    followsQuestion: QUESTION_MARK.test(earlier[0]?.output ?? ""),
+  };
+}
+
+function wasGuessed(tx: StateReader, task: TaskRecord): boolean {
+  const { textKind, reason } = tx.step(task.id, 1)?.routing ?? {};
+  // After a hand-off, a model or the user has chosen the agent.
+  const isUnconfirmed = task.handoffs === 0 && reason !== "fallback";
+  return textKind === "greeting" || (textKind === "vague" && isUnconfirmed);
+}

@@ -1,0 +1,24 @@
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+const RECENT_MAX = 8;
+
+/** The last few tasks before this place, newest first. A branch has those of its sources too. */
+export function listRecentTasks(
+  tx: StateReader,
+  { id, opened, sources = [] }: ConversationRecord,
+  before: number = opened + 1,
+): readonly TaskRecord[] {
+  const branches = [...sources.map(([source]) => source), id];
+  const tasks: TaskRecord[] = [];
+  for (let place = before - 1; place >= Math.max(1, before - RECENT_MAX); place--) {
+    const key = branches
+      .map((branch) => keys.conversationTask(branch, place))
+      .findLast((one) => tx.get(one) !== undefined);
+    const task =
+      key === undefined ? undefined : tx.task((tx.get(key) as ConversationTaskRecord).task);
+    if (task !== undefined) tasks.push(task);
+  }
+  return tasks;
+}

@@ -1,0 +1,21 @@
+/** A user who writes something else will not answer the router's question any more. */
+import { getDefaults, type OpenTask, ROUTING_AGENT } from "@triad/protocol";
+import { listRecentTasks } from "../conversations/recent-tasks.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { listOpenWaits } from "../store/journal.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { routingOf } from "./lessons.ts";
+
+/** The tasks whose question this message ends. */
+export function listIgnoredQuestions(tx: StateReader, message: OpenTask): readonly TaskRecord[] {
+  if (!getDefaults(tx.team()).endsRouterQuestion || routingOf(tx) === undefined) return [];
+  const conversation = tx.conversation(message.conversation);
+  if (conversation === undefined || message.startAt !== undefined) return [];
+  return listRecentTasks(tx, conversation).filter(
+    ({ id, user, step, undoing }) =>
+      user === message.user &&
+      undoing === undefined &&
+      step?.members[0]?.agent === ROUTING_AGENT &&
+      listOpenWaits(tx, id, step).length > 0,
+  );
+}
