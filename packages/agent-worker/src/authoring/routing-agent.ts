@@ -17,7 +17,7 @@ import type { AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 /** What happens to a text when the router is not sure. `{}` asks the user. */
 export interface RoutingConfig {
-  /** Below this confidence, no agent fits. Default: 0.5. */
+  /** Below this confidence, no agent fits. Default: 0.5, or 0 with `transfers` and no `fallback`. */
   readonly minConfidence?: number;
   /** The agent for texts that fit no other. Without it, the user is asked. */
   readonly fallback?: string;
@@ -29,6 +29,8 @@ export interface RoutingConfig {
    * Shows the model only the best agents, at most 8. Default: all agents, or 3 without `defaults`.
    */
   readonly among?: number;
+  /** Lets an agent that the text chose pass the message on. It needs a capable model. */
+  readonly transfers?: boolean;
   readonly price?: Price;
   readonly limits?: ModelLimits;
   /** The question to the user, its last choice, and the task's output after that choice. */
@@ -37,7 +39,8 @@ export interface RoutingConfig {
 
 /** Without the fields that an agent has too. */
 export interface RoutingSettings {
-  readonly minConfidence: number;
+  readonly minConfidence?: number | undefined;
+  readonly transfers: boolean;
   readonly fallback?: string;
   readonly modelBelow: number;
   readonly among?: number | undefined;
@@ -47,7 +50,8 @@ export interface RoutingSettings {
 export const ROUTING_FIELDS: {
   readonly [K in Exclude<keyof RoutingSettings, "fallback">]: z.ZodType<RoutingSettings[K]>;
 } = {
-  minConfidence: z.number().min(0).max(1).default(CONFIDENCE_OF_CHANCE),
+  minConfidence: z.number().min(0).max(1).optional(),
+  transfers: z.boolean().default(false),
   modelBelow: z.number().min(0).max(1).default(0.8),
   among: z.number().int().min(1).max(8).optional(),
   words: z
@@ -86,12 +90,16 @@ export function routingAgentOf(
   has: { readonly model: boolean; readonly embedding: boolean },
   defaults: Defaults,
 ): RoutingAgent {
-  const { minConfidence, fallback } = settings;
+  const { fallback, transfers } = settings;
+  // If the agents can correct a guess, the user need not be asked.
+  const guesses = transfers && fallback === undefined;
+  const minConfidence = settings.minConfidence ?? (guesses ? 0 : CONFIDENCE_OF_CHANCE);
   const agents = new Map(team.map((agent) => [agent.name, agent]));
   const ranking = has.embedding ? new ModelRanking(takersOf(team, fallback), defaults) : undefined;
   const among = settings.among ?? (defaults.routesByProbability ? undefined : 3);
   const plan = {
     ...settings,
+    minConfidence,
     among,
     agents,
     ranking,
@@ -112,6 +120,7 @@ export function routingAgentOf(
       minConfidence,
       modelBelow: has.embedding ? 1 : plan.modelBelow,
       ...(fallback === undefined ? {} : { fallback }),
+      ...(transfers && { transfers }),
     },
     step: (turn) => routingStep(turn as Turn & RoutingTurn, plan),
     problems,

@@ -24,6 +24,7 @@ import { type RoundResult, runRound } from "./round.ts";
 import type { RoundContext } from "./round-context.ts";
 import { createTriadMessage, restoreOwnMessage } from "./round-messages.ts";
 import { describeLostMcpSessions } from "./server-notes.ts";
+import { addTransfers } from "./transfers.ts";
 
 export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   const { turn, dispatch, agent, generation } = context;
@@ -48,7 +49,8 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   const lostSessions = describeLostMcpSessions(context.getServers());
   if (lostSessions !== undefined) return commitNote({ type: "note", text: lostSessions });
 
-  return commit(await runRound(context, dispatch.hasPage === true ? tools : omitPageTools(tools)));
+  const usable = dispatch.hasPage === true ? tools : omitPageTools(tools);
+  return commit(await runRound({ ...context, agent: addTransfers(context, tools) }, usable));
 }
 
 /** @param privateCalls the ids of the calls that have used the user's memory */

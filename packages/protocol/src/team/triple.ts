@@ -63,7 +63,13 @@ const agent = z.object({
    * `minConfidence`, no agent fits.
    */
   routing: optional(
-    z.object({ minConfidence: share, modelBelow: share, fallback: optional(token) }),
+    z.object({
+      minConfidence: share,
+      modelBelow: share,
+      fallback: optional(token),
+      /** From feature level 6. */
+      transfers: optional(z.literal(true)),
+    }),
   ),
   /**
    * Set if it has `instructions`, which are then its prompt's template (empty for a function).

@@ -217,6 +217,11 @@ export const dispatchBodySchema = z.object({
   undoes: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
   /**
+   * Set if the agent may transfer the message. `nearest` are the router's best candidates for it.
+   * From feature level 6.
+   */
+  transfers: optional(z.object({ nearest: list(token, 8) })),
+  /**
    * For the routing agent: the router's best candidates, best first. `bonus` is the rest of the
    * score, in units of affinity. From feature level 2.
    */

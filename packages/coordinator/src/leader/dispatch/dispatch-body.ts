@@ -32,6 +32,7 @@ import { buildContextFields } from "./dispatched-context.ts";
 import { readEndOfView } from "./end-of-view.ts";
 import { sortFactsByAge } from "./facts-by-age.ts";
 import { buildScoringFields } from "./scored-dispatch.ts";
+import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 
@@ -105,6 +106,7 @@ export function buildDispatch(
     ...describePastWaits(member),
     ...buildJoinFields(tx, task),
     ...describeChoice(tx, task.id, member.routing),
+    ...describeTransfers(tx, task),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
     ...(task.scores === undefined ? {} : buildScoringFields(tx, task)),
   };

@@ -6,20 +6,28 @@ import { getDefaults, type RoutingDecision } from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
+import { routingOf } from "../../rules/state/learning/lessons.ts";
 import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isShortReply } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
+import type { TeamTexts } from "./team-texts.ts";
 
 /** From this confidence on, even a single word names a subject. */
 const CLEAR_FROM = 0.8;
 /** If the word table knows less of a text, only the number of its words tells how much it says. */
-const KNOWN_MIN = 0.7;
+const KNOWN_MIN = 0.5;
 const TERSE_WORDS_MAX = 2;
 const GREETING_WORDS_MAX = 3;
-const GREETING_CONTENT_MAX = 0.95;
+const GREETING_CONTENT_MAX = 0.87;
+/** For more words, such as "Hi, how are you?". */
+const SMALL_TALK_CONTENT_MAX = 0.55;
 const QUESTION_MARK = /[?？؟]/;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
+
+/** Transfers need it with any defaults, or greetings would teach the router. */
+const detectsShortMessages = (tx: StateReader): boolean =>
+  getDefaults(tx.team()).detectsShortMessages || routingOf(tx)?.transfers === true;
 
 function countWords(text: string): number {
   const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
@@ -35,14 +43,14 @@ export function classifyText(
   { input, incumbent }: RoutedText,
   confidence: number,
 ): RoutingDecision["textKind"] {
-  if (!getDefaults(tx.team()).detectsShortMessages) return undefined;
+  if (!detectsShortMessages(tx)) return undefined;
   const readability = VECTORS.measureReadability(input);
   if (!isShortReply(readability)) return undefined;
   const words = countWords(input);
   const isReadable = readability.known >= KNOWN_MIN;
   if (incumbent !== null) return isReadable || words <= TERSE_WORDS_MAX ? "reply" : undefined;
-  const isPhrase =
-    isReadable && words <= GREETING_WORDS_MAX && readability.content < GREETING_CONTENT_MAX;
+  const contentMax = words <= GREETING_WORDS_MAX ? GREETING_CONTENT_MAX : SMALL_TALK_CONTENT_MAX;
+  const isPhrase = isReadable && readability.content < contentMax;
   if ((words <= 1 || isPhrase) && confidence < CLEAR_FROM) return "greeting";
   return confidence < CONFIDENCE_OF_CHANCE ? "vague" : undefined;
 }
@@ -59,28 +67,36 @@ export function isBareReply(input: string, { textKind, confidence = 0 }: Routing
 }
 
 /**
- * Adds what the earlier messages say about a new one. Its context is the last message that had a
- * subject. If there is none, the last agent was a guess, and has no bonus.
+ * Adds what the earlier messages say about a new one. If none of them had a subject, the last
+ * agent was a guess, and has no bonus.
  * @param place that of the new message
  */
 export function addContext(
   tx: StateReader,
+  texts: TeamTexts,
   text: RoutedText,
   conversation: ConversationRecord | undefined,
   place: number = (conversation?.opened ?? 0) + 1,
 ): RoutedText {
   if (conversation === undefined || text.embedding === null) return text;
-  if (!getDefaults(tx.team()).detectsShortMessages) return text;
+  if (!detectsShortMessages(tx)) return text;
   const earlier = listRecentTasks(tx, conversation, place);
   if (earlier.length === 0) return text;
-  const said = earlier.filter((task) => !wasGuessed(tx, task));
-  if (said.length === 0) return { ...text, incumbent: null, lastTurn: null };
-  const subject = said.find(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
-  return {
-    ...text,
-    lastTurn: subject === undefined ? null : (tx.input(subject.id)?.embedding ?? null),
-    followsQuestion: QUESTION_MARK.test(earlier[0]?.output ?? ""),
-  };
+  const sentences = earlier.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
+  if (sentences.length > 0 && sentences.every((task) => wasGuessed(tx, task))) {
+    const alone = { ...text, incumbent: null, lastTurn: null };
+    // A name or a number says no more than the greeting did, so it stays with the agent.
+    if (!lacksSubject(tx, texts, alone)) return alone;
+  }
+  return { ...text, followsQuestion: QUESTION_MARK.test(earlier[0]?.output ?? "") };
+}
+
+function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {
+  if (classifyText(tx, text, 0) !== "greeting") return false;
+  const matched = texts.of(tx).match(text, [], 1);
+  return [...(matched?.fits.keys() ?? [])].every(
+    (agent) => (matched?.assessChoice?.(agent).confidence ?? 0) < CONFIDENCE_OF_CHANCE,
+  );
 }
 
 function wasGuessed(tx: StateReader, task: TaskRecord): boolean {

@@ -17,6 +17,7 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkReachable } from "./candidates.ts";
 import { addLesson, addRating } from "./lesson-store.ts";
+import { countTransfers } from "./transfers.ts";
 
 /** Ratings in between say nothing about the choice of the agent. */
 const GOOD_FROM = 0.7;
@@ -48,9 +49,16 @@ export function routingOf(tx: StateReader): AgentManifest["routing"] {
  */
 export function learnRouting(app: Application, task: TaskRecord, settledBy: string): void {
   const { tx } = app;
-  if (task.handoffs === 0 || task.requires !== null || task.firstAgent === settledBy) return;
+  if (task.handoffs === 0 || task.requires !== null) return;
   const text = tx.input(task.id)?.embedding ?? null;
   if (text === null || !mayTeach(task) || saysLittle(tx, task)) return;
+  if ((countTransfers(tx, task) ?? 0) > 0) {
+    // A model may transfer by mistake, so this is only evidence.
+    if (firstAtWork(tx, task)?.agent === settledBy)
+      addRating(app, { task, agent: settledBy, text }, identifyRater(app, task, settledBy), true);
+    return;
+  }
+  if (task.firstAgent === settledBy) return;
   if (task.firstAgent === ROUTING_AGENT && tx.step(task.id, 2)?.agent === settledBy) {
     // What a model chose is a guess too.
     if (!tx.effects(task.id, 1, 0).some(({ question }) => question !== null)) return;
@@ -70,10 +78,14 @@ export function learnFromFeedback(
   if (embedding === undefined || !mayTeach(task) || saysLittle(app.tx, task)) return;
   if (task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
-  // A digest, because lessons outlive the user's other records.
-  const person = task.user === undefined ? task.conversation : `user ${task.user}`;
-  const rater = app.sha256(utf8Bytes(`${rated.agent} ${person}`)).slice(0, RATER_LENGTH);
+  const rater = identifyRater(app, task, rated.agent);
   addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
+}
+
+/** A digest, because lessons outlive the user's other records. */
+function identifyRater(app: Application, task: TaskRecord, agent: string): string {
+  const person = task.user === undefined ? task.conversation : `user ${task.user}`;
+  return app.sha256(utf8Bytes(`${agent} ${person}`)).slice(0, RATER_LENGTH);
 }
 
 /** The task need not have a result: the wrong agent may have failed at it. */

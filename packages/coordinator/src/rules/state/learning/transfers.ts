@@ -1,0 +1,52 @@
+/**
+ * With `routing.transfers`, an agent that the text chose can pass the message on. A transfer is a
+ * hand-off by a model to an agent that is not among its agent's `handoffs`.
+ */
+import { type DispatchBody, ROUTING_AGENT, type RoutingDecision } from "@triad/protocol";
+import type { TaskRecord } from "../records/records.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { readAgentManifest, chooseVersion } from "../store/version-choice.ts";
+import { isForAnybody } from "./first-agent.ts";
+
+/** After so many, the agent that has the message must answer. */
+const TRANSFERS_MAX = 3;
+/** A later hand-off is part of a long job, and corrects no choice of the router. */
+const STEPS_READ_MAX = 64;
+
+/** Undefined if the team has no transfers, or if somebody has named one of the task's agents. */
+export function countTransfers(tx: StateReader, task: TaskRecord): number | undefined {
+  if (tx.agent(ROUTING_AGENT) === undefined) return undefined;
+  if (task.to !== undefined || task.parent !== undefined || !isForAnybody(task)) return undefined;
+  const version = chooseVersion(tx, task);
+  if (readAgentManifest(tx, version, ROUTING_AGENT)?.routing?.transfers !== true) return undefined;
+  if (findFirstDecision(tx, task)?.rule !== undefined) return undefined;
+  let transfers = 0;
+  for (let n = 1, left = task.handoffs; left > 0; n++) {
+    const step = tx.step(task.id, n);
+    if (step === undefined || n > STEPS_READ_MAX) return undefined;
+    if (step.outcome !== "handoff") continue;
+    left--;
+    if (step.agent === ROUTING_AGENT) continue;
+    const from = readAgentManifest(tx, version, step.agent);
+    const to = tx.step(task.id, n + 1)?.agent ?? task.step?.named ?? "";
+    if (from?.instructed !== "rounds" || from.handoffs?.includes(to) === true) return undefined;
+    transfers++;
+  }
+  return transfers;
+}
+
+/** What the agent of the open step is told. */
+export function describeTransfers(
+  tx: StateReader,
+  task: TaskRecord,
+): Pick<DispatchBody, "transfers"> {
+  const count = countTransfers(tx, task);
+  if (count === undefined || count >= TRANSFERS_MAX || task.handoffs >= task.maxTransitions)
+    return {};
+  const candidates = findFirstDecision(tx, task)?.candidates ?? [];
+  return { transfers: { nearest: candidates.map(({ agent }) => agent) } };
+}
+
+function findFirstDecision(tx: StateReader, { id, step }: TaskRecord): RoutingDecision | undefined {
+  return tx.step(id, 1)?.routing ?? step?.members[0]?.routing ?? undefined;
+}
