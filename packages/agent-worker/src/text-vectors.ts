@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { TextVectors } from "@triad/protocol/meaning";
 
-const VECTORS = new TextVectors(() =>
+export const VECTORS: TextVectors = new TextVectors(() =>
   readFileSync(new URL(import.meta.resolve("@triad/protocol/word-table"))),
 );
 /** Each step of a conversation compares the same facts and messages again. */

@@ -168,7 +168,7 @@ function addOneProcessCommands(program: Command, done: Done): void {
 }
 
 /** The commands that run a team's code. */
-const READS_ENV_FILES = ["dev", "start", "test", "replay", "up", "deploy", "worker"];
+const READS_ENV_FILES = ["dev", "start", "test", "replay", "examples", "up", "deploy", "worker"];
 
 function addEnvFileOptions(program: Command): void {
   for (const command of program.commands.filter((one) => READS_ENV_FILES.includes(one.name())))
@@ -542,6 +542,23 @@ function addLookCommands(program: Command, done: Done): void {
     .option("--conversation <id>", "as the next message of this conversation")
     .action(async (text: string, options) =>
       done(await (await import("./commands/explain.ts")).runExplain(text, options)),
+    );
+  program
+    .command("examples")
+    .description(
+      "let the team's model draft examples for the router, and show which agents it confuses",
+    )
+    .argument("[team]", "the team file (default: team.ts)")
+    .option(
+      "--language <name>",
+      "a language of your users; may be repeated (default: English)",
+      collect,
+    )
+    .option("--count <n>", "examples for each agent and language (default: 8)")
+    .option("--model <name>", "the model that writes them (default: each agent's own)")
+    .option("--out <file>", "the new file (default: examples.ts beside the team file)")
+    .action(async (team: string | undefined, options) =>
+      done(await (await import("./commands/examples.ts")).runExamples(team, options)),
     );
 }
 

@@ -3,9 +3,14 @@
  * `triad up` does not wait for it.
  */
 
+import type { draftTeamExamples } from "./example-drafts.ts";
+
 export { teamWarnings } from "../authoring/team-warnings.ts";
 export { loadProblem } from "../process/threads/load-problem.ts";
 export { findTeam } from "../process/threads/load-team.ts";
 export { CodeKeeper, type TeamCode, versionOf } from "../process/threads/team-code.ts";
 export { modelLacks } from "./models/declared-model.ts";
 export { packageWarnings } from "./subprocess/package-warnings.ts";
+
+export const draftExamples: typeof draftTeamExamples = async (...args) =>
+  (await import("./example-drafts.ts")).draftTeamExamples(...args);

@@ -147,6 +147,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "triad conversations show c-1 --verify --json",
   ],
   agents: ["triad agents", "triad agents --json"],
+  examples: ["triad examples", "triad examples team.ts --language English --language German"],
   explain: [
     'triad explain "a table for two"',
     'triad explain "a table for two" --require restaurants=1 --json',
