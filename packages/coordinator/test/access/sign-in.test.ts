@@ -163,7 +163,7 @@ describe("a person's token", () => {
       "the role that the operator has named",
       { roles: ["customer"] },
       { chatRole: "customer" },
-      { can: [], mayChat: true },
+      { can: ["chat"] },
     ],
     ["a space", { org: "acme" }, { spaceClaim: "org" }, { space: "acme" }],
     ["all spaces", { org: "*" }, { spaceClaim: "org" }, { space: "" }],

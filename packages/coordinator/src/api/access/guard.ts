@@ -7,11 +7,13 @@
  * G2: Without TRIAD_API_TOKEN (loopback only), whoever shows no key is the owner. A text that looks
  * like a key must be one.
  */
+
 import { createHash, timingSafeEqual } from "node:crypto";
 import { KEY_PREFIX, limits, type Right, spaceOf, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import { OWNER, UNCHECKED } from "../../rules/state/store/audit.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { type AnyRight, decodeRights } from "./rights.ts";
 
 /** What the operator allows callers with the right `chat`. */
 export interface ChatRules {
@@ -29,11 +31,7 @@ const CHAT_RULES_DEFAULT: ChatRules = {
 export interface Caller {
   /** Its name in the audit log. */
   readonly who: string;
-  readonly can: readonly Right[];
-  /** It has the right `chat` too. */
-  readonly mayChat?: true;
-  /** It has the right `signal` too. */
-  readonly maySignal?: true;
+  readonly can: readonly AnyRight[];
   /** The only space that it may use. Empty: all spaces. */
   readonly space: string;
   /**
@@ -65,9 +63,8 @@ const ANYBODY: Caller = { ...THE_OWNER, who: UNCHECKED };
 /** What a route can need. */
 export type RouteRight = Right | "signal";
 
-export function allows({ can, maySignal }: Caller, right: RouteRight): boolean {
-  const hasRight = right === "signal" ? maySignal === true : can.includes(right);
-  return hasRight || can.includes("operate");
+export function allows({ can }: Caller, right: RouteRight): boolean {
+  return can.includes(right) || can.includes("operate");
 }
 
 const BEARER = /^Bearer +(\S+) *$/i;
@@ -167,14 +164,9 @@ export class Guard {
         `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`,
       );
     }
-    const rights = {
-      can: key.can,
-      ...(key.chat && { mayChat: key.chat }),
-      ...(key.signal && { maySignal: key.signal }),
-    };
     return {
       who: key.id,
-      ...rights,
+      can: decodeRights(key),
       space: spaceOf(key.id),
       key: digest,
       ...(key.expiresAt === null ? {} : { until: key.expiresAt }),

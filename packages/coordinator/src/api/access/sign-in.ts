@@ -11,11 +11,13 @@
  * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only
  * there. A strict server takes no other token, as the specification of MCP demands.
  */
+
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
 import { createRemoteJWKSet, errors, type JWTPayload, type JWTVerifyGetKey, jwtVerify } from "jose";
 import { z } from "zod";
 import type { Clock } from "../../ports.ts";
 import type { Caller } from "./guard.ts";
+import type { AnyRight } from "./rights.ts";
 
 export interface SignInOptions {
   readonly issuer: string;
@@ -205,23 +207,24 @@ export class SignIn {
     const { rightsClaim, spaceClaim, chatRole } = this.options;
     const who = nameOf(claims);
     const words = wordsIn(claimOf(claims, rightsClaim));
-    const can = RIGHTS.filter((right) => words.includes(right) || words.includes(`triad-${right}`));
-    const mayChat = chatRole !== undefined && words.includes(chatRole);
+    const can: AnyRight[] = RIGHTS.filter(
+      (right) => words.includes(right) || words.includes(`triad-${right}`),
+    );
+    if (chatRole !== undefined && words.includes(chatRole)) can.push("chat");
     // Not the bare word: a provider may have had a group of that name before this right existed.
-    const maySignal = words.includes("triad-signal");
-    const rights = { can, ...(mayChat && { mayChat }), ...(maySignal && { maySignal }) };
+    if (words.includes("triad-signal")) can.push("signal");
     const refuse = (why: string): TriadError =>
       new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
-    if (can.length === 0 && !mayChat && !maySignal)
+    if (can.length === 0)
       throw refuse(
         `the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
       );
-    if (spaceClaim === undefined) return { who, ...rights, space: "" };
+    if (spaceClaim === undefined) return { who, can, space: "" };
     const [space = "", ...more] = spacesIn(claims, spaceClaim);
-    if (space === ALL_SPACES && more.length === 0) return { who, ...rights, space: "" };
+    if (space === ALL_SPACES && more.length === 0) return { who, can, space: "" };
     if (more.length > 0 || !isSpace(space))
       throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
-    return { who, ...rights, space };
+    return { who, can, space };
   }
 
   /** Whether the provider failed, or the token has a key that it does not know. */

@@ -108,7 +108,7 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
  */
 function hasOnlyChat(caller: Caller, right: RouteRight): boolean {
   return (
-    caller.mayChat === true &&
+    caller.can.includes("chat") &&
     !(allows(caller, right) && (allows(caller, "read") || allows(caller, "submit")))
   );
 }

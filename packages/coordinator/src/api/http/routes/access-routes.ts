@@ -1,9 +1,11 @@
 /** /v1/keys, /v1/spaces, /v1/deeds and /v1/me: who may use the API, and who did what. */
+
 import { isSpace, spaceLimitsSchema, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import type { AccessApi } from "../../access/access-api.ts";
+import { encodeRights } from "../../access/rights.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import {
   accessKeyView,
@@ -38,11 +40,9 @@ export function registerAccessRoutes(
         ...errorAnswers(),
       },
     },
-    handler: async ({ caller: { who, can, mayChat, maySignal, space, user } }) => ({
+    handler: async ({ caller: { who, can, space, user } }) => ({
       who,
-      can: [...can],
-      ...(mayChat && { chat: mayChat }),
-      ...(maySignal && { signal: maySignal }),
+      ...encodeRights(can),
       ...(space === "" ? {} : { space }),
       ...(user === undefined ? {} : { user }),
     }),
