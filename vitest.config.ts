@@ -14,6 +14,7 @@ const PROCESSES = [
   "**/test/cluster.test.ts",
   "packages/agent-worker/test/worker.test.ts",
   "**/test/integration/**/*.test.ts",
+  "test/stories/integration/*.test.ts",
 ];
 
 /** Experiments and scored runs, which are no part of the product: `scripts/test experiments`. */

@@ -37,7 +37,7 @@ it("lets different tools and agents share a variable, as they did without these 
     inputSchema: z.object({ word: z.string() }),
     execute: () => 1,
   });
-  expectTypeOf(other).toExtend<typeof refund>();
+  other satisfies typeof refund;
   other as AnyTool satisfies typeof refund;
   expectTypeOf(planner).toExtend<typeof clerk>();
 });

@@ -61,7 +61,7 @@ describe.each([
       opened.resolve(response);
     });
     const reader = (await post(url, signal)).body!.getReader();
-    expect(Buffer.from((await reader.read()).value).toString()).toBe(EVENT);
+    expect(Buffer.from((await reader.read()).value ?? []).toString()).toBe(EVENT);
     return { reader, response: await opened.promise };
   }
 

@@ -4,8 +4,8 @@
  */
 
 /** The values that a team's `defaults` can have. Each includes the ones before it. */
-export const DEFAULTS_VERSIONS = ["0.6", "0.7"] as const;
-export type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
+export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = ["0.6", "0.7"];
+export type DefaultsVersion = "0.6" | "0.7";
 
 /** What the manual describes, and what our own tests, examples and benchmarks use. */
 export const NEWEST_DEFAULTS = "0.7" satisfies DefaultsVersion;

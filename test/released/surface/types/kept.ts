@@ -23,7 +23,7 @@ export type Lacks<Was, Is> = Exclude<Lost<Was, Is> | Unusable<Was, Is>, Contradi
 type Contradicted =
   | `${string}prompt.version may be missing`
   | "ask.() has another last overload"
-  | "runStep.() has another last overload"
+  | `${"runStep" | "testConversation"}.() has another last overload`
   | `read.parameters.0.${string} may be missing`
   | `model.result.calls.item.${string} may be missing`
   // InboxMessage is an open union, and has a new member without these fields.
