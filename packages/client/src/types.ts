@@ -69,6 +69,7 @@ export type {
   TaskRow,
   TaskStatus,
   TaskView,
+  TaskWait,
   TripleView,
   UsageFilter,
   UsageReport,

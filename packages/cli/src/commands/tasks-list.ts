@@ -2,12 +2,14 @@
  * `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list`
  * shows the same by conversation.
  */
+
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
 import {
   costWords,
-  describeOutage,
+  describeWait,
   duration,
   FAILED_CALL_FILTER,
+  findMainWait,
   type Labels,
   labelsOf,
   plural,
@@ -106,23 +108,15 @@ function cellsOf(row: TaskRow): readonly (string | number)[] {
   ];
 }
 
-/** For a delayed or sleeping task, adds the time at which it continues. */
-function statusOf({
-  status,
-  startAt,
-  sleepsUntil,
-  refusal,
-  steeredBy,
-  outage,
-  awaitedSignals,
-  failedCalls,
-}: TaskRow): string {
+/** Adds what the status does not say, such as why the task waits. */
+function statusOf(row: TaskRow): string {
+  const { status, startAt, refusal, steeredBy, failedCalls } = row;
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
   if (status === "completed" && failedCalls !== undefined) return `${status}, a call failed`;
-  if (outage !== undefined) return describeOutage(outage);
-  if (awaitedSignals !== undefined) return "waits for a signal";
-  if (sleepsUntil !== undefined) return `sleeps until ${minuteOf(sleepsUntil)}`;
+  const wait = status === "queued" ? undefined : findMainWait(row);
+  if (wait?.calledTask !== undefined) return `${status}, ${describeWait(wait, minuteOf)}`;
+  if (wait !== undefined) return describeWait(wait, minuteOf);
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
 }
 

@@ -1,4 +1,5 @@
 /** Explains to a waiting user why a task does not continue, and what to do. */
+
 import type {
   AwaitedSignal,
   ClusterView,
@@ -7,21 +8,22 @@ import type {
   TriadClient,
   WaitingView,
 } from "@triad/client";
-import { describeOutage, questionWords, shellWord } from "@triad/protocol/words";
+import { describeWait, findMainWait, questionWords, shellWord } from "@triad/protocol/words";
 import { hint } from "../terminal/hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
 export function standstillOf(
-  { status, queuedBehind, startAt, sleepsUntil, undoing, outage, awaitedSignals }: TaskView,
+  view: TaskView,
   { workers, leader, pools }: ClusterView,
 ): string | undefined {
-  if (awaitedSignals !== undefined)
-    return awaitedSignals.map((wait) => `the task ${describeSignalWait(wait)}`).join("\n");
-  if (sleepsUntil !== undefined) return `the task sleeps until ${sleepsUntil}`;
-  if (outage !== undefined)
-    return `the task ${describeOutage(outage)}, until ${outage.until} at most`;
-  if (startAt !== undefined) return `the task begins at ${startAt}`;
+  const { status, queuedBehind, undoing, awaitedSignals = [] } = view;
+  const wait = findMainWait(view);
+  if (wait?.signal !== undefined)
+    return awaitedSignals.map((signal) => `the task ${describeSignalWait(signal)}`).join("\n");
+  if (wait?.outage !== undefined)
+    return `the task ${describeWait(wait)}, until ${wait.outage.until} at most`;
+  if (wait?.until !== undefined) return `the task ${describeWait(wait)}`;
   if (status === "queued") {
     return `the task is queued${queuedBehind === undefined ? "" : ` behind ${queuedBehind}, an earlier task of its conversation`}`;
   }

@@ -1,29 +1,19 @@
-/**
- * Shows when a delayed or sleeping task continues, or which service or signal it waits for. Renders
- * nothing for other tasks.
- */
-import { describeOutage, type GoesOnView } from "@triad/protocol/words";
+/** Shows why a task waits. Renders nothing if the rest of its row or page says that already. */
+import { describeWait, findMainWait, type GoesOnView } from "@triad/protocol/words";
 import { dateTime } from "../format.ts";
 import { AwaitedSignals } from "./awaited-signals.tsx";
 
-export function GoesOn({
-  of: { startAt, sleepsUntil, outage, awaitedSignals },
-}: {
-  readonly of: GoesOnView;
-}) {
-  if (outage !== undefined)
-    return (
-      <span class="quiet goes-on" title={outage.reason}>
-        {describeOutage(outage)} since <time dateTime={outage.since}>{dateTime(outage.since)}</time>
-      </span>
-    );
-  if (awaitedSignals !== undefined) return <AwaitedSignals waits={awaitedSignals} />;
-  const at = sleepsUntil ?? startAt;
-  if (at === undefined) return null;
+export function GoesOn({ of: view }: { readonly of: GoesOnView }) {
+  const wait = findMainWait(view);
+  if (wait === undefined || wait.kind === "queue" || wait.kind === "agent") return null;
+  const { outage, signal, until } = wait;
+  if (signal !== undefined) return <AwaitedSignals waits={view.awaitedSignals ?? [signal]} />;
+  const at = outage?.since ?? until;
   return (
-    <span class="quiet goes-on">
-      {sleepsUntil === undefined ? "begins at" : "sleeps until"}{" "}
-      <time dateTime={at}>{dateTime(at)}</time>
+    <span class="quiet goes-on" title={outage?.reason}>
+      {describeWait(wait, () => "")}
+      {outage && " since "}
+      {at && <time dateTime={at}>{dateTime(at)}</time>}
     </span>
   );
 }

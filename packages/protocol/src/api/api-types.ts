@@ -471,6 +471,8 @@ export interface FileView {
 }
 
 export interface GoesOnView {
+  /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
+  readonly waits?: readonly TaskWait[];
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -648,6 +650,8 @@ export interface OpenStepView {
   readonly effects: readonly EffectView[];
   readonly failedAttempts: readonly AttemptView[];
   readonly waitingFor?: readonly WaitingView[];
+  /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
+  readonly waits?: readonly TaskWait[];
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1318,6 +1322,8 @@ export interface TaskRow {
   readonly rounds?: number;
   /** Tokens and cost of the model calls in its committed steps. */
   readonly usage?: Usage;
+  /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
+  readonly waits?: readonly TaskWait[];
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1375,6 +1381,8 @@ export interface TaskTimelineView {
   readonly rounds?: number;
   /** Tokens and cost of the model calls in its committed steps. */
   readonly usage?: Usage;
+  /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
+  readonly waits?: readonly TaskWait[];
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1429,6 +1437,8 @@ export interface TaskView {
   readonly rounds?: number;
   /** Tokens and cost of the model calls in its committed steps. */
   readonly usage?: Usage;
+  /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
+  readonly waits?: readonly TaskWait[];
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1475,6 +1485,19 @@ export interface TaskView {
   readonly queuedBehind?: string;
   /** Tasks that its open step called and that have not ended. */
   readonly awaits?: readonly CalledView[];
+}
+
+export interface TaskWait {
+  /** `person`, `outage`, `signal`, `sleep`, `start`, `queue` or `agent`. Later releases may add others. */
+  readonly kind: string;
+  /** The called task that has this wait, or that is awaited. */
+  readonly calledTask?: string;
+  /** The awaited agent, or the earlier task in the queue. */
+  readonly name?: string;
+  /** The end of a sleep, or the time of the start. */
+  readonly until?: string;
+  readonly outage?: OutageView;
+  readonly signal?: AwaitedSignal;
 }
 
 export interface TimelineView {

@@ -24,11 +24,15 @@ export function calledView(
 }
 
 /** Unfinished tasks that an open step called. */
-export function awaitedTasks(state: StateReader, { id, step }: TaskRecord): readonly CalledView[] {
+export function awaitedTasks(
+  state: StateReader,
+  { id, step }: TaskRecord,
+  countMax: number = Number.POSITIVE_INFINITY,
+): readonly CalledView[] {
   return (step?.members ?? []).flatMap(({ member }) => {
     if (step === null || (state.journal(id, step.n, member)?.calls ?? 0) === 0) return [];
     const open = state.effects(id, step.n, member).filter(({ outcome }) => outcome === null);
-    return open.flatMap((effect) => calledView(state, effect).call ?? []);
+    return open.slice(0, countMax).flatMap((effect) => calledView(state, effect).call ?? []);
   });
 }
 

@@ -12,7 +12,6 @@ import {
 } from "../../rules/state/store/signal-store.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sha256 } from "../../sha256.ts";
-import { awaitedTasks } from "./called-tasks.ts";
 
 const WAITS_SHOWN = 100;
 
@@ -32,15 +31,6 @@ export function listOwnSignalWaits(
     .filter((member) => member.state === "parked")
     .flatMap(({ member }) => readAskedEffects(state, { task: id, step: step.n, member }))
     .flatMap((effect) => showWait(id, effect));
-}
-
-/** With those of the tasks that it has called. */
-export function listSignalWaits(state: StateReader, task: TaskRecord): readonly AwaitedSignal[] {
-  const called = awaitedTasks(state, task).flatMap((call) => state.task(call.task) ?? []);
-  return [
-    ...listOwnSignalWaits(state, task),
-    ...called.flatMap((one) => listSignalWaits(state, one)),
-  ];
 }
 
 export function showSignals(state: StateReader, space: string, name: string): SignalList {

@@ -13,13 +13,11 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
-import { findWakeTime } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { showOwnOutage } from "./outage-view.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
-import { listOwnSignalWaits } from "./signal-view.ts";
+import { showWaits } from "./task-waits.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly status: TaskStatus;
@@ -72,16 +70,8 @@ export function endingOf({
 }
 
 export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
-  const awaitedSignals = listOwnSignalWaits(state, task);
-  const until = findWakeTime(task);
-  const outage = showOwnOutage(task);
   return {
-    ...(outage && { outage }),
-    ...(awaitedSignals.length > 0 && { awaitedSignals }),
-    ...(task.startAt === undefined || task.phase !== "queued"
-      ? {}
-      : { startAt: iso(task.startAt) }),
-    ...(until === undefined ? {} : { sleepsUntil: iso(until) }),
+    ...showWaits(state, task),
     ...(task.undoing === undefined ? {} : { undoing: task.undoing.status }),
   };
 }

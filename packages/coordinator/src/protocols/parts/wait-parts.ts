@@ -1,7 +1,8 @@
 /** Tells the reader of a running task when it begins and ends to wait for a service or a signal. */
+
 import type { AnyPart, Json } from "@triad/protocol";
-import { hideServices, showOutage } from "../../api/views/outage-view.ts";
-import { listSignalWaits } from "../../api/views/signal-view.ts";
+import { hideServices } from "../../api/views/outage-view.ts";
+import { listWaits, pickOutageAndSignals } from "../../api/views/task-waits.ts";
 import type { AppliedNotice } from "../../leader/replica.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
@@ -20,7 +21,7 @@ export const WAIT_KINDS: readonly WaitKind[] = [
     name: "outage",
     event: "outage",
     show(state, task) {
-      const outage = showOutage(state, task);
+      const { outage } = pickOutageAndSignals(listWaits(state, task));
       return outage && hideServices(outage);
     },
   },
@@ -28,7 +29,7 @@ export const WAIT_KINDS: readonly WaitKind[] = [
     name: "signal",
     event: "signalWait",
     show(state, task) {
-      const [wait] = listSignalWaits(state, task);
+      const [wait] = listWaits(state, task).flatMap(({ signal }) => signal ?? []);
       return wait && { until: wait.until ?? null };
     },
   },

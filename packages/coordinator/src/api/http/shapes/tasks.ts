@@ -249,8 +249,26 @@ export const signalList = z
   })
   .meta({ id: "Signals" });
 
+export const taskWait = z.object({
+  kind: z
+    .string()
+    .describe(
+      "`person`, `outage`, `signal`, `sleep`, `start`, `queue` or `agent`. Later releases may add others.",
+    ),
+  calledTask: optional(z.string()).describe(
+    "The called task that has this wait, or that is awaited.",
+  ),
+  name: optional(z.string()).describe("The awaited agent, or the earlier task in the queue."),
+  until: optional(time).describe("The end of a sleep, or the time of the start."),
+  outage: optional(outageView),
+  signal: optional(awaitedSignal),
+});
+
 /** When a task continues or ends by itself. */
 export const goesOnView = z.object({
+  waits: optional(z.array(taskWait)).describe(
+    "Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits.",
+  ),
   startAt: optional(time).describe(
     "While the status is `queued`: the task does not start before this time.",
   ),

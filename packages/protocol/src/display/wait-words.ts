@@ -1,0 +1,32 @@
+/** Says why a task waits, in the same words in the terminal and in the dashboard. */
+import type { GoesOnView, TaskWait } from "../api/api-types.ts";
+import { describeOutage } from "./outage-words.ts";
+
+/** The most pressing reason. A coordinator of an older release sends only the single fields. */
+export function findMainWait({
+  waits,
+  outage,
+  awaitedSignals = [],
+  sleepsUntil,
+  startAt,
+}: GoesOnView): TaskWait | undefined {
+  // A task's own questions are shown in full elsewhere.
+  if (waits !== undefined)
+    return waits.find(({ kind, calledTask }) => kind !== "person" || calledTask !== undefined);
+  const [signal] = awaitedSignals;
+  if (outage !== undefined) return { kind: "outage", outage };
+  if (signal !== undefined) return { kind: "signal", signal };
+  if (sleepsUntil !== undefined) return { kind: "sleep", until: sleepsUntil };
+  return startAt === undefined ? undefined : { kind: "start", until: startAt };
+}
+
+/** As in "sleeps until 9:00", or "waits for an agent that waits for a person". */
+export function describeWait(wait: TaskWait, showTime: (time: string) => string = String): string {
+  const { kind, calledTask, name = "an agent", until = "", outage } = wait;
+  if (kind === "agent") return `waits for ${name}`;
+  const through = calledTask === undefined ? "" : "waits for an agent that ";
+  if (outage !== undefined) return through + describeOutage(outage);
+  if (kind === "sleep") return `${through}sleeps until ${showTime(until)}`;
+  if (kind === "start") return `${through}begins at ${showTime(until)}`;
+  return through + (kind === "queue" ? "waits for an earlier task" : `waits for a ${kind}`);
+}
