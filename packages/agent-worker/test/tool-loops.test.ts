@@ -2,6 +2,7 @@
  * Long tool loops in hand-written steps: what the model gets, what a replay finds, and what the
  * limits advise.
  */
+import { WITHOUT_DEFAULTS } from "../../../test/test-team.ts";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../src/index.ts";
@@ -73,8 +74,10 @@ describe.each(FORMS)("%s", (form) => {
       "long instructions",
       { rounds: 40, system: () => fileOf(0, 1_500), result: (n) => fileOf(n, 100) },
     ],
-  ])("with %s stays within contextTokens, and cuts rarely", async (_, loop) => {
+  ])("with %s stays within contextTokens, and cuts rarely", async (what, loop) => {
     const starts = new ToolLoop({ form, ...loop }, CONTEXT);
+    // With defaults, a tool's pictures go to the file store, and these steps have none.
+    if (what === "pictures") starts.team = WITHOUT_DEFAULTS;
     expect(await starts.start()).toMatchObject({ kind: "finished", output: "done" });
     const sizes = starts.requests.map(sizeOf);
     expect(Math.max(...sizes)).toBeLessThanOrEqual(CONTEXT);
@@ -190,6 +193,8 @@ describe.each(FORMS)("%s", (form) => {
     async (rounds) => {
       const loop = { form, rounds: 5 };
       const starts = new ToolLoop(loop, CONTEXT);
+      // With defaults, a silent model is an outage, and the step waits.
+      starts.team = WITHOUT_DEFAULTS;
       const [clock, hung, ended] = [
         new ManualClock(),
         Promise.withResolvers<void>(),

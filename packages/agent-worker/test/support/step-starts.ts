@@ -119,6 +119,8 @@ export class StepStarts {
   step: AgentConfig["step"];
   timeoutMs = 60_000;
   contextTokens = 65_536;
+  /** Further fields of the team. */
+  team: object = {};
   sdk: SdkPorts = MODELS_ONLY;
   /** A test can replace it with the code of a release. */
   starter: typeof startStep = startStep;
@@ -145,7 +147,7 @@ export class StepStarts {
     const readBody = async ({ ref }: StoredBody): Promise<string> =>
       this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
-    return this.starter(defineTestTeam({ name: "t", agents: [agent] }), this.last, {
+    return this.starter(defineTestTeam({ name: "t", agents: [agent], ...this.team }), this.last, {
       memory: new ConversationMemory(
         {
           read: () => Promise.reject(new Error("nobody was to be asked")),
