@@ -1,6 +1,7 @@
 /**
- * Compares the facts and messages of a conversation with a query, by the vectors that also route
- * texts.
+ * Scores the facts and messages of a conversation by how close their meaning is to a query. So
+ * "refund" can find "money back", which a search for words would miss. It uses the vectors that
+ * also route texts: those of the team's embedding model, or the built-in ones.
  */
 import { cosine, gistOf, lengthOf } from "@triad/protocol/meaning";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";

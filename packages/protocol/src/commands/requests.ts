@@ -1,4 +1,11 @@
-/** Requests whose senders name no idempotency key, as in most protocols for chats. */
+/**
+ * Most chat protocols have no idempotency key, so a repeated request is recognised by its digest.
+ *
+ * For example, a client sends "Book a room", gets task A, and loses its connection. `NoteRequest`
+ * records that with `isLeft: true`. The client sends the same request again. Its `RequestSender`
+ * has the same digest, so it gets task A, and no second room is booked. Had the first answer been
+ * complete, the second request would have opened a new task.
+ */
 import { z } from "zod";
 import { OTHER_VERSIONS_MAX, SHOWN_LENGTH_MAX } from "../limits.ts";
 import { id, list, optional, type Shape, text } from "../wire/schema-parts.ts";

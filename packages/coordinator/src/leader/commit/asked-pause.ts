@@ -1,6 +1,6 @@
 /**
- * Returns how long to wait before retrying a failed step: `retryAfterMs` from its error's details,
- * as an overloaded model endpoint sends it, or 0.
+ * An overloaded model endpoint says when to try again, and the failed step's error carries that as
+ * `retryAfterMs` in its details. Returns this delay, or 0 if there is none.
  */
 import { type Json, limits } from "@triad/protocol";
 

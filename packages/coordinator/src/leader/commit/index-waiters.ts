@@ -1,4 +1,7 @@
-/** Lets readers wait until an entry of the log is applied here. */
+/**
+ * Lets readers wait until an entry of the log is applied here. A follower may lag behind the
+ * leader. Without waiting, a client could open a task and then be told that it does not exist.
+ */
 import { TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 

@@ -1,4 +1,8 @@
-/** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
+/**
+ * Builds a dispatch: the message that tells a worker to run a step. Workers don't have the state,
+ * so it carries what the step needs, such as its input, the conversation and the results of its
+ * earlier calls.
+ */
 
 import type { JournalEntry } from "@triad/protocol";
 import {

@@ -1,6 +1,7 @@
 /**
- * What a dispatch says about C, the agent's context vector. Most steps never read it, so the worker
- * computes it from the transcript if one does.
+ * Builds the fields of a dispatch (the message that starts a step on a worker) for C, the agent's
+ * context vector. Most steps never read C. So the leader sends only the parameters of its formula,
+ * and the worker computes it from the transcript on demand.
  */
 import type { DispatchBody, TranscriptEvent } from "@triad/protocol";
 import { buildNegotiationTerms, computeTrust } from "../../rules/state/learning/learning.ts";

@@ -1,6 +1,10 @@
 /**
- * What a dispatch says about the end of the conversation: where the step's view of it ends, and
- * what has come since.
+ * Tells a worker where a step's view of the conversation ends. A replayed step must see the same
+ * events as before, although other tasks may have added more (pinned-view.ts).
+ *
+ * For example, a step saw 10 events and then waited for a person. Now there are 14. It gets
+ * `eventsTotal: 10`. `newer` names event 14 and carries the step's own questions with their
+ * answers. A `root` is the hash that identifies the transcript up to an event.
  */
 import { type DispatchBody, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
 import type { PinnedView } from "../../rules/state/conversations/pinned-view.ts";

@@ -1,4 +1,6 @@
-/** The facts of a conversation as a dispatch holds them. */
+/**
+ * Orders a conversation's facts (its named values) before they are sent to a worker with a step.
+ */
 
 import type { Fact, Facts, FactsDelta } from "@triad/protocol";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";

@@ -1,4 +1,8 @@
-/** What the step that computes a score is told about the scored task, beside the conversation. */
+/**
+ * A score, such as a model's grade for an answer, is computed by a step of its own after the task
+ * has ended. This builds what that step needs beside the conversation, such as the scored task's
+ * input, its agents and their calls.
+ */
 import {
   calledName,
   type DispatchBody,

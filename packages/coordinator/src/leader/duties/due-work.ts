@@ -1,6 +1,7 @@
 /**
- * What the passing of time does to an open task: it starts, expires, tries a step again, or ends a
- * sleep or a question.
+ * The state has no clock, so nothing happens to a task unless a command says so. The leader sets
+ * timers for the times listed here. When one fires, it proposes the commands that are due: they
+ * start a delayed task, expire one at its deadline, or end a sleep or an unanswered question.
  */
 import type { Command } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";

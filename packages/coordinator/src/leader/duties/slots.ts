@@ -1,6 +1,6 @@
 /**
- * Computes the slots of a schedule in its time zone. Only the leader does this and writes the
- * result to the log.
+ * Computes the slots of a schedule: the times at which its cron pattern fires in its time zone.
+ * Only the leader does this, and it writes the result to the log.
  *
  * The library knows the pattern, but not what people expect when clocks change: of a list or range
  * of times, it drops the skipped ones and repeats those that occur twice. So it finds the local

@@ -1,5 +1,6 @@
 /**
- * Assigns waiting tasks to workers, at the leader. Only one `Assign` command is in flight at a
+ * Most steps get their worker in the entry that opens them. This assigns the others, which had to
+ * wait for capacity or for a retry. It runs at the leader, with one `Assign` command in flight at a
  * time.
  */
 import type { Command, CommandResult } from "@triad/protocol";

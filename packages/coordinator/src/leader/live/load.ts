@@ -1,6 +1,10 @@
 /**
- * The load that the router sees: assignments in the state, picks that this leader has appended but
- * not yet applied, and tasks waiting for a place.
+ * Tells the router how busy each agent, worker and space is. The state alone lags behind: in a
+ * burst, every decision would see the same idle agent and choose it.
+ *
+ * So the load has three parts: assignments in the state, picks (assignments that this leader has
+ * proposed but not yet applied), and tasks that wait for capacity. The argument `extra` adds the
+ * picks of the entry that is being planned.
  */
 
 import { type Assignment, spaceOf } from "@triad/protocol";

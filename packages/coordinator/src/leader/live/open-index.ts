@@ -1,6 +1,7 @@
 /**
- * Lists all unfinished tasks but scores by space, with little of each. There may be millions,
- * because most may only wait.
+ * An index in memory of the unfinished tasks of each space (tenant), so that they can be listed and
+ * counted without reading their records. Millions may wait for a person or a time, so it keeps only
+ * a few fields of each. Tasks that compute scores are left out.
  */
 import { spaceOf } from "@triad/protocol";
 import type { ListedQuestion, Rest } from "../../rules/state/records/rest-records.ts";

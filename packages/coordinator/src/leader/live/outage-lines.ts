@@ -1,6 +1,7 @@
 /**
- * The tasks that wait for a service, and how fast they may try it. Who waits follows from the
- * state. The pace is the leader's memory, and a new leader begins with the slowest.
+ * Paces the tasks that wait for an unavailable service, so that they don't all retry at once. They
+ * wait in one line for each service. Who waits follows from the state. The pace is in the leader's
+ * memory, and a new leader begins with the slowest.
  *
  * - L1: While a service is away, one task a second tries it, however many wait.
  * - L2: Each answer of the service lets a few more go on, as in the slow start of TCP. So a service

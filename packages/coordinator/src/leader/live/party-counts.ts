@@ -1,4 +1,7 @@
-/** Counts steps or tasks by agent, by the spaces at an agent, and by the users of such a space. */
+/**
+ * A tree of counters: agent, then space (tenant), then user. Fair queuing uses it to see how many
+ * steps or tasks each of them has at an agent, and serves the one with the fewest first.
+ */
 import type { Party } from "./turns.ts";
 
 export class PartyCounts {

@@ -1,4 +1,7 @@
-/** Counts steps by agent, by worker, and by both. */
+/**
+ * Counts running steps by agent, by worker, and by both. Each routing decision needs these numbers,
+ * so they are updated with each change instead of being counted anew.
+ */
 
 export function addTo(counts: Map<string, number>, key: string, by: number): void {
   const count = (counts.get(key) ?? 0) + by;

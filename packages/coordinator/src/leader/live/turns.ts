@@ -1,7 +1,10 @@
 /**
- * A queue in which spaces take turns, and so do the users within a space. The items of one user
- * keep their order. Work without a space is like that of one more space, and work without a user
- * like that of one more user.
+ * A fair queue, so that one busy customer can't starve the others. Spaces (tenants) take turns, and
+ * so do the users within a space. If Ann adds a1, a2 and a3, and then Bob adds b1, the order is a1,
+ * b1, a2, a3.
+ *
+ * The items of one user keep their order. Work without a space counts as one more space, and work
+ * without a user as one more user.
  */
 import { spaceOf } from "@triad/protocol";
 

@@ -1,6 +1,7 @@
 /**
- * Decides which calls to one model may begin, over the whole cluster, within the limits of its
- * endpoint. Pure: time is an argument.
+ * A rate limiter for one model, over the whole cluster. Workers report their waiting calls, and
+ * this decides which may begin within the endpoint's limits on concurrency, calls and tokens. A
+ * place is the permission for one call. Pure: time is an argument.
  *
  * T1: Spaces and their users take turns. The calls of one user begin in the order in which they
  * were first heard of.

@@ -1,6 +1,7 @@
 /**
- * What changes in the records when a cluster reaches level 3. Level 2 has at most 65,536 open
- * tasks.
+ * Migrates the state from feature level 2 to 3. Level 3 counts open tasks and costs by space, and
+ * lists the tasks that only wait, so this fills in those records for the open tasks. One pass is
+ * enough, because level 2 has at most 65,536 of them.
  */
 import { spaceOf } from "@triad/protocol";
 import { addToShare } from "./accounts/shares.ts";

@@ -1,7 +1,7 @@
 /**
- * Notes how the calls of tools and models end. A model may apologise for a failed tool, and a spare
- * model may answer for a broken one. The task then completes, but the operator must still learn of
- * it.
+ * Records how the calls of tools and models end. A model may apologise for a failed tool, and a
+ * fallback model may answer for a broken one. The task then completes, but the operator must still
+ * learn of the failure.
  */
 import {
   CHECK_STEP,

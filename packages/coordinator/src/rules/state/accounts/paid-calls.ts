@@ -1,6 +1,7 @@
 /**
- * Costs that become known after a step or a task has ended. They count for the task, for its
- * callers, and for its space.
+ * Charges costs that no recorded result carries. For example, a model answers after its task was
+ * cancelled. The provider bills that call, so the worker reports it with `CallPaid`. It counts for
+ * the task, for the tasks that called it, and for its space.
  */
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";

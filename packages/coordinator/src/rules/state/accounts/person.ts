@@ -1,3 +1,8 @@
+/**
+ * Builds the parts of keys under which a user's records are stored. Names come from outside, so
+ * they are escaped: the user "a/b" of the space "acme" becomes "a%2Fb acme".
+ */
+
 /** A user's name as a part of a key. */
 export const toNameKey = (user: string): string => encodeURIComponent(user.toWellFormed());
 

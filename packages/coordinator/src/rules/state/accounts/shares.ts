@@ -1,6 +1,7 @@
 /**
- * What the open tasks of each space take of the cluster's memory, and whether there is room for
- * another one.
+ * Keeps one space (tenant) from filling the cluster's memory. A space's share counts its open tasks
+ * and the bytes of their inputs. A new task is refused if the share is too large. Resting tasks
+ * only wait and are kept on disk, so they have a separate limit.
  */
 import { type CommandResult, hasShare, limits, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";

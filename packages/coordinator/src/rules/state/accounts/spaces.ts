@@ -1,6 +1,6 @@
 /**
- * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that
- * they call belong to them.
+ * A space is a tenant. This counts what each one uses, and enforces its limits. Only tasks that
+ * were opened from outside count. The tasks that they call belong to them.
  *
  * Each call of a model counts when it ends, and no step begins once the month's money is spent. So
  * only the steps that run can exceed the limit.

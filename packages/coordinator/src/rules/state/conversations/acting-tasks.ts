@@ -1,3 +1,10 @@
+/**
+ * Remembers the subagent tasks that have begun a call but have not completed. For example, a
+ * subagent sends a refund, and is cancelled before it answers. When it is called again, its model
+ * must learn of the refund, or it would send another.
+ *
+ * There is one list for each user and subagent, under the conversation of the outermost caller.
+ */
 import { toNameKey } from "../accounts/person.ts";
 import type { ActingTasksRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";

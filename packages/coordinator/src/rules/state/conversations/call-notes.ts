@@ -1,6 +1,7 @@
 /**
- * Writes the calls of a step that has no round. A model gets them as calls with results, as if a
- * round had made them. told-calls.ts decides when.
+ * Tool calls usually enter the conversation when their round is committed. A step that waits or was
+ * stopped has committed none, but its calls may have happened. This writes them as tool calls with
+ * results, so that the next model knows of them. told-calls.ts decides when.
  */
 import {
   ASK,

@@ -1,4 +1,10 @@
-/** Which tasks of a stored chat lie on the way to one of them, and which in other versions. */
+/**
+ * Editing a message branches a stored chat, so its tasks form a tree. This tells the tasks on one
+ * path from those of the other versions. If B in the chat A, B, C is edited to B2, the path to B2
+ * is A, B2. B and C are another version.
+ *
+ * Each branch is a conversation. A task's `place` is its depth in the tree.
+ */
 import type { Exchange } from "@triad/protocol";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";

@@ -1,5 +1,6 @@
 /**
- * How long a stored chat stays, and how it goes.
+ * Decides how long a stored chat is kept, and removes it afterwards. Users come back to old chats,
+ * so their tasks must outlive the usual retention of tasks. "Due" means ready for removal.
  *
  * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its
  *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.

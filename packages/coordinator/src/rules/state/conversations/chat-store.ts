@@ -1,4 +1,7 @@
-/** Reads and writes the records of stored chats. */
+/**
+ * Reads and writes the records of stored chats. A chat is listed twice, for its user and by its
+ * expiry. Writing it through this file keeps both lists in step with the record.
+ */
 
 import type { ChatMessageRecord, ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";

@@ -1,5 +1,7 @@
 /**
- * Stored chats: which tasks they have, and where they stand in the list of their person.
+ * A stored chat is a tree of messages: editing one starts a branch. Each message is a task, and
+ * each branch a conversation. This adds tasks to the tree, and keeps the chat's position in its
+ * user's list.
  *
  * - C1: Every task of a branch is a message of the chat, whoever has opened it.
  * - C2: A branch copies no events and no files. It reads those of the conversations that it comes

@@ -1,7 +1,7 @@
 /**
- * A page may send a click together with a new message. If the answered step went on at once, its
- * model would write an answer that nobody reads, without knowing the message. So the step waits
- * until that message can steer it. From level 6 on.
+ * A chat page may send an answer, such as an approval, together with a new message. If the answered
+ * step resumed at once, its model would write a reply without knowing the message. So the step is
+ * delayed until the message has arrived, for at most WAIT_MS. From level 6 on.
  */
 import type { CommandResult, EffectResolved } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";

@@ -1,7 +1,9 @@
 /**
- * Merges facts into a conversation, by name and within limits. The value null removes a fact. Each
- * fact is one record, with its origin. Each change keeps the values that it replaced, for steps
- * that are replayed or undone.
+ * Facts are the named JSON values that the agents of a conversation share, such as `{ orderId: 17
+ * }`. This merges changes into them, within limits. The value null removes a fact.
+ *
+ * Each fact is one record, with its origin. Each change keeps the values that it replaced, for
+ * steps that are replayed or undone.
  */
 
 import {

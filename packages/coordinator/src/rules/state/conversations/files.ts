@@ -1,7 +1,7 @@
 /**
- * Which files there are, and which conversations have them. A file goes with the last of these. Its
- * object then becomes garbage, which a coordinator removes from the store
- * (log/files/file-keeper.ts).
+ * Tracks stored files, their quotas, and the conversations that refer to them. A file is removed
+ * with the last of these. Its object then becomes garbage, which a coordinator deletes from the
+ * file store (log/files/file-keeper.ts).
  */
 import {
   type AddFile,

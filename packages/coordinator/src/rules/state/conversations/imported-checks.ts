@@ -1,6 +1,7 @@
 /**
- * The imported messages that must pass the input guardrails. A task's check gets them as further
- * observations. From level 6 on.
+ * A request may import the earlier messages of a chat. Those marked `needsCheck` must pass the
+ * input guardrails like a new message. This appends them to the texts that the guardrails read
+ * (`observations`), and then drops or rewrites them by the verdicts. From level 6 on.
  */
 import type { MessageCheck, StepFinished } from "@triad/protocol";
 import type { InputRecord } from "../records/records.ts";

@@ -1,4 +1,8 @@
-/** The records of requests.ts. They are removed together with their tasks. */
+/**
+ * Maps the digest of a request to the tasks that it has opened. So a client that repeats a request
+ * without an idempotency key can get the same task (requests.ts). Each task also lists its digests,
+ * so that these entries are removed with it.
+ */
 import { limits } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";

@@ -1,6 +1,6 @@
 /**
- * The files that a route's message has only by their addresses. Triad never fetches them: a model
- * that takes addresses gets these. From level 6 on.
+ * Keeps the files that a chat message gives by URL instead of by content. Triad never fetches them.
+ * It passes the URLs to models that accept them. From level 6 on.
  */
 import { type ConversationMessage, fileNameOf, limits } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";

@@ -1,6 +1,7 @@
 /**
- * Notes a conversation's sessions with MCP servers. So its steps return to their worker, and a step
- * elsewhere knows what it lacks.
+ * An MCP server may keep state for a session, such as an open browser page. This records a
+ * conversation's sessions and the worker that holds them. So later steps return to that worker, and
+ * a step on another one knows what it lacks. An empty `id` removes a session.
  */
 import { MCP_SESSIONS_MAX, type McpSession } from "@triad/protocol";
 import type { Application } from "../store/application.ts";

@@ -1,5 +1,7 @@
 /**
- * How a task reads and sets the facts of its user.
+ * User facts are named values that follow a user from one conversation to the next, such as a
+ * preferred language. This is how a task reads and sets them. The task keeps numbered notes of what
+ * it saw and what it replaced, for replays and undos.
  *
  * - U1: They never enter a conversation, which other people may share.
  * - U2: All starts of a step see them as they were at its first start, whatever other conversations

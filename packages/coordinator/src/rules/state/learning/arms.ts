@@ -1,6 +1,7 @@
 /**
- * What each agent knows about its variants: reads and changes its record, and stops and starts
- * variants.
+ * An agent may try variants of its prompt, and learns which scores best. This is a multi-armed
+ * bandit: an arm holds the scores and costs of one variant. This file reads and updates the arms,
+ * and stops and starts variants. draws.ts chooses among them.
  */
 import {
   AS_WRITTEN,

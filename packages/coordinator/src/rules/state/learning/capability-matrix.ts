@@ -1,4 +1,8 @@
-/** Reads an agent's rows of the capability matrix. One that declares no skills has a row too. */
+/**
+ * The capability matrix holds how well each agent does at each skill, and the router chooses by it.
+ * This reads an agent's rows. One that declares no skills can have a single row for all its work,
+ * so that it can be compared too.
+ */
 import { getDefaults, type Requirements, type SkillStatistics } from "@triad/protocol";
 import { createStatistics, toSkillShares } from "../../routing/statistics.ts";
 import type { AgentRecord } from "../records/records.ts";

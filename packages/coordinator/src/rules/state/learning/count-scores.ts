@@ -1,5 +1,7 @@
 /**
- * Counts a task's scores for its version, and for the variants of its agents.
+ * Adds a task's scores and ratings to the statistics of their subjects: the version of the team
+ * that ran it, and the variants that its agents used. Versions and variants are compared by these
+ * statistics.
  *
  * - N1: A conversation counts once, with the mean of its tasks. If that changes, its earlier value
  *   is replaced.

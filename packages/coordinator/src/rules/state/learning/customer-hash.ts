@@ -1,4 +1,7 @@
-/** Tells customers apart, so that what one of them does can't decide for all. */
+/**
+ * The team learns from its customers, but no single one may decide for all. This gives each
+ * customer a short hash, by which their contributions are told apart without storing a name.
+ */
 import { spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import { hashToFraction } from "../store/version-choice.ts";

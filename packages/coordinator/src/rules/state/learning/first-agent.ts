@@ -1,6 +1,7 @@
 /**
- * Who gets a new message without the router. An agent with `handoffs` keeps the conversation.
- * Otherwise the team's `entry` gets it.
+ * Decides whether a new message skips the router. If the agent that answered last declares
+ * `handoffs`, it keeps the conversation. Otherwise the team's `entry` agent gets the message. If
+ * there is neither, the router chooses.
  */
 
 import { keys } from "../records/keys.ts";

@@ -1,3 +1,7 @@
+/**
+ * Record types for the change log of a conversation's facts (its named values). A replay or an undo
+ * reads the log backwards to find earlier values.
+ */
 import type { Fact } from "@triad/protocol";
 
 /** One change of a conversation's facts, with the values that it replaced. From level 3 on. */

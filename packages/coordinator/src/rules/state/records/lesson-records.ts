@@ -1,3 +1,7 @@
+/**
+ * Record types for lessons: what the router has learned about which texts belong to an agent. Only
+ * the vector of a text is kept.
+ */
 import type { TextRating } from "@triad/protocol";
 
 /**

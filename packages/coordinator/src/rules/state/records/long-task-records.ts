@@ -1,6 +1,7 @@
 /**
- * Record types by which a command on a long task reads and writes only a few records. From level 4
- * on.
+ * A task may have thousands of steps, but a command must be short, because everything waits while
+ * it is applied. So removing or undoing such a task is spread over many commands. These record
+ * types hold the progress in between, and indexes that save reading every step. From level 4 on.
  */
 import type { Fact, FactsDelta } from "@triad/protocol";
 

@@ -1,4 +1,7 @@
-/** The record that every command rewrites. */
+/**
+ * The state's global counters, and flags for work that is left over. Every command rewrites this
+ * one record, so it can tell from here whether anything is due, without searching.
+ */
 import type { EndStatus } from "@triad/protocol";
 
 export interface MetaRecord {

@@ -1,3 +1,6 @@
+/**
+ * Identifies a question to a person, so that a late answer is not taken for a newer question.
+ */
 import type { EffectRecord } from "./effect-records.ts";
 
 /**

@@ -1,3 +1,7 @@
+/**
+ * An agent may call a subagent, which runs as a task of its own with the caller as its `parent`.
+ * This follows those links, for rules that concern all callers of a task.
+ */
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 

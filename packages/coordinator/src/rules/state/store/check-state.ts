@@ -1,6 +1,7 @@
 /**
- * Says whether messages are checked, and how far the check of a task has come. message-check.ts has
- * the rules.
+ * In a team with input guardrails, a task begins with an extra step that runs them: its check. The
+ * user's message enters the conversation only after it has passed. These functions tell other rules
+ * and views how far a task has come. message-check.ts applies the verdict.
  */
 import { CHECK_STEP } from "@triad/protocol";
 import type { TaskRecord, WorkerRecord } from "../records/records.ts";

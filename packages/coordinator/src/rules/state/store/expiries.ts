@@ -1,6 +1,7 @@
 /**
- * Records that end at a time of their own: uploads, files that no task has taken, what is
- * remembered of users, stored chats and signals. A `record` is only removed, and its id is its key.
+ * An index of records by the time at which they expire, so that the due ones are found without a
+ * scan. It covers uploads, files that no task has taken, users' memory, stored chats and signals.
+ * The kind `record` is for any other record that only needs removing; its id is its key.
  */
 
 import { keys } from "../records/keys.ts";

@@ -1,7 +1,10 @@
 /**
- * Reads the journal of a step's effects and failed attempts, and removes it together with its task.
- * It is kept after the step has ended, so that people can see what the step did. effects.ts and
- * steps.ts write it.
+ * A step's journal records its effects (calls of tools and models, questions and sleeps) and its
+ * failed attempts. When the step runs again, it gets the recorded results instead of repeating the
+ * calls.
+ *
+ * This file reads the journal, and removes it with its task. Until then, people can see in it what
+ * the step did. effects.ts and steps.ts write it.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * Lists the tasks for which a command would have had to read too many records. The leader proposes
- * one `Tick` after the other while there is one, and each reads a piece (go-on-postponed.ts).
+ * Everything waits while a command is applied, so each has a budget of records. If ending a long
+ * task needs more, the task is listed here. The leader then proposes one `Tick` after the other,
+ * and each does one budget's worth of the work: a piece (go-on-postponed.ts).
  */
 
 import { keys } from "../records/keys.ts";

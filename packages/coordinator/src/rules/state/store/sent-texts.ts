@@ -1,6 +1,7 @@
 /**
- * The instructions and the tools of requests. Each text is stored once, by its digest, and goes
- * with the last effect that refers to it.
+ * Recorded model requests repeat the same instructions and tool definitions in every round. So each
+ * such text is stored once, by its digest, with a reference count. It is removed with the last
+ * recorded call (effect) that refers to it.
  */
 import { type RecordedRequest, SENT_DIGEST_LENGTH, utf8Bytes } from "@triad/protocol";
 import type { EffectRecord, SentTextRecord, SentUsesRecord } from "../records/effect-records.ts";

@@ -1,4 +1,7 @@
-/** Reads the state at one applied index. */
+/**
+ * Typed access to the state, which is a map from keys to records. A subclass supplies the raw
+ * reads, at one applied index. So the same rules run on disk, in a transaction and in tests.
+ */
 
 import { limits, type TranscriptEvent } from "@triad/protocol";
 import type { AccessKeyRecord, SpaceRecord } from "../records/access-records.ts";

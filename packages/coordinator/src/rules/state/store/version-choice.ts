@@ -1,8 +1,10 @@
 /**
- * Decides which version of the team runs a step. While the current version has only a share, a
- * conversation stays with the version on which it began. A new one begins on the current version if
- * a hash of its id is below that share. Called tasks go with their callers. No record is needed for
- * any of this.
+ * During a rollout, workers of two versions of the team run side by side. This decides which
+ * version runs a step, and so which workers may take it.
+ *
+ * For example, a canary has a share of 0.1. A new conversation begins on it if the hash of its id
+ * is below 0.1, and otherwise on the version before. While the versions share the tasks, it stays
+ * where it began. Called tasks go with their callers. No record is needed for any of this.
  */
 
 import { type AgentManifest, getPool, limits, servesPool } from "@triad/protocol";

@@ -1,6 +1,7 @@
 /**
- * Ends the tasks that have waited for the user of a stored chat, or for their page, for the chat's
- * whole retention. The chat goes once they have undone their work. From level 5 on.
+ * A user may leave a stored chat while a task waits for their answer or their browser. That task
+ * would keep the chat for ever. So it is ended once it has waited for the chat's whole retention.
+ * The chat is removed when such tasks have undone their work. From level 5 on.
  */
 import { getDefaults } from "@triad/protocol";
 import { listOtherVersions } from "../conversations/chat-branches.ts";

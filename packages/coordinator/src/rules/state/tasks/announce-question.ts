@@ -1,6 +1,7 @@
 /**
- * Tells those who follow a task that it asks something. They also learn what the agents ask that it
- * called.
+ * Adds a `waiting` event to a task whose step asks something. A client follows only the task that
+ * it has opened, so a subagent's question is also added to each of its callers. A sleep is not
+ * passed up.
  */
 import { limits } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";

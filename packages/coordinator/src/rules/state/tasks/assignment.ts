@@ -1,4 +1,8 @@
-/** Assigns steps to workers, and takes assignments away. Fences are created only here. */
+/**
+ * Assigns steps to workers, and takes assignments away. Each assignment gets a fence (a fencing
+ * token), which the worker sends with its reports. So a worker that has lost its step can no longer
+ * change it. Fences are created only here.
+ */
 
 import { type Assignment, limits, type TaskError } from "@triad/protocol";
 import { waitsForBudget } from "../accounts/spaces.ts";

@@ -1,6 +1,10 @@
 /**
- * The lists by which calls of the same tool with the same input find each other. Each user has
- * their own in a conversation. A called task uses the lists of its outermost caller.
+ * An index of the recent calls of the same tool with the same input. By it, a second `refund({
+ * order: 7 })` finds the first without reading every step. equal-calls.ts decides what follows from
+ * that.
+ *
+ * Each user has their own lists in a conversation. A called task uses those of its outermost
+ * caller, `root`.
  */
 import { toNameKey } from "../accounts/person.ts";
 import type { EffectAddress, EqualCallsRecord } from "../records/effect-records.ts";

@@ -1,5 +1,7 @@
 /**
- * The rules for calls of the same tool with the same input. call-lists.ts finds them.
+ * A model may call the same tool with the same input twice, for example to repeat a payment that
+ * has timed out. These rules keep it from happening twice unnoticed. call-lists.ts finds such equal
+ * calls.
  *
  * - Q1: An approval shows the equal calls that stand, in all branches of its chat. That includes
  *   those that run while it is open.

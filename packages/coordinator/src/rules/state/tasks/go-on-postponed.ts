@@ -1,4 +1,8 @@
-/** Goes on with the first task of postponed.ts. */
+/**
+ * Ending a long task may need more records than one command may read, so the rest is postponed
+ * (postponed.ts). This resumes the first such task. It either continues to prepare the task's undo,
+ * or passes the answer of a completed task to its caller.
+ */
 
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";

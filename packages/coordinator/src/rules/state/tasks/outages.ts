@@ -1,6 +1,7 @@
 /**
- * Lets a step wait for a service that is away. It has no worker meanwhile and keeps its attempt.
- * Its task stays `running`, so the conversation stays busy and the deadline holds.
+ * Lets a step wait for a service that is unavailable, instead of using up its attempts. It has no
+ * worker meanwhile. Its task stays `running`, so the conversation stays busy and the deadline
+ * holds.
  *
  * If the step may not wait, it starts again at once and is told so. Its code then gets the failure.
  */

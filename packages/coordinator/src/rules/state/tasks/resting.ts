@@ -1,6 +1,7 @@
 /**
- * Tasks that only wait for a person, a signal or a time rest. They don't count against the tasks
- * that run, and coordinators keep them on disk.
+ * A task is resting if it only waits for a person, a signal or a time. That may take weeks, and
+ * there may be millions. So resting tasks don't count against the limit of running ones, and
+ * coordinators keep them on disk.
  *
  * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record
  * has `rests`.

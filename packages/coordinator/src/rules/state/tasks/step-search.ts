@@ -1,6 +1,7 @@
 /**
- * Gives a task from before level 4 the records of step-index.ts, and the tasks that it has called
- * too. It reads their steps in pieces.
+ * Builds the step index of a task from before feature level 4, and of the tasks that it has called.
+ * The index says which steps have work to undo and which facts they have set (step-index.ts). A
+ * long task needs several commands for this, so the position is stored when the budget runs out.
  */
 import { CHECK_STEP } from "@triad/protocol";
 import { keys } from "../records/keys.ts";

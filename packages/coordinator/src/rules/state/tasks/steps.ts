@@ -1,6 +1,7 @@
 /**
- * Handles reports on steps: finished, failed, lost, assigned. The fence decides whether the
- * reporting worker still owns the step.
+ * Applies the commands that assign a step, or report it as finished, failed or lost. A report may
+ * come from a worker that was replaced meanwhile. So it counts only if it has the fence (fencing
+ * token) of the step's current assignment.
  */
 
 import {

@@ -1,6 +1,8 @@
 /**
- * Records how a tool's call has ended, if no effect says it: the tool has `effect: false`, or `once`
- * has given it an earlier result after its approval. No replay reads this.
+ * Records the result of a tool call that has no journal record (effect) for it, so that views and
+ * later approvals know how the call has ended. That happens if the tool has `effect: false`, or if
+ * `once` has given it an earlier result after its approval. The result is added to the call's last
+ * record. No replay reads it.
  */
 import type { CommandResult } from "@triad/protocol";
 import type { ToolEnded } from "@triad/protocol/internal";

@@ -1,4 +1,8 @@
-/** Finds the work of a task that can be undone. */
+/**
+ * A task that fails or is cancelled undoes its calls in reverse order, as a saga does. This
+ * searches its recorded calls (effects) for the next step with something to undo, also inside the
+ * tasks that it has called. undo.ts runs that step.
+ */
 import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";

@@ -1,6 +1,9 @@
 /**
- * Gives the facts of undone steps their earlier values back. That happens when the undo begins: it
- * may wait for a person, and the conversation goes on meanwhile. told-calls.ts tells of the calls.
+ * Gives the facts of undone steps their earlier values back. If a step has booked a room and set
+ * the fact `room`, that fact must go with the booking.
+ *
+ * This happens when the undo begins, because the undo may wait for a person while the conversation
+ * goes on. told-calls.ts tells the model about the calls themselves.
  */
 import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
 import { readFactChange, readFacts, mergeFacts } from "../conversations/facts.ts";

@@ -1,6 +1,7 @@
 /**
- * Fails the tasks that a changed team can't serve. There may be millions, so they are read in
- * pieces.
+ * A deployment may remove an agent or a skill that open tasks need. This fails those tasks, which
+ * would otherwise wait for ever. There may be millions to check, so each command reads only a piece
+ * of them.
  *
  * - G1: The command that changes the team reads the first piece, and each tick the next. The tasks
  *   that rest come last.
