@@ -87,7 +87,7 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
     isPeer: (id) => parts.directory.isPeer(id),
     bus: natsSnapshotBus({
       ...parts,
-      nameOf: (id) => parts.directory.nameOf(id),
+      nameOf: (id) => parts.directory.getName(id),
       self: options.id,
       onError: (error) => log.warn({ error: error.message }, "snapshot connection failed"),
     }),
@@ -155,7 +155,7 @@ function copyFailed(
   const peers = driver.peers();
   const waiting = peers
     .filter(({ match }) => match < wal.firstIndex() - 1)
-    .map(({ id }) => directory.nameOf(id));
+    .map(({ id }) => directory.getName(id));
   log.warn(
     { error: error.message, waiting },
     "the state could not be copied for another coordinator",

@@ -233,7 +233,7 @@ describe("a burst of calls", () => {
     const burst = { ...request, limits, estimates: waiting.map(() => 3_000) };
     places.hear(burst, 0);
     const calls = places.begin("w1", 0);
-    expect([calls.length, places.nextMs(0)]).toEqual([10, 6_000]);
+    expect([calls.length, places.computeWaitMs(0)]).toEqual([10, 6_000]);
     const rest = { ...burst, waiting: waiting.slice(10) };
     places.hear({ ...rest, calls, runningTokens: 30_000 }, 0);
     expect([places.begin("w1", 0), places.begin("w1", 6_000)]).toEqual([[], [11]]);

@@ -738,12 +738,12 @@ it("a worker that is more than one release older loses its steps and can't regis
   one.replica.heartbeat(heartbeat(one, "w1", { level: 1 }));
   one.release();
   expect(one.state.worker("w1")?.state).toBe("down");
-  expect(one.replica.outdated.refusal("w1", again)).toMatchObject({
+  expect(one.replica.outdated.checkCommand("w1", again)).toMatchObject({
     outcome: "refused",
     code: "TRIAD_LEVEL_TOO_LOW",
   });
   one.replica.heartbeat(heartbeat(one, "w1", { level: FEATURE_LEVEL - 1, token: 0 }));
-  expect(one.replica.outdated.refusal("w1", again)).toBeUndefined();
+  expect(one.replica.outdated.checkCommand("w1", again)).toBeUndefined();
 });
 
 it("a burst of commands is planned in parts, and all are answered in their order", async () => {

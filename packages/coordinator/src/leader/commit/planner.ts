@@ -230,7 +230,7 @@ export class Planner {
   ): CommandResult | undefined {
     const task = result.task === command.task ? tx.task(command.task) : undefined;
     if (task === undefined) return undefined;
-    return this.router.newTasks?.refusal(command, nowMs, () => {
+    return this.router.newTasks?.checkWaitLimit(command, nowMs, () => {
       const { picks, full = picks[0]?.agent ?? task.to } = this.router.placementOf(
         tx,
         task,

@@ -255,7 +255,12 @@ export class Dispatcher {
     const since =
       isApart || view.isMixed || this.sent.has(fence)
         ? 0
-        : this.transcripts.since(worker, held.token, actor, isInRounds && member.start === 1);
+        : this.transcripts.getLastSentEvent(
+            worker,
+            held.token,
+            actor,
+            isInRounds && member.start === 1,
+          );
     const news = since > 0 && since <= total ? readEventsSince(tx, id, since, total) : undefined;
     const sent =
       news === undefined ? readWholeTranscript(tx, view) : { since, facts: {}, events: news };

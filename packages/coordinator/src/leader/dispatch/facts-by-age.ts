@@ -16,7 +16,7 @@ export function sortFactsByAge(tx: StateReader, all: Facts): FactsDelta {
     // A task that has been deleted is older than all others.
     if (!places.has(task)) places.set(task, tx.task(task)?.place ?? 0);
   }
-  const placeOf = ({ task }: Fact): number => places.get(task) ?? 0;
-  facts.sort(([, a], [, b]) => placeOf(a) - placeOf(b) || a.step - b.step);
+  const getTaskPosition = ({ task }: Fact): number => places.get(task) ?? 0;
+  facts.sort(([, a], [, b]) => getTaskPosition(a) - getTaskPosition(b) || a.step - b.step);
   return Object.fromEntries(facts.map(([name, { value }]) => [name, value]));
 }

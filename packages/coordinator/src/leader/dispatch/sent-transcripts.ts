@@ -29,7 +29,7 @@ export class SentTranscripts {
   }
 
   /** The last event that the actor was sent, or 0 if it needs everything. */
-  since(worker: string, token: number, actor: string, isInRounds = false): number {
+  getLastSentEvent(worker: string, token: number, actor: string, isInRounds = false): number {
     const known = this.workers.get(worker);
     if (known?.token !== token) return 0;
     return known.actors.get(actor) ?? (isInRounds ? known.inRounds.get(actor) : undefined) ?? 0;

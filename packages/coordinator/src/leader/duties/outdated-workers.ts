@@ -42,7 +42,7 @@ export class OutdatedWorkers {
   }
 
   /** The answer to a command that this worker must not give. The worker logs the message. */
-  refusal(worker: string, { type }: Command): CommandResult | undefined {
+  checkCommand(worker: string, { type }: Command): CommandResult | undefined {
     if (!REGISTRATIONS.has(type) || !this.has(worker)) return undefined;
     return {
       outcome: "refused",

@@ -101,7 +101,7 @@ export class NewTasks {
    * Follows N2. A task for a later time does not wait now.
    * @param findPool the pool that would get the new task
    */
-  refusal(
+  checkWaitLimit(
     { task, startAt = 0 }: OpenTask,
     nowMs: number,
     findPool: () => string,

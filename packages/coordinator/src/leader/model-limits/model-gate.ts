@@ -109,7 +109,7 @@ export class ModelGate {
       if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
     gate.wake?.();
     gate.wake = undefined;
-    const nextMs = gate.places.nextMs(nowMs);
+    const nextMs = gate.places.computeWaitMs(nowMs);
     if (gate.held.size > 0 && nextMs <= HOLD_MS)
       gate.wake = this.clock.schedule(nextMs, () => this.admitWaitingCalls(gate));
   }

@@ -176,7 +176,7 @@ export class ModelPlaces {
   }
 
   /** Milliseconds until the next call may begin, or Infinity if another one must end first. */
-  nextMs(nowMs: number): number {
+  computeWaitMs(nowMs: number): number {
     if (nowMs < this.pausedUntilMs) return this.pausedUntilMs - nowMs;
     const { perMinute, tokensPerMinute } = this.limits;
     const next = this.order.next();

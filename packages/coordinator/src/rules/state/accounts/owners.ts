@@ -9,7 +9,7 @@ import type { StoredRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
 import type { CountedFileRecord, ListingRecord, OwnedRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
-import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { toNameKey, toPersonKey } from "./person.ts";
@@ -58,7 +58,7 @@ export function noteUploader(app: Application, user: string, file: FileView, unt
   const key = getFileListKey(user, file.id) + UPLOAD;
   removeUpload(app, user, file.id);
   app.tx.put(key, { until, name: file.name });
-  listExpiry(app, "record", key, until);
+  scheduleExpiry(app, "record", key, until);
   countFile(app.tx, user, file);
 }
 
@@ -69,7 +69,7 @@ export function removeUpload(app: Application, user: string, file: string): void
   const key = getFileListKey(user, file) + UPLOAD;
   const upload = app.tx.get(key) as OwnedRecord | undefined;
   if (upload === undefined) return;
-  unlistExpiry(app, "record", key, upload.until ?? undefined);
+  cancelExpiry(app, "record", key, upload.until ?? undefined);
   expireRecord(app, key);
 }
 

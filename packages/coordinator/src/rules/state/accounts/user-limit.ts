@@ -6,7 +6,7 @@ import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MinuteRecord } from "../records/user-records.ts";
 import { type Application, refuseCommand } from "../store/application.ts";
-import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
 import { toPersonKey } from "./person.ts";
 
 const MINUTE_MS = 60_000;
@@ -38,8 +38,8 @@ export function countForUser(
     );
   app.tx.put(key, { until, tasks: tasks + 1 });
   if (tasks === 0) {
-    unlistExpiry(app, "record", key, before?.until);
-    listExpiry(app, "record", key, until);
+    cancelExpiry(app, "record", key, before?.until);
+    scheduleExpiry(app, "record", key, until);
   }
   return undefined;
 }

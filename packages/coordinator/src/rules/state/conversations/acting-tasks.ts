@@ -16,7 +16,7 @@ import { listBranches } from "./chat-store.ts";
 
 const TASKS_KEPT = 32;
 
-const getList = ({ user = "", to = "" }: TaskRecord): string =>
+const getListKey = ({ user = "", to = "" }: TaskRecord): string =>
   keys.actingTasks(toNameKey(user), to);
 
 const readList = (tx: StateReader, key: string): readonly string[] =>
@@ -31,7 +31,7 @@ const isUnfinished = (task: TaskRecord | undefined): task is TaskRecord =>
 export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord): void {
   if (rehearsal || task.parent === undefined) return;
   const { conversation } = findRootTask(tx, task);
-  const list = getList(task);
+  const list = getListKey(task);
   const listed = readList(tx, list + conversation);
   if (listed.includes(task.id)) return;
   const acting = [...listed.filter((id) => isUnfinished(tx.task(id))), task.id].slice(-TASKS_KEPT);
@@ -43,7 +43,7 @@ export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord)
 export function listEarlierTasks(tx: StateReader, task: TaskRecord): readonly string[] {
   const root = findRootTask(tx, task);
   const listed = listBranches(tx, root.conversation).flatMap((branch) =>
-    readList(tx, getList(task) + branch),
+    readList(tx, getListKey(task) + branch),
   );
   return listed.toReversed().filter((id) => {
     const earlier = tx.task(id);

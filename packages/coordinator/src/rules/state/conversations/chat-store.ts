@@ -7,7 +7,7 @@ import type { ChatMessageRecord, ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 export const readChat = (tx: StateReader, key: string): ChatRecord | undefined =>
@@ -57,12 +57,12 @@ export function putChat(app: Application, chat: ChatRecord): void {
   if (before !== undefined) unlistChat(app, before);
   app.tx.put(keys.chat(chat.key), { ...chat, version: app.seq });
   app.tx.put(keys.listedChat(chat), { key: chat.key });
-  listExpiry(app, "chat", chat.key, chat.dueAt);
+  scheduleExpiry(app, "chat", chat.key, chat.dueAt);
 }
 
 function unlistChat(app: Application, chat: ChatRecord): void {
   app.tx.remove(keys.listedChat(chat));
-  unlistExpiry(app, "chat", chat.key, chat.dueAt);
+  cancelExpiry(app, "chat", chat.key, chat.dueAt);
 }
 
 /** The caller sees to it that its conversations go. */

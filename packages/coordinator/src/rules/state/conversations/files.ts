@@ -29,7 +29,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { listCallChain } from "../store/callers.ts";
-import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { TOO_MANY_FILES } from "./answer-files.ts";
 
@@ -114,7 +114,7 @@ export function beginUpload(app: Application, { object, by, space }: BeginUpload
   // The writer gives up after half of this time.
   const until = app.at + 2 * limits.UPLOAD_MS;
   app.tx.put(keys.upload(object), { by, until });
-  listExpiry(app, "upload", object, until);
+  scheduleExpiry(app, "upload", object, until);
   return ok;
 }
 
@@ -123,7 +123,7 @@ function endUpload(app: Application, object: string): boolean {
   const upload = app.tx.get(keys.upload(object)) as UploadRecord | undefined;
   if (upload === undefined) return false;
   app.tx.remove(keys.upload(object));
-  unlistExpiry(app, "upload", object, upload.until);
+  cancelExpiry(app, "upload", object, upload.until);
   return true;
 }
 
@@ -155,8 +155,8 @@ export function addFile(
     ? known
     : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
-  unlistExpiry(app, "file", file.id, record.until);
-  listExpiry(app, "file", file.id, until);
+  cancelExpiry(app, "file", file.id, record.until);
+  scheduleExpiry(app, "file", file.id, until);
   const isOwnAgain = wasShared !== true && user !== undefined && hasUploaded(tx, user, file.id);
   const isShared = record.until !== undefined && !isOwnAgain;
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
@@ -242,7 +242,7 @@ export function holdFiles(
     const { id, name } = view;
     const { until, ...file } = readFileRecord(tx, id) as FileRecord;
     const isNew = tx.get(keys.heldFile(conversation, id)) === undefined;
-    unlistExpiry(app, "file", id, until);
+    cancelExpiry(app, "file", id, until);
     if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at, name });
     tx.put(keys.file(id), { ...file, uses: file.uses + Number(isNew) });
     noteFileOwner(app, conversation, user, view);
@@ -268,7 +268,7 @@ export function releaseFiles(
     if (file === undefined) continue;
     const { until, ...rest } = file;
     const goesNow = isForgotten && file.uses === 1;
-    if (goesNow) unlistExpiry(app, "file", id, until);
+    if (goesNow) cancelExpiry(app, "file", id, until);
     keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
   }
   return held.length;
@@ -281,7 +281,7 @@ export function forgetUploads(app: Application, { user, files }: ForgetUploads):
     removeUpload(app, user, id);
     const file = readFileRecord(app.tx, id);
     if (file === undefined || file.isShared === true) continue;
-    unlistExpiry(app, "file", id, file.until);
+    cancelExpiry(app, "file", id, file.until);
     expireFile(app, id);
   }
   return ok;

@@ -17,7 +17,7 @@ const toSourceKey = (source: FactSource): string =>
   "person" in source ? `user/${source.person}` : `conversation/${source.conversation}`;
 
 /** Lists the task as a holder of what this note has, or ends that. */
-export function listHolder(
+export function setHolder(
   { tx }: Application,
   task: string,
   person: string,
@@ -39,7 +39,7 @@ export const hasHolders = (tx: StateReader, source: FactSource): boolean =>
   tx.first(keys.holders(toSourceKey(source)), 1).size > 0;
 
 /** The task is removed. */
-export function unlistHolder({ tx }: Application, task: string, person: string): void {
+export function removeHolder({ tx }: Application, task: string, person: string): void {
   tx.remove(keys.holder(toSourceKey({ person }), task));
 }
 

@@ -31,7 +31,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, findVersionByWorkerId } from "../store/version-choice.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { readProvenRetention } from "./memory-retention.ts";
-import { listHolder } from "./replaced-facts.ts";
+import { setHolder } from "./replaced-facts.ts";
 import {
   changeUserFacts,
   type FactChanges,
@@ -60,7 +60,7 @@ function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<Known
 
 /** Removes the k-th note of a task that is gone. */
 export function removeNote(app: Application, task: string, person: string, k: number): void {
-  listHolder(app, task, person, app.tx.get(keys.known(task, k)) as KnownRecord, false);
+  setHolder(app, task, person, app.tx.get(keys.known(task, k)) as KnownRecord, false);
   app.tx.remove(keys.known(task, k));
 }
 
@@ -203,7 +203,7 @@ export function setFacts(
     step: origin.step,
     before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
   };
-  listHolder(app, task.id, person, replaced, true);
+  setHolder(app, task.id, person, replaced, true);
   return { task: addNote(app, task, replaced), conversation, facts };
 }
 

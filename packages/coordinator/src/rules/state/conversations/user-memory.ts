@@ -17,7 +17,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { TraceRecord, UserFact, UserRecord } from "../records/user-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import { listExpiry, unlistExpiry } from "../store/expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
 import { countFactBytes } from "./facts.ts";
@@ -136,13 +136,13 @@ function putUser(app: Application, person: string, given: UserRecord): void {
     if (oldest !== undefined) user = removeExchange(app, person, user, user.first);
     oldest = undefined;
   }
-  unlistExpiry(app, "user", person, dueAt);
+  cancelExpiry(app, "user", person, dueAt);
   if (oldest === undefined && Object.keys(user.facts).length === 0) {
     app.tx.remove(keys.user(person));
     return;
   }
   dueAt = (oldest?.at ?? user.lastAt) + user.keepMs;
-  listExpiry(app, "user", person, dueAt);
+  scheduleExpiry(app, "user", person, dueAt);
   app.tx.put(keys.user(person), { ...user, dueAt });
 }
 

@@ -152,13 +152,14 @@ function isMembersRecord(value: unknown): value is MembersRecord {
   const { change, nextRaftId, members } = value as Partial<Record<keyof MembersRecord, unknown>>;
   if (!isNumber(change, 1) || !isNumber(nextRaftId, 2) || !Array.isArray(members)) return false;
   if (!members.every(isMember)) return false;
-  const distinct = (values: readonly unknown[]): boolean => new Set(values).size === values.length;
+  const areDistinct = (values: readonly unknown[]): boolean =>
+    new Set(values).size === values.length;
   return (
     members.some(({ role }) => role === "voter") &&
     members.every(({ raftId }) => raftId < nextRaftId) &&
-    distinct(members.map(({ raftId }) => raftId)) &&
-    distinct(members.map(({ id }) => id)) &&
-    distinct(members.map(({ node }) => node))
+    areDistinct(members.map(({ raftId }) => raftId)) &&
+    areDistinct(members.map(({ id }) => id)) &&
+    areDistinct(members.map(({ node }) => node))
   );
 }
 
@@ -181,14 +182,14 @@ function isMember(value: unknown): value is ClusterMember {
 
 /** Raft's configuration according to this record. */
 export function toConfState({ members }: MembersRecord): ConfState {
-  const ids = (role: ClusterMember["role"]): number[] =>
+  const listIds = (role: ClusterMember["role"]): number[] =>
     members
       .filter((member) => member.role === role)
       .map(({ raftId }) => raftId)
       .sort((a, b) => a - b);
   return {
-    voters: ids("voter"),
-    learners: ids("learner"),
+    voters: listIds("voter"),
+    learners: listIds("learner"),
     votersOutgoing: [],
     learnersNext: [],
     autoLeave: false,

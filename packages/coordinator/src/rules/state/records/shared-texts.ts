@@ -85,7 +85,7 @@ export function restoreEffectTexts(
   // A transcript outlives its tasks. Only their removal may find it gone, and that reads no text.
   const event = state.get(keys.event(conversation, seq)) as TranscriptEvent | undefined;
   const text = event === undefined ? "" : toEventJson(event);
-  const joined = (pieces: TextPieces): string =>
+  const joinPieces = (pieces: TextPieces): string =>
     pieces
       .map((piece) =>
         typeof piece === "string" ? piece : text.slice(piece[0], piece[0] + piece[1]),
@@ -93,9 +93,9 @@ export function restoreEffectTexts(
       .join("");
   return {
     ...effect,
-    ...(input === null ? {} : { input: joined(input) }),
+    ...(input === null ? {} : { input: joinPieces(input) }),
     ...(value === null || effect.outcome?.kind !== "returned"
       ? {}
-      : { outcome: { ...effect.outcome, value: joined(value) } }),
+      : { outcome: { ...effect.outcome, value: joinPieces(value) } }),
   };
 }

@@ -34,7 +34,7 @@ import type {
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
-import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
+import { addEndedTask, removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { countMembers } from "../tasks/members.ts";
 
@@ -158,8 +158,8 @@ function forgetIn(
     tasks--;
     // It was retried since the request.
     if (task.phase !== "ended") continue;
-    unlistEnd(app, task.id, task.endedAt ?? 0);
-    listEnd(app, task.id, 0);
+    removeEndedTask(app, task.id, task.endedAt ?? 0);
+    addEndedTask(app, task.id, 0);
     app.putTask({ ...task, ...scope, endedAt: 0 });
     budget.records -= 3;
   }

@@ -16,7 +16,7 @@ import { EXPIRED, expireFirst, expireTask } from "../conversations/chat-retentio
 import { readChatMessage } from "../conversations/chat-store.ts";
 import { releaseFiles } from "../conversations/files.ts";
 import { forgetRequests } from "../conversations/known-requests.ts";
-import { unlistHolder } from "../conversations/replaced-facts.ts";
+import { removeHolder } from "../conversations/replaced-facts.ts";
 import { removeNote } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
 import type {
@@ -29,7 +29,7 @@ import type { PartialRecord, StepRecord, TaskRecord } from "../records/records.t
 import { removeSteps, countStepsBeforePage } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
-import { unlistEnd } from "../store/ended-tasks.ts";
+import { removeEndedTask } from "../store/ended-tasks.ts";
 import { removeJournal } from "../store/journal.ts";
 import { forgetTold } from "../store/outbox.ts";
 import { removeSignals } from "../store/signal-store.ts";
@@ -102,7 +102,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
     tx.remove(keys.outcome(id));
   }
   tx.remove(keys.task(id));
-  unlistEnd(app, id, task.endedAt ?? 0);
+  removeEndedTask(app, id, task.endedAt ?? 0);
   tx.remove(keys.input(id));
   if (task.budget !== undefined) tx.remove(keys.spent(id));
   forgetRequests(app, task);
@@ -118,7 +118,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
     person: toPersonKey(spaceOf(id), task.user ?? ""),
     notes: task.known?.count ?? 0,
   };
-  if (notes.notes > 0) unlistHolder(app, id, notes.person);
+  if (notes.notes > 0) removeHolder(app, id, notes.person);
   const isInChat = tx.conversation(task.conversation)?.chat !== undefined;
   const conversation = leaveConversation(app, task);
   if (isInChat) {

@@ -14,7 +14,7 @@ import { keys } from "../records/keys.ts";
 import type { WorkBudget } from "../records/long-task-records.ts";
 import type { DueRecord, MetaRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
+import { addEndedTask, removeEndedTask } from "../store/ended-tasks.ts";
 import { sweepExpiries } from "../store/expiries.ts";
 import { expireSignal } from "../store/signal-store.ts";
 import { dropStaged, isStagedDue } from "../store/staging.ts";
@@ -35,7 +35,7 @@ const SMALLER_WHILE_REMOVING = 6;
 /** Schedules an ended task for removal, and its key for when that is old enough as well. */
 export function scheduleRemoval(app: Application, task: TaskRecord): void {
   const { tx } = app;
-  listEnd(app, task.id, app.at);
+  addEndedTask(app, task.id, app.at);
   const meta = tx.meta();
   tx.put(keys.meta, { ...meta, oldestTask: meta.oldestTask ?? app.at });
   if (task.key !== null) scheduleKeyRemoval(app, task.key, task.openedAt);
@@ -148,7 +148,7 @@ function removeTasks(app: Application, most: number, budget: WorkBudget): void {
     tx.remove(keys.due("task", due.at, due.id));
     budget.records -= TASK_RECORDS;
     const task = tx.task(due.id);
-    if (task !== undefined && isKeptByChat(tx, task)) unlistEnd(app, task.id, due.at);
+    if (task !== undefined && isKeptByChat(tx, task)) removeEndedTask(app, task.id, due.at);
     else left = task && removeSome(app, beginRemoval(app, task), budget);
     if (left !== undefined || budget.records <= 0) break;
   }

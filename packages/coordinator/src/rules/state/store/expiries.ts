@@ -10,14 +10,19 @@ import type { Application } from "./application.ts";
 
 export type ExpiryKind = "upload" | "file" | "user" | "chat" | "signal" | "record";
 
-export function listExpiry({ tx }: Application, kind: ExpiryKind, id: string, at: number): void {
+export function scheduleExpiry(
+  { tx }: Application,
+  kind: ExpiryKind,
+  id: string,
+  at: number,
+): void {
   tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });
   const meta = tx.meta();
   if (meta.nextExpiry === undefined || at < meta.nextExpiry)
     tx.put(keys.meta, { ...meta, nextExpiry: at });
 }
 
-export function unlistExpiry(
+export function cancelExpiry(
   { tx }: Application,
   kind: ExpiryKind,
   id: string,

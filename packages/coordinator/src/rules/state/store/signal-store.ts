@@ -21,7 +21,7 @@ import type {
   SignalWaiterRecord,
 } from "../records/signal-records.ts";
 import { type Application, refuseCommand, type Sha256 } from "./application.ts";
-import { listExpiry, unlistExpiry } from "./expiries.ts";
+import { scheduleExpiry, cancelExpiry } from "./expiries.ts";
 import type { StateReader } from "./state-reader.ts";
 
 type WaiterAddress = Pick<SignalWaiterRecord, "task" | "step" | "member">;
@@ -83,7 +83,7 @@ export function keepSignal(
   const kept: KeptSignal = { seq, digest, bytes: utf8Length(data), at, until };
   tx.put(keys.signal(seq), signal);
   putKeptSignals(app, id, [...listKeptSignals(tx, id), kept]);
-  listExpiry(app, "signal", keys.signal(seq), until);
+  scheduleExpiry(app, "signal", keys.signal(seq), until);
   return signal;
 }
 
@@ -100,7 +100,7 @@ export function removeSignals(app: Application, space: string, name: string): nu
   const kept = listKeptSignals(app.tx, id);
   for (const { seq, until } of kept) {
     app.tx.remove(keys.signal(seq));
-    unlistExpiry(app, "signal", keys.signal(seq), until);
+    cancelExpiry(app, "signal", keys.signal(seq), until);
   }
   if (kept.length > 0) putKeptSignals(app, id, []);
   return kept.length;

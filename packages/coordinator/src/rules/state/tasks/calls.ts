@@ -58,7 +58,7 @@ import { waitForService } from "./outages.ts";
 import { type EffectResult, writeResult } from "./results.ts";
 import { reopenTask, markTaskOpen } from "./retry.ts";
 import { awaitSignal } from "./signal-waits.ts";
-import { searchSteps } from "./step-search.ts";
+import { indexSteps } from "./step-search.ts";
 import { findOwnedStep, isOwned, type OwnedStep } from "./steps.ts";
 import { clearDeaths } from "./suspects.ts";
 import { freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
@@ -468,7 +468,7 @@ function isReadable(app: Application, called: TaskRecord): boolean {
   if (
     called.status !== "completed" ||
     called.steps < PAGE_STEPS ||
-    searchSteps(app.tx, called, createWorkBudget())
+    indexSteps(app.tx, called, createWorkBudget())
   )
     return true;
   postponeEnd(app, called.id, {});

@@ -222,8 +222,8 @@ function createNoMajorityError(
   { vote: { votes, share } }: VoteResult,
 ): TaskError {
   const moreThan = strategy.kind === "ensemble" ? (strategy.moreThan ?? 0) : 0;
-  const percent = (part: number): string => `${Math.round(1000 * part) / 10} %`;
-  const message = `the answer with the most votes has ${percent(share)} of them, and more than ${percent(moreThan)} are demanded`;
+  const formatPercent = (part: number): string => `${Math.round(1000 * part) / 10} %`;
+  const message = `the answer with the most votes has ${formatPercent(share)} of them, and more than ${formatPercent(moreThan)} are demanded`;
   return {
     code: "TRIAD_NO_MAJORITY",
     message,

@@ -123,20 +123,20 @@ export function compareWithEqualCalls(
 ): EffectRecord {
   const { equality, inTool } = effect;
   const begun = { task, place, effect };
-  if (inTool?.digest !== undefined && isAgentsDeed(effect)) listCall(app, begun, inTool.digest);
+  if (inTool?.digest !== undefined && isAgentsDeed(effect)) indexCall(app, begun, inTool.digest);
   if (equality === undefined) return effect;
-  if (kindOf(effect) === "approval") return listApproval(app, begun, equality.digest);
+  if (kindOf(effect) === "approval") return indexApproval(app, begun, equality.digest);
   if (isLookup(effect)) noteLookup(app, begun, equality.digest);
   if (!isAgentsDeed(effect)) return effect;
   const root = findRootTask(app.tx, task);
-  const others = listCall(app, begun, equality.digest).filter(
+  const others = indexCall(app, begun, equality.digest).filter(
     (call) => findRootTask(app.tx, call.task).id === root.id,
   );
   return equality.rule === undefined ? effect : chooseKey(app, begun, others);
 }
 
 /** Returns the other calls of the list. */
-function listCall(app: Application, begun: PlacedEffect, digest: string): readonly EqualCall[] {
+function indexCall(app: Application, begun: PlacedEffect, digest: string): readonly EqualCall[] {
   const root = findRootTask(app.tx, begun.task);
   const { inTool } = begun.effect;
   const isSameTool = ({ place, effect }: EqualCall): boolean =>
@@ -216,7 +216,7 @@ export function checkEqualCalls(
 }
 
 /** Follows Q1. */
-function listApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
+function indexApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
   const root = findRootTask(app.tx, asked.task);
   const open = readOpenApprovals(app.tx, root, digest).filter((one) => !isSameEffect(one, asked));
   writeList(app, root, getApprovalList(digest), [...open, asked]);

@@ -198,13 +198,13 @@ function findMostSimilarAgent(
   tried: readonly string[],
 ): string | undefined {
   const skills = listRequiredSkills(step.requires ?? {});
-  const manifestsOf = (names: readonly string[]): readonly AgentManifest[] =>
+  const readManifests = (names: readonly string[]): readonly AgentManifest[] =>
     names.flatMap((name) => tx.agent(name)?.manifest ?? []);
   // R3
   const noTexts = new Set(
     skills.length > 0
       ? []
-      : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name),
+      : withoutTexts(readManifests(tx.team()?.agents ?? [])).map(({ name }) => name),
   );
   const able = listCapableAgents(tx, skills, "user").filter(
     (name) => !tried.includes(name) && !noTexts.has(name),
@@ -212,7 +212,7 @@ function findMostSimilarAgent(
   if (Object.keys(failed.capabilities).length === 0)
     return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
   let best: { readonly name: string; readonly likeness: number } | undefined;
-  for (const { name, capabilities } of manifestsOf(able)) {
+  for (const { name, capabilities } of readManifests(able)) {
     const likeness = computeSimilarity(failed.capabilities, capabilities);
     // Of equal ones, the first is the best at the required skills.
     if (likeness > (best?.likeness ?? 0) * (1 + 1e-9)) best = { name, likeness };

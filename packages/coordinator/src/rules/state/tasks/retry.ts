@@ -16,7 +16,7 @@ import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { removeCancelMark } from "../store/cancel-marks.ts";
-import { unlistEnd } from "../store/ended-tasks.ts";
+import { removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { NO_USAGE, sumStepUsage, refundTask } from "../store/usage.ts";
 import { clearWaits } from "./assignment.ts";
@@ -100,7 +100,7 @@ export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });
-  unlistEnd(app, task.id, endedAt);
+  removeEndedTask(app, task.id, endedAt);
   if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
   const open: TaskRecord = {
     ...rest,

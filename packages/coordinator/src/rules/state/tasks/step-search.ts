@@ -19,23 +19,23 @@ import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 
 /** Returns whether the task has all its records now. */
-export function searchSteps(tx: Transaction, task: TaskRecord, budget: WorkBudget): boolean {
+export function indexSteps(tx: Transaction, task: TaskRecord, budget: WorkBudget): boolean {
   if (isIndexed(tx, task)) return true;
   let next = readSearch(tx, task.id)?.next ?? CHECK_STEP;
-  while (next <= task.steps + 1 && budget.records > 0 && searchStep(tx, task, next, budget)) next++;
+  while (next <= task.steps + 1 && budget.records > 0 && indexStep(tx, task, next, budget)) next++;
   const isDone = next > task.steps + 1;
   tx.put(keys.search(task.id), { next, isDone });
   return isDone;
 }
 
 /** Returns false if the budget has ended in a called task. */
-function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBudget): boolean {
+function indexStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBudget): boolean {
   const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),
   ).flat();
   for (const { call } of effects) {
     const called = call === undefined ? undefined : tx.task(call);
-    if (called !== undefined && !searchSteps(tx, called, budget)) return false;
+    if (called !== undefined && !indexSteps(tx, called, budget)) return false;
   }
   budget.records -= countMembers(task) + effects.length;
   if (effects.some(({ undone }) => undone === true)) noteSettled(tx, task.id, n, true);

@@ -24,7 +24,7 @@ import { voidOthers } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
 import { countMembers, createMember } from "./members.ts";
 import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
-import { searchSteps } from "./step-search.ts";
+import { indexSteps } from "./step-search.ts";
 import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable.ts";
 import { revertUndoneWork } from "./undone-work.ts";
 
@@ -58,7 +58,7 @@ export function beginUndo(
     });
     return true;
   };
-  if (!searchSteps(app.tx, before, createWorkBudget())) return stop();
+  if (!indexSteps(app.tx, before, createWorkBudget())) return stop();
   const step = findStepToUndo(app.tx, before);
   if (step === undefined) return false;
   const without = revertUndoneWork(app, before, conversation, sofar?.walks);

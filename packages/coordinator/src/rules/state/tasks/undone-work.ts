@@ -44,13 +44,13 @@ export function revertUndoneWork(
   const first = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
   if (first === undefined) return conversation;
   const known = new Map<number, UndoneStep | undefined>();
-  const stepAt = (n: number): UndoneStep | undefined => {
+  const getUndoneStep = (n: number): UndoneStep | undefined => {
     if (!known.has(n))
       known.set(n, n < first.n || n > task.steps + 1 ? undefined : readUndoneStep(app.tx, task, n));
     return known.get(n);
   };
   const isUndone = (step: number, name: string): boolean =>
-    stepAt(step)?.lasting.includes(name) === false;
+    getUndoneStep(step)?.lasting.includes(name) === false;
   const budget = createWorkBudget();
   const walks = {
     notes: walkNotes(app.tx, task, isUndone, budget, sofar?.notes),
