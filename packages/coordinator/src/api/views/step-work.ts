@@ -19,7 +19,7 @@ import {
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
-import { listJournalSteps } from "../../rules/state/store/check-state.ts";
+import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
 import { readCalls } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";

@@ -25,11 +25,11 @@ import { Transaction } from "../../rules/state/store/transaction.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import { findNextSlot, findCronProblem } from "../duties/slots.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
-import { getParty } from "../live/turns.ts";
+import { getParty } from "../live/fair-queue.ts";
 import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
 import { toChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
-import { readRetryAfterMs } from "./asked-pause.ts";
+import { readRetryAfterMs } from "./retry-after.ts";
 
 export type Plan =
   /** Answered from the applied state, because the command would change nothing. */

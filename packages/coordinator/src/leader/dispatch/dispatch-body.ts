@@ -23,7 +23,7 @@ import type {
   OpenStep,
   TaskRecord,
 } from "../../rules/state/records/records.ts";
-import { isInGuardrailStep } from "../../rules/state/store/check-state.ts";
+import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readKnownEffects, readJournalChanges } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";

@@ -14,7 +14,7 @@ import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
 import type { ConfigRecord, TaskRecord, WorkerRecord } from "../../rules/state/records/records.ts";
 import { isAnythingDue } from "../../rules/state/retention/retention.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
-import { canRunGuardrails } from "../../rules/state/store/check-state.ts";
+import { canRunGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Writes } from "../../rules/state/store/transaction.ts";
 import { getWorkerVersion } from "../../rules/state/store/version-choice.ts";

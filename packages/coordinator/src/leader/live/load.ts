@@ -13,7 +13,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
-import { NOBODY, getParty } from "./turns.ts";
+import { NOBODY, getParty } from "./fair-queue.ts";
 import {
   countPlaces,
   comparePlaceCounts,

@@ -2,7 +2,7 @@
  * A tree of counters: agent, then space (tenant), then user. Fair queuing uses it to see how many
  * steps or tasks each of them has at an agent, and serves the one with the fewest first.
  */
-import type { Party } from "./turns.ts";
+import type { Party } from "./fair-queue.ts";
 
 export class PartyCounts {
   count = 0;

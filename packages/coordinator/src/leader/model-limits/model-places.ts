@@ -11,7 +11,7 @@
  * T4: A call's estimated tokens are reserved when it begins. Its real ones replace them at its end.
  */
 import type { GateRequest, ModelLimits } from "@triad/protocol";
-import { FairQueue } from "../live/turns.ts";
+import { FairQueue } from "../live/fair-queue.ts";
 
 /** Workers report every two seconds while they have a running or waiting call. */
 const SILENT_MS = 8_000;

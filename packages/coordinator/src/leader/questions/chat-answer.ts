@@ -10,7 +10,7 @@ import type {
   EffectRecord,
   TaskRecord,
 } from "../../rules/state/records/records.ts";
-import { hasInputGuardrails } from "../../rules/state/store/check-state.ts";
+import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import { listOpenWaits, type JournalAddress } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { parseChatText } from "./answer-check.ts";

@@ -8,7 +8,7 @@ import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
-import { isUnchecked } from "../../rules/state/store/check-state.ts";
+import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";

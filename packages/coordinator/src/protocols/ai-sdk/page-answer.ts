@@ -5,7 +5,7 @@
 import { getDefaults, type Json, limits, TriadError } from "@triad/protocol";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { hasInputGuardrails } from "../../rules/state/store/check-state.ts";
+import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";

@@ -12,7 +12,10 @@ import { limits } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { hasInputGuardrails, endedBeforeAnyAgent } from "../../rules/state/store/check-state.ts";
+import {
+  hasInputGuardrails,
+  endedBeforeAnyAgent,
+} from "../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { wrapImported } from "../chats/history.ts";
 import { readTaskParts } from "../parts/task-parts.ts";

@@ -7,7 +7,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { endedBeforeAnyAgent } from "../../rules/state/store/check-state.ts";
+import { endedBeforeAnyAgent } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";

@@ -7,7 +7,7 @@ import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@tri
 import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
-import { formatNames } from "../records/some-names.ts";
+import { formatNames } from "../records/format-names.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";

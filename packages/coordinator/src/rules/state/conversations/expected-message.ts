@@ -6,7 +6,7 @@
 import type { CommandResult, EffectResolved } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { isUnchecked } from "../store/check-state.ts";
+import { isUnchecked } from "../store/guardrail-state.ts";
 import { applyEffectResolved } from "../tasks/effects.ts";
 
 /** The message may be refused, or its sender may die. */

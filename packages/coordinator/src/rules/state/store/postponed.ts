@@ -1,7 +1,7 @@
 /**
  * Everything waits while a command is applied, so each has a budget of records. If ending a long
  * task needs more, the task is listed here. The leader then proposes one `Tick` after the other,
- * and each does one budget's worth of the work: a piece (go-on-postponed.ts).
+ * and each does one budget's worth of the work: a piece (resume-postponed.ts).
  */
 
 import { keys } from "../records/keys.ts";

@@ -17,7 +17,7 @@ import type {
   TeamRecord,
   WorkerRecord,
 } from "../records/records.ts";
-import { canRunGuardrails, isInGuardrailStep } from "./check-state.ts";
+import { canRunGuardrails, isInGuardrailStep } from "./guardrail-state.ts";
 import { readRuntimeContext } from "./runtime-context.ts";
 import type { StateReader } from "./state-reader.ts";
 

@@ -13,7 +13,7 @@ import { chooseVariant } from "../learning/draws.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
-import { isInGuardrailStep } from "../store/check-state.ts";
+import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkDeaths } from "./suspects.ts";
 

@@ -37,7 +37,7 @@ import type {
   TaskRecord,
 } from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
-import { formatNames } from "../records/some-names.ts";
+import { formatNames } from "../records/format-names.ts";
 import { addStep } from "../records/step-pages.ts";
 import { listStepBodies } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";

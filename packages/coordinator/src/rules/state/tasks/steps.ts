@@ -25,7 +25,7 @@ import type { Member, OpenStep, PartialRecord, TaskRecord } from "../records/rec
 import { removePartials } from "../retention/removal.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
-import { isInGuardrailStep } from "../store/check-state.ts";
+import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import { isNews, readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
 import { selectWorkers, getWorkerVersion, findVersionByWorkerId } from "../store/version-choice.ts";

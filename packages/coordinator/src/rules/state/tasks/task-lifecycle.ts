@@ -55,7 +55,7 @@ import {
   isInGuardrailStep,
   isHeldByGuardrail,
   isUnchecked,
-} from "../store/check-state.ts";
+} from "../store/guardrail-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { checkAdmission, findDuplicate, countRequestBytes } from "./admission.ts";

@@ -14,7 +14,7 @@ import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../record
 import { getPageEnd } from "../records/step-pages.ts";
 import { removePartials, removeStepsFrom } from "../retention/removal.ts";
 import { type Application, ok } from "../store/application.ts";
-import { isHeldByGuardrail } from "../store/check-state.ts";
+import { isHeldByGuardrail } from "../store/guardrail-state.ts";
 import { readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
 import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";

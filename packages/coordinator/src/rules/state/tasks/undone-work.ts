@@ -11,7 +11,7 @@ import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
 import type { WorkBudget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
-import { formatNames } from "../records/some-names.ts";
+import { formatNames } from "../records/format-names.ts";
 import type { Application } from "../store/application.ts";
 import { createWorkBudget } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
