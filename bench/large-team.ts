@@ -178,7 +178,7 @@ async function measure(agents: number): Promise<Record<string, string>> {
   };
   const firstText = (): string => {
     const started = used();
-    planned(open(1e6, { embedding: index.texts.embedding(state, { input: "hello" }) }));
+    planned(open(1e6, { embedding: index.texts.embedTask(state, { input: "hello" }) }));
     return (used() - started).toFixed(0);
   };
   const row = {
@@ -190,7 +190,7 @@ async function measure(agents: number): Promise<Record<string, string>> {
     openByRareSkill: timed((n) => open(1e6 + n, { requires: { [`subject-${n % 100}`]: 1 } })),
     firstTextMs: firstText(),
     openByText: timed((n) =>
-      open(1e6 + n, { embedding: index.texts.embedding(state, { input: sentence(n * 10) }) }),
+      open(1e6 + n, { embedding: index.texts.embedTask(state, { input: sentence(n * 10) }) }),
     ),
     handoffNamed: timed((n) => finish(n, { kind: "handoff", to: `agent-${agents - 1}` })),
     handoffBySkill: timed((n) => finish(n, { kind: "handoff", requires: { work: 1 } })),

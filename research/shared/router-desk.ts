@@ -122,7 +122,7 @@ export class RouterDesk implements AsyncDisposable {
   }
 
   feedback(given: FeedbackRequest): void {
-    for (const command of this.#index.texts.feedback(
+    for (const command of this.#index.texts.buildFeedbackCommands(
       this.#state,
       this.#task,
       given,
@@ -145,7 +145,7 @@ export class RouterDesk implements AsyncDisposable {
   }
 
   #embedding(input: string): Uint8Array | undefined {
-    return this.#index.texts.embedding(this.#state, { input });
+    return this.#index.texts.embedTask(this.#state, { input });
   }
 
   #propose(command: Command): void {

@@ -4,8 +4,8 @@
  */
 import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
 import type {
-  Fit,
-  Matched,
+  TextAffinity,
+  MatchResult,
   RoutedText,
   TextMatch,
 } from "../../../packages/coordinator/src/rules/routing/text-match.ts";
@@ -44,13 +44,13 @@ export class LetterMatch implements TextMatch {
   match(
     { embedding, lastTurn, incumbent }: RoutedText,
     excluded: readonly string[],
-  ): Matched | undefined {
+  ): MatchResult | undefined {
     const { index } = this;
     if (embedding === null || index.size <= excluded.filter((name) => index.has(name)).length)
       return undefined;
     const names = [...(index.size <= NEAREST ? index.names() : index.nearest(embedding, NEAREST))];
     if (incumbent !== null && index.has(incumbent)) names.push(incumbent);
-    const fitOf = (prototypes: readonly Uint8Array[]): Fit => ({
+    const fitOf = (prototypes: readonly Uint8Array[]): TextAffinity => ({
       affinity: bestAffinity(embedding, prototypes),
       lastTurnAffinity: lastTurnAffinity(lastTurn ?? undefined, prototypes),
     });

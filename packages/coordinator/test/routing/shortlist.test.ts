@@ -12,7 +12,7 @@ const room = (): boolean => true;
 
 test("a small team is examined completely and in order", () => {
   const able = named(LOOKED_AT_MAX);
-  expect(new Shortlist().look(able, "a3", room).names).toEqual(able);
+  expect(new Shortlist().selectAgents(able, "a3", room).names).toEqual(able);
 });
 
 test("every agent with free capacity is examined within a limited number of decisions", () => {
@@ -29,10 +29,10 @@ test("every agent with free capacity is examined within a limited number of deci
       const seen = new Set<string>();
       // Half of the examined agents come from the rotation.
       for (let decisions = Math.ceil(size / (LOOKED_AT_MAX / 2)) + 1; decisions > 0; decisions--) {
-        const look = shortlist.look(able, null, (agent) => !isFull(agent));
+        const look = shortlist.selectAgents(able, null, (agent) => !isFull(agent));
         expect(look.names.length).toBeLessThanOrEqual(LOOKED_AT_MAX);
         for (const name of look.names) seen.add(name);
-        shortlist.decided(able, look, look.names.slice(best, best + 8));
+        shortlist.recordDecision(able, look, look.names.slice(best, best + 8));
       }
       expect(able.filter((agent) => !isFull(agent) && !seen.has(agent))).toEqual([]);
     }),
@@ -43,11 +43,11 @@ test("every agent with free capacity is examined within a limited number of deci
 test("the best agents of the last decision are examined again, and so is the incumbent", () => {
   const able = named(3_000);
   const shortlist = new Shortlist();
-  const look = shortlist.look(able, "a2999", room);
+  const look = shortlist.selectAgents(able, "a2999", room);
   expect(look.names).toContain("a2999");
-  expect(shortlist.look(able, "a2999", room)).toEqual(look);
-  shortlist.decided(able, look, ["a2999", "a100"]);
-  const next = shortlist.look(able, null, room).names;
+  expect(shortlist.selectAgents(able, "a2999", room)).toEqual(look);
+  shortlist.recordDecision(able, look, ["a2999", "a100"]);
+  const next = shortlist.selectAgents(able, null, room).names;
   expect(next.slice(0, 2)).toEqual(["a2999", "a100"]);
   expect(next).not.toEqual(look.names);
 });
@@ -55,7 +55,7 @@ test("the best agents of the last decision are examined again, and so is the inc
 test("the search ends early if every agent is busy", () => {
   const able = named(10_000);
   let asked = 0;
-  const { names } = new Shortlist().look(able, null, () => {
+  const { names } = new Shortlist().selectAgents(able, null, () => {
     asked++;
     return false;
   });

@@ -137,7 +137,7 @@ export class Planner {
     for (const event of events) {
       if (event.kind !== "waiting") continue;
       const task = tx.task(event.task);
-      if (task !== undefined) picks.push(...this.router.picksFor(tx, task, at, picks));
+      if (task !== undefined) picks.push(...this.router.pickAssignments(tx, task, at, picks));
     }
     // So many picks might not fit an entry together with the command. The next entry assigns the
     // waiting steps instead.
@@ -165,7 +165,7 @@ export class Planner {
         return { kind: "full", agent: "", wants: LEADER, party };
       const line = outages.has(id) && isProbeDue(task, at) ? outages.holdBack(id, at) : undefined;
       if (line !== undefined) return { kind: "full", agent: "", wants: `service ${line}`, party };
-      const { picks: found, full } = this.router.placementOf(tx, task, at, picks);
+      const { picks: found, full } = this.router.placeTask(tx, task, at, picks);
       if (full && tx.team()?.pools !== undefined)
         this.router.newTasks?.notePool(id, getPool(tx.agent(full)?.manifest));
       for (const pick of found) {
@@ -202,7 +202,11 @@ export class Planner {
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
   ): CommandResult | undefined {
-    const available = this.router.available(tx, command.requires, command.embedding ?? null);
+    const available = this.router.countAvailableAgents(
+      tx,
+      command.requires,
+      command.embedding ?? null,
+    );
     if (command.strategy.kind === "ensemble" && available < command.strategy.agents) {
       const message = `the ensemble asks for ${command.strategy.agents} agents, but only ${available} can answer`;
       return {
@@ -231,7 +235,7 @@ export class Planner {
     const task = result.task === command.task ? tx.task(command.task) : undefined;
     if (task === undefined) return undefined;
     return this.router.newTasks?.checkWaitLimit(command, nowMs, () => {
-      const { picks, full = picks[0]?.agent ?? task.to } = this.router.placementOf(
+      const { picks, full = picks[0]?.agent ?? task.to } = this.router.placeTask(
         tx,
         task,
         nowMs,

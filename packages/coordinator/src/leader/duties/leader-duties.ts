@@ -102,7 +102,7 @@ export class LeaderDuties {
     this.watch = new WorkerWatch({ messenger, silent: directory.silent, silenceMs });
     this.schedules = new ScheduleDuty({
       state,
-      embed: (order) => ports.index.texts.embedding(state, order),
+      embed: (order) => ports.index.texts.embedTask(state, order),
       send: (command) => this.send(command),
       warn,
     });

@@ -12,21 +12,21 @@ import {
 } from "@triad/protocol";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
-import { routingOf } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { computeIncumbentBonus } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import { isBareReply, needsNoDecision } from "./short-messages.ts";
 
 /** Undefined if the router's own choice stands. */
-export function inDoubt(
+export function chooseFallbackAgent(
   tx: StateReader,
   decision: RoutingDecision,
   { input, incumbent }: RoutedText,
   mayHandOff: boolean,
 ): { readonly agent: string; readonly reason: RouteReason } | undefined {
   const { confidence, candidates } = decision;
-  const routing = confidence === undefined ? undefined : routingOf(tx);
+  const routing = confidence === undefined ? undefined : readRoutingSettings(tx);
   if (confidence === undefined || routing === undefined) return undefined;
   const { minConfidence, modelBelow, fallback } = routing;
   const deferred = mayHandOff ? ({ agent: ROUTING_AGENT, reason: "deferred" } as const) : undefined;

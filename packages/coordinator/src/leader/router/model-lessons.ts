@@ -19,7 +19,7 @@ interface Lesson {
   readonly rater?: string;
 }
 
-interface Embedded extends Lesson {
+interface Embedding extends Lesson {
   readonly model: string;
   readonly vector: Uint8Array;
   readonly values: Int8Array;
@@ -27,7 +27,7 @@ interface Embedded extends Lesson {
 }
 
 interface AgentLessons {
-  readonly embedded: readonly Embedded[];
+  readonly embedded: readonly Embedding[];
   /** The number of its right texts, with or without a vector. */
   readonly right: number;
 }
@@ -44,7 +44,7 @@ export class ModelLessons {
   }
 
   findNearest(tx: StateReader, query: LessonQuery): readonly NearLessons[] {
-    const isComparable = ({ model, vector }: Embedded): boolean =>
+    const isComparable = ({ model, vector }: Embedding): boolean =>
       model === query.model && vector.length === query.vector.length;
     const agents = query.agents.map((agent) => {
       const lessons = this.agents.get(agent) ?? loadLessons(tx, agent);
@@ -72,7 +72,7 @@ function loadLessons(tx: StateReader, agent: string): AgentLessons {
     ...misfits.map((vector) => ({ vector, isGood: false })),
     ...ratings,
   ];
-  const embedded = lessons.flatMap((lesson): Embedded[] => {
+  const embedded = lessons.flatMap((lesson): Embedding[] => {
     const key = keys.lessonVector(agent, hash("sha256", lesson.vector, "hex"));
     const record = tx.get(key) as LessonVectorRecord | undefined;
     if (record === undefined) return [];
@@ -84,7 +84,7 @@ function loadLessons(tx: StateReader, agent: string): AgentLessons {
   return { embedded, right: countRight(lessons) };
 }
 
-function selectNearest(text: Int8Array, lessons: readonly Embedded[]): ReadonlySet<Embedded> {
+function selectNearest(text: Int8Array, lessons: readonly Embedding[]): ReadonlySet<Embedding> {
   if (lessons.length <= limits.NEAR_LESSONS_MAX) return new Set(lessons);
   const strongest = [...text.keys()]
     .sort((a, b) => Math.abs(text[b]!) - Math.abs(text[a]!))
@@ -99,7 +99,7 @@ function selectNearest(text: Int8Array, lessons: readonly Embedded[]): ReadonlyS
 }
 
 function splitByKind(
-  lessons: readonly Embedded[],
+  lessons: readonly Embedding[],
 ): Pick<NearLessons, "fits" | "misfits" | "ratings"> {
   const fits: Uint8Array[] = [];
   const misfits: Uint8Array[] = [];

@@ -6,7 +6,7 @@ import { getDefaults, type RoutingDecision } from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
-import { routingOf } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isShortReply } from "./incumbent-bonus.ts";
@@ -27,7 +27,7 @@ const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
 /** Transfers need it with any defaults, or greetings would teach the router. */
 const detectsShortMessages = (tx: StateReader): boolean =>
-  getDefaults(tx.team()).detectsShortMessages || routingOf(tx)?.transfers === true;
+  getDefaults(tx.team()).detectsShortMessages || readRoutingSettings(tx)?.transfers === true;
 
 function countWords(text: string): number {
   const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
@@ -93,7 +93,7 @@ export function addContext(
 
 function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {
   if (classifyText(tx, text, 0) !== "greeting") return false;
-  const matched = texts.of(tx).match(text, [], 1);
+  const matched = texts.getMatch(tx).match(text, [], 1);
   return [...(matched?.fits.keys() ?? [])].every(
     (agent) => (matched?.assessChoice?.(agent).confidence ?? 0) < CONFIDENCE_OF_CHANCE,
   );

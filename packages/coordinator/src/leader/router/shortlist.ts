@@ -21,7 +21,7 @@ interface Rotation {
   readonly best: readonly string[];
 }
 
-export interface Look {
+export interface ShortlistSelection {
   readonly names: readonly string[];
   /** Where the rotation continues. */
   readonly next: number;
@@ -36,13 +36,13 @@ export class Shortlist {
    *   this array object.
    * @param incumbent always examined.
    */
-  look(
+  selectAgents(
     able: readonly string[],
     incumbent: string | null,
     hasRoom: (agent: string) => boolean,
-  ): Look {
+  ): ShortlistSelection {
     if (able.length <= LOOKED_AT_MAX) return { names: able, next: 0 };
-    const { best, next } = this.rotationOf(able);
+    const { best, next } = this.getRotation(able);
     const names = new Set(incumbent === null ? best : [...best, incumbent]);
     let at = next;
     for (
@@ -58,13 +58,17 @@ export class Shortlist {
   }
 
   /** Records the best agents of the decision made after this look. */
-  decided(able: readonly string[], { next }: Look, shown: readonly string[]): void {
+  recordDecision(
+    able: readonly string[],
+    { next }: ShortlistSelection,
+    shown: readonly string[],
+  ): void {
     if (able.length <= LOOKED_AT_MAX) return;
-    const best = new Set([...shown, ...this.rotationOf(able).best]);
+    const best = new Set([...shown, ...this.getRotation(able).best]);
     this.rotations.set(able, { next, best: [...best].slice(0, BEST_KEPT) });
   }
 
-  private rotationOf(able: readonly string[]): Rotation {
+  private getRotation(able: readonly string[]): Rotation {
     return this.rotations.get(able) ?? { next: BEST_KEPT, best: able.slice(0, BEST_KEPT) };
   }
 }

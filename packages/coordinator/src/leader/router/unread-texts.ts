@@ -5,7 +5,7 @@
 import { type Assignment, type ClusterView, getDefaults } from "@triad/protocol";
 import { describeUnreadTexts } from "@triad/protocol/words";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
-import { routingOf } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { VECTORS } from "./meaning-match.ts";
 
@@ -42,7 +42,7 @@ export class UnreadTexts {
 
 /** With an embedding model, `modelBelow` is 1. A model that chooses must see all agents to help. */
 function isReadByModel(tx: StateReader): boolean {
-  const modelBelow = routingOf(tx)?.modelBelow ?? 0;
+  const modelBelow = readRoutingSettings(tx)?.modelBelow ?? 0;
   return modelBelow === 1 || (modelBelow > 0 && getDefaults(tx.team()).routesByProbability);
 }
 

@@ -1,4 +1,7 @@
-/** What the router needs to know about texts. */
+/**
+ * The interface by which the router asks how well a message fits each agent. That fit is called
+ * affinity. The router only uses the numbers, and need not know how texts are compared.
+ */
 import type { StateReader } from "../state/store/state-reader.ts";
 
 export interface RoutedText {
@@ -12,14 +15,14 @@ export interface RoutedText {
   readonly followsQuestion?: boolean;
 }
 
-export interface Fit {
+export interface TextAffinity {
   readonly affinity: number;
   readonly lastTurnAffinity: number;
 }
 
-export interface Matched {
+export interface MatchResult {
   /** The nearest agents that may take the text, and the incumbent. */
-  readonly fits: ReadonlyMap<string, Fit>;
+  readonly fits: ReadonlyMap<string, TextAffinity>;
   /** See `RoutingDecision`. */
   readonly assessChoice?: (agent: string) => {
     readonly confidence: number;
@@ -38,7 +41,7 @@ export interface TextMatch {
    */
   embed(input: string, isAddressed: boolean): Uint8Array | undefined;
   /** Undefined if the text can't decide. @param members how many agents are needed */
-  match(text: RoutedText, excluded: readonly string[], members: number): Matched | undefined;
+  match(text: RoutedText, excluded: readonly string[], members: number): MatchResult | undefined;
   /** The records that hold what agents have learned begin with this. The agent's name follows. */
   readonly prefix: string;
   /** Reads such a record again. */

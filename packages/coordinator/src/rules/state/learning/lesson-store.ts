@@ -18,7 +18,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { checkReachable } from "./candidates.ts";
 
 /** What a lesson is about. `text` is the built-in vector of the task's input. */
-export interface Subject {
+export interface LessonSubject {
   readonly task: TaskRecord;
   readonly agent: string;
   readonly text: Uint8Array;
@@ -50,7 +50,11 @@ export function readNetLessons(tx: StateReader, agent: string): Required<Lessons
 }
 
 /** Replaces all that the agent has learned about the same text. The oldest lesson makes room. */
-export function addLesson(app: Application, subject: Subject, kind: "fits" | "misfits"): void {
+export function addLesson(
+  app: Application,
+  subject: LessonSubject,
+  kind: "fits" | "misfits",
+): void {
   changeLessons(app, subject, ({ fits, misfits, ratings }, text) => {
     const isOther = (known: Uint8Array): boolean => !isSame(known, text);
     const kept = {
@@ -65,7 +69,7 @@ export function addLesson(app: Application, subject: Subject, kind: "fits" | "mi
 /** Replaces the user's earlier rating of the text. No user and no text can push out all others. */
 export function addRating(
   app: Application,
-  subject: Subject,
+  subject: LessonSubject,
   rater: string,
   isGood: boolean,
 ): void {
@@ -91,7 +95,7 @@ export function forgetLessons(app: Application, agent: string): void {
 
 function changeLessons(
   app: Application,
-  { task, agent, text }: Subject,
+  { task, agent, text }: LessonSubject,
   change: (lessons: Required<LessonsRecord>, text: Uint8Array) => LessonsRecord,
 ): void {
   const { tx } = app;

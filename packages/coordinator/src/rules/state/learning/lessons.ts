@@ -37,7 +37,7 @@ function saysLittle(tx: StateReader, { id }: TaskRecord): boolean {
 }
 
 /** The settings of the current version of the team, if it has any. */
-export function routingOf(tx: StateReader): AgentManifest["routing"] {
+export function readRoutingSettings(tx: StateReader): AgentManifest["routing"] {
   return tx.team()?.extras?.includes(ROUTING_AGENT) === true
     ? undefined
     : tx.agent(ROUTING_AGENT)?.manifest.routing;
@@ -54,7 +54,7 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
   if (text === null || !mayTeach(task) || saysLittle(tx, task)) return;
   if ((countTransfers(tx, task) ?? 0) > 0) {
     // A model may transfer by mistake, so this is only evidence.
-    if (firstAtWork(tx, task)?.agent === settledBy)
+    if (findFirstWorkingStep(tx, task)?.agent === settledBy)
       addRating(app, { task, agent: settledBy, text }, identifyRater(app, task, settledBy), true);
     return;
   }
@@ -64,7 +64,7 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
     if (!tx.effects(task.id, 1, 0).some(({ question }) => question !== null)) return;
   }
   const hasExamples = (tx.agent(settledBy)?.manifest.examples.length ?? 0) > 0;
-  if (hasExamples || firstAtWork(tx, task)?.agent === settledBy)
+  if (hasExamples || findFirstWorkingStep(tx, task)?.agent === settledBy)
     addLesson(app, { task, agent: settledBy, text }, "fits");
 }
 
@@ -76,7 +76,8 @@ export function learnFromFeedback(
   { quality, embedding }: Feedback,
 ): void {
   if (embedding === undefined || !mayTeach(task) || saysLittle(app.tx, task)) return;
-  if (task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
+  if (task.strategy.kind !== "single" || findFirstWorkingStep(app.tx, task)?.agent !== rated.agent)
+    return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
   const rater = identifyRater(app, task, rated.agent);
   addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
@@ -97,7 +98,7 @@ export function correctRouting(
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
   const missing = checkReachable(app.tx, agent, "user");
   if (missing !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
-  const wrong = firstAtWork(app.tx, task)?.agent ?? task.firstAgent;
+  const wrong = findFirstWorkingStep(app.tx, task)?.agent ?? task.firstAgent;
   if (wrong !== null && wrong !== agent)
     addLesson(app, { task, agent: wrong, text: embedding }, "misfits");
   addLesson(app, { task, agent, text: embedding }, "fits");
@@ -111,7 +112,7 @@ const PASSING_STEPS_MAX = 256;
  * The first step that did more than pass the task on. Later agents of a chain must not learn the
  * text, or the next task would skip this step.
  */
-function firstAtWork(tx: StateReader, task: TaskRecord): StepRecord | undefined {
+function findFirstWorkingStep(tx: StateReader, task: TaskRecord): StepRecord | undefined {
   for (let n = 1; ; n++) {
     const step = tx.step(task.id, n);
     if (

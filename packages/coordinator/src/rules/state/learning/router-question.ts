@@ -4,11 +4,12 @@ import { listRecentTasks } from "../conversations/recent-tasks.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { listOpenWaits } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { routingOf } from "./lessons.ts";
+import { readRoutingSettings } from "./lessons.ts";
 
 /** The tasks whose question this message ends. */
 export function listIgnoredQuestions(tx: StateReader, message: OpenTask): readonly TaskRecord[] {
-  if (!getDefaults(tx.team()).endsRouterQuestion || routingOf(tx) === undefined) return [];
+  if (!getDefaults(tx.team()).endsRouterQuestion || readRoutingSettings(tx) === undefined)
+    return [];
   const conversation = tx.conversation(message.conversation);
   if (conversation === undefined || message.startAt !== undefined) return [];
   return listRecentTasks(tx, conversation).filter(
