@@ -747,6 +747,8 @@ export interface RoutingDecision {
   readonly replaces?: readonly string[];
   /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
   readonly confidence?: Confidence;
+  /** Set if the text says little: it is a greeting, a short request that fits no agent clearly, or a short reply. */
+  readonly textKind?: "greeting" | "vague" | "reply";
   /** With `confidence`: how many texts the router had learned. */
   readonly lessons?: number;
 }
