@@ -27,7 +27,9 @@ const wrapped = new WeakSet<Dispatcher>();
 /** The dispatcher of `fetch`, with the proxy and the certificates that the program has given it. */
 export function getDispatcher(): object | undefined {
   void Headers;
-  return PLACES.map((place) => Reflect.get(globalThis, place)).find((one) => one !== undefined);
+  // A program's own copy of undici may have filled the other place, without the proxy.
+  const isNew = Number.parseInt(process.versions["undici"] ?? "", 10) >= 8;
+  return Reflect.get(globalThis, PLACES[isNew ? 0 : 1]!);
 }
 
 /**
