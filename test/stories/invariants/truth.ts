@@ -93,7 +93,7 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
     return false;
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
-  // A task that continues in an old version of a chat learns nothing of later messages elsewhere.
+  // A task in an old version of a chat learns only of the versions that begin after its message.
   const isEarlierInChat = hasVersions(story.channel) && payer.openedAt < reader.openedAt;
   return isEarlierInChat || payer.conversation === reader.conversation;
 }

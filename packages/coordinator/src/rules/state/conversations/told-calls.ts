@@ -88,6 +88,21 @@ export function inheritWatchedTasks(
   watchTasks(app, branch, open.filter(isOnPath), "source");
 }
 
+/**
+ * A task from before the branch may still wait, and later resume in its own conversation. It must
+ * then know what this task has paid meanwhile.
+ */
+export function announceToSources(app: Application, { id, conversation }: TaskRecord): void {
+  if (app.rehearsal) return;
+  for (const { task, origin, settled } of readWatched(app.tx, conversation)) {
+    const earlier = origin === "source" && !settled?.isFinal ? app.tx.task(task) : undefined;
+    const mayResume =
+      earlier !== undefined && (earlier.phase !== "ended" || earlier.status === "failed");
+    const source = mayResume ? app.tx.conversation(earlier.conversation) : undefined;
+    if (source !== undefined) watchTasks(app, source, [id], "otherVersion");
+  }
+}
+
 /** A model can't tell a running call from a waiting one, but it reads whether the call has begun. */
 function toToldState({ state, hasBegun }: FoundCall): string {
   if (state !== "running" && state !== "waiting") return state;

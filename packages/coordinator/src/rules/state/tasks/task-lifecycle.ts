@@ -3,6 +3,7 @@
  * conversation run one after the other, in log order.
  */
 
+import { announceToSources } from "../conversations/told-calls.ts";
 import {
   type Assignment,
   type Body,
@@ -387,6 +388,7 @@ export function startTask(
   if (task.parent === undefined)
     watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
   else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
+  announceToSources(app, task);
   conversation = tellChanges(app, conversation, task);
   const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
   const after = "error" in set ? { task, conversation, facts: {} } : set;
