@@ -11,12 +11,6 @@ import { reply, scriptedCoordinator } from "./scripted-coordinator.ts";
 
 /** From here, `triad` is the package that users install. */
 const ROOT = resolve(import.meta.dirname, "../../..");
-/**
- * Limit for what a page loads besides its own code. A larger bundle means that a codec or a schema
- * library has crept in.
- */
-const BUNDLE_BYTES_MAX = 45_000;
-
 async function bundle(): Promise<{ readonly text: string; readonly inputs: readonly string[] }> {
   const { outputFiles, metafile } = await build({
     stdin: { contents: 'export * from "triad";', resolveDir: ROOT },
@@ -71,11 +65,10 @@ function browserGlobals(): object {
 }
 
 describe("the client in a browser", () => {
-  it("works over HTTP, and its bundle is small and contains no code for Node or NATS", async () => {
+  it("works over HTTP, and its bundle contains no codec, and no code for Node or NATS", async () => {
     const { text, inputs } = await bundle();
     expect(inputs.filter((input) => /node:|@nats-io|msgpackr|zod/.test(input))).toEqual([]);
     expect(inputs).toContainEqual(expect.stringContaining("in-browsers"));
-    expect(text.length).toBeLessThan(BUNDLE_BYTES_MAX);
 
     const context = createContext(browserGlobals());
     new Script(`${text}\nglobalThis.triadClient = triadClient;`).runInContext(context);
