@@ -91,6 +91,7 @@ export async function callRoundModel(
       await (preparing ?? prepareRequest()),
       await loadHistory(),
       isLastChance,
+      dispatch.task,
     );
     const buildOrder = async ({
       model,

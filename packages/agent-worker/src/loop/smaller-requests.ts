@@ -21,9 +21,11 @@ export class SmallerRequests {
   private readonly build: BuildRequest;
   private readonly history: History;
   private readonly isLastChance: boolean;
+  private readonly task: string;
 
   /** @param isLastChance if the call fails, so does the task */
-  constructor(build: BuildRequest, history: History, isLastChance: boolean) {
+  constructor(build: BuildRequest, history: History, isLastChance: boolean, task: string) {
+    this.task = task;
     this.build = build;
     this.history = history;
     this.isLastChance = isLastChance;
@@ -42,7 +44,7 @@ export class SmallerRequests {
       shorten: async (cut, tokensMax) => this.shorten(model, await orWhole(cut), tokensMax),
       summarize: async (cut) => this.summarize(model, await orWhole(cut)),
       isOfSize: ({ plan }) => plan.less?.tokens !== undefined,
-      reduce: async (cut) => this.reduce(model, await orWhole(cut)),
+      reduce: async (cut, keepsTask) => this.reduce(model, await orWhole(cut), keepsTask),
       // If the provider is down, the request without the summary fails too, and nothing is lost.
       isDispensable: async (cut) =>
         this.isLastChance && (await orWhole(cut)).plan.summaryUpTo !== undefined,
@@ -74,10 +76,16 @@ export class SmallerRequests {
     return undefined;
   }
 
-  private async reduce(model: ModelName, refused: BuiltRequest): Promise<readonly BuiltRequest[]> {
+  private async reduce(
+    model: ModelName,
+    refused: BuiltRequest,
+    keepsTask: boolean,
+  ): Promise<readonly BuiltRequest[]> {
     const seen = new Set([refused.plan.request]);
     const requests: BuiltRequest[] = [];
-    const omissions = listOmissions(this.history, refused);
+    const all = listOmissions(this.history, refused);
+    const taskBegin = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
+    const omissions = keepsTask ? all.map((one) => endBefore(one, taskBegin)) : all;
     for (const omitted of omissions) {
       const request = await this.build(model, omitted);
       const key = request.plan.request;
@@ -89,6 +97,11 @@ export class SmallerRequests {
     }
     return requests;
   }
+}
+
+function endBefore({ tokens: _, events, ...rest }: Omissions, seq: number): Omissions {
+  const earlier = events.filter(({ from }) => from < seq);
+  return { ...rest, events: earlier.map((one) => ({ ...one, to: Math.min(one.to, seq - 1) })) };
 }
 
 function countCuts({ sent }: BuiltRequest): number {

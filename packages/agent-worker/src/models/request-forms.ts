@@ -14,8 +14,11 @@ export interface HistoryCutter<Cut> {
   summarize(cut: Cut | undefined): Promise<Cut | undefined>;
   /** Whether an answer to this reduced request suggests that the whole one is too large. */
   isOfSize(cut: Cut): boolean;
-  /** Requests that each leave something out, the smallest loss first. */
-  reduce(cut: Cut | undefined): Promise<readonly Cut[]>;
+  /**
+   * Requests that each leave something out, the smallest loss first.
+   * @param keepsTask they leave out nothing of the running task, whose model might repeat its work
+   */
+  reduce(cut: Cut | undefined, keepsTask: boolean): Promise<readonly Cut[]>;
   /** Whether the task had better go on without this request than fail with it. */
   isDispensable(cut: Cut | undefined): Promise<boolean>;
 }
@@ -82,7 +85,10 @@ export class RequestForms<Cut> {
   }
 
   /** Finds the other forms, after the whole request was refused. */
-  async plan({ kind, tokensMax }: Failure, { offered, shortened }: AdapterTry): Promise<void> {
+  async plan(
+    { kind, tokensMax, isOfAccess = false }: Failure,
+    { offered, shortened }: AdapterTry,
+  ): Promise<void> {
     const { cut, reduction } = this.whole;
     if (kind === "tooLong" && this.shortenings < SHORTENINGS_MAX)
       this.shorter = await this.findShorter(tokensMax, shortened);
@@ -90,7 +96,7 @@ export class RequestForms<Cut> {
 
     const mayBeHistory =
       kind === "refused" || kind === "tooLong" || (await this.isDispensable("whole"));
-    const cuts = (mayBeHistory ? await this.cutter?.reduce(cut) : undefined) ?? [];
+    const cuts = (mayBeHistory ? await this.cutter?.reduce(cut, isOfAccess) : undefined) ?? [];
     const least = offered.at(-1);
     this.reductions = [
       ...offered.map((one) => ({ cut, reduction: { ...reduction, ...one } })),

@@ -64,7 +64,8 @@ export class SuspectRequest {
   reclassify(failure: Failure): Failure {
     const { kind, isOverload } = this.blamedFor ?? {};
     const isSame = failure.kind === kind && failure.isOverload === isOverload;
-    return isSame ? { kind: "refused", isCertain: true } : failure;
+    const isOfAccess = failure.kind === "denied" && failure.mayBeContent !== true;
+    return isSame ? { kind: "refused", isCertain: true, isOfAccess } : failure;
   }
 
   private chargeBudget(): void {

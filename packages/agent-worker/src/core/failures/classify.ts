@@ -37,6 +37,8 @@ export interface Failure {
   readonly isBadAnswer?: boolean;
   /** Some providers deny a single request in this way, for a text or an item in it. */
   readonly mayBeContent?: boolean;
+  /** It counts as refused, but the provider has spoken only of the key or the credit. */
+  readonly isOfAccess?: boolean;
 }
 
 export const NO_KEY = "there is no key";
