@@ -1,6 +1,6 @@
 /** The program that converts one file. */
 
-import { serveJob } from "../adapters/subprocess/serve-job.ts";
+import { serveJob } from "../subprocess/serve-job.ts";
 import { CONVERSION, type Conversion, type Converted } from "../files/conversion.ts";
 import { documentText, whyUnreadable } from "./document-text.ts";
 

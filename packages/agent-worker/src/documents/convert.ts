@@ -1,7 +1,7 @@
 /** Converts a file apart from the step, so that no file can stall or end a worker. */
 
-import { installCommand, placesOf } from "../adapters/subprocess/optional-packages.ts";
-import { beside, JobQueue } from "../adapters/subprocess/subprocess.ts";
+import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
+import { beside, JobQueue } from "../subprocess/subprocess.ts";
 import { CONVERSION, type Conversion, type Converted, isHeic } from "../files/conversion.ts";
 
 const queue = new JobQueue(2);

@@ -1,6 +1,6 @@
 /** The program that runs one command. */
 
-import { serveJob } from "../adapters/subprocess/serve-job.ts";
+import { serveJob } from "../subprocess/serve-job.ts";
 import type { ShellOrder } from "../workspace/shell.ts";
 
 // The job says where just-bash is installed, so it is loaded only then.

@@ -3,8 +3,8 @@
  * process of its own, which loads only the files that it reads.
  */
 import { TriadError } from "@triad/protocol";
-import { installCommand, placesOf } from "../adapters/subprocess/optional-packages.ts";
-import { beside, JobQueue } from "../adapters/subprocess/subprocess.ts";
+import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
+import { beside, JobQueue } from "../subprocess/subprocess.ts";
 import type { Shell, ShellEnd } from "../workspace/shell.ts";
 
 const LIMITS = { timeMs: 60_000, memoryMib: 1_024 };

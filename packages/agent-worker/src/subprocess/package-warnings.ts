@@ -1,5 +1,5 @@
 /** Says at the start of a team which optional packages it lacks, and how to install them. */
-import type { TeamDefinition } from "../../authoring/define.ts";
+import type { TeamDefinition } from "../authoring/define.ts";
 import { installCommand, searchFrom } from "./optional-packages.ts";
 
 export function packageWarnings(
