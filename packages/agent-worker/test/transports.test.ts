@@ -1,4 +1,5 @@
 /** One table for both ways to a model's endpoint. Node's `fetch` is the judge of the direct one. */
+import { ORIGINAL_FETCH } from "../../../test/original-fetch.ts";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
@@ -13,7 +14,7 @@ import {
   ProxyAgent,
   setGlobalDispatcher,
 } from "undici";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { createEndpointFetch } from "../src/adapters/models/endpoint-fetch.ts";
 import { sendByFetch, sendDirectly } from "../src/adapters/models/transports.ts";
 
@@ -39,6 +40,11 @@ function useDispatcher(dispatcher: Dispatcher): void {
     return dispatcher.destroy();
   });
 }
+
+beforeEach(() => {
+  vi.stubGlobal("fetch", ORIGINAL_FETCH);
+  return () => void vi.unstubAllGlobals();
+});
 
 describe.each([
   ["by fetch", sendByFetch],

@@ -26,8 +26,11 @@ const generate = (...args: string[]) => runTriad(["generate", ...args], { cwd: a
 const read = (path: string): string => readFileSync(join(app, "ops", path), "utf8");
 
 it("writes each target for a package of a monorepo, and overwrites nothing", async () => {
-  for (const target of ["docker", "compose", "kubernetes", "systemd"])
+  for (const target of ["docker", "compose", "kubernetes"])
     expect(await generate(target, "--out", "ops")).toMatchObject({ code: 0, err: "" });
+  const unit = await generate("systemd", "--out", "ops");
+  expect(unit).toMatchObject({ code: 0, err: expect.stringMatching(/^(?:warning: .*\n)*$/) });
+  expect(unit.err.includes("as root")).toBe(process.getuid?.() === 0);
   const dockerfile = read("docker/Dockerfile");
   expect(dockerfile).toContain('COPY ["apps/web/ops/docker/triad.tgz","/triad.tgz"]');
   expect(dockerfile).toContain("pnpm install --frozen-lockfile");

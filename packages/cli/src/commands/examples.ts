@@ -27,13 +27,12 @@ const refuse = (message: string): TriadError => new TriadError("TRIAD_USAGE", me
 
 export async function runExamples(file: string | undefined, flags: ExamplesFlags): Promise<number> {
   const teamFile = resolve(file ?? "team.ts");
-  if (!existsSync(teamFile))
-    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${teamFile}`);
   const out = resolve(flags.out ?? join(dirname(teamFile), "examples.ts"));
   if (!/\.m?[jt]s$/.test(out)) throw refuse("--out must end with .ts, .mts, .js or .mjs");
   if (existsSync(out))
     throw refuse(`${out} exists already; remove it, or name another file with --out`);
-  if (!existsSync(dirname(out))) throw refuse(`--out: there is no folder ${dirname(out)}`);
+  if (flags.out !== undefined && !existsSync(dirname(out)))
+    throw refuse(`--out: there is no folder ${dirname(out)}`);
   const languages = (flags.language ?? ["English"])
     .flatMap((list) => list.split(","))
     .map((name) => name.trim());
@@ -44,6 +43,8 @@ export async function runExamples(file: string | undefined, flags: ExamplesFlags
     Math.floor(limits.EXAMPLES_MAX / languages.length),
   );
   if (!count.ok) throw refuse(`--count ${count.problem}`);
+  if (!existsSync(teamFile))
+    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${teamFile}`);
 
   resolveTriadFromHere();
   const { examples, confusions } = await withProgress("drafting examples", () =>

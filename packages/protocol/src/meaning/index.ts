@@ -7,6 +7,7 @@ export { type Lessons, Matcher } from "./matcher.ts";
 export {
   type Described,
   descriptionOf,
+  declaresJob,
   findSharedJobs,
   type Purposes,
   purposesOf,

@@ -4,7 +4,8 @@
  * a slow or absent model never sends a text to an agent with another job.
  */
 
-import { type AgentManifest, getDefaults } from "@triad/protocol";
+import { declaresJob, findSharedJobs } from "@triad/protocol/meaning";
+import { getDefaults } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
 import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../rules/routing/router.ts";
 import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.ts";
@@ -21,18 +22,6 @@ export interface ModelStates {
 
 /** If only their names tell two agents apart, a text that fits one this much better means that one. */
 const NAME_AFFINITY_MIN = 0.05;
-
-const jobs = new WeakMap<AgentManifest, string>();
-
-/** Equal for agents that do the same job. */
-export function describeJob(manifest: AgentManifest): string {
-  const { capabilities, prompt, description = prompt.template, examples, toolTexts } = manifest;
-  const job =
-    jobs.get(manifest) ??
-    JSON.stringify([Object.keys(capabilities).sort(), description, examples, toolTexts]);
-  jobs.set(manifest, job);
-  return job;
-}
 
 export function chooseWithinJob(
   tx: StateReader,
@@ -73,16 +62,11 @@ function listSameJob(
 ): readonly RoutingCandidate[] {
   const own = tx.agent(name)?.manifest;
   const first = candidates.find(({ agent }) => agent === name);
-  if (own === undefined || first === undefined) return [];
-  const { description, examples, capabilities, instructed } = own;
-  const isDeclared =
-    description !== undefined || examples.length + Object.keys(capabilities).length > 0;
-  // The template of a hand-written step says nothing about its code.
-  if (!isDeclared && instructed === undefined) return [];
+  const jobs = findSharedJobs(candidates.flatMap(({ agent }) => tx.agent(agent)?.manifest ?? []));
+  if (own === undefined || first === undefined || !jobs.has(name)) return [];
   return candidates.filter(({ agent, affinity }) => {
-    const other = tx.agent(agent)?.manifest;
-    const isNear = isDeclared || Math.abs(first.affinity - affinity) < NAME_AFFINITY_MIN;
-    return isNear && other !== undefined && describeJob(other) === describeJob(own);
+    const isNear = declaresJob(own) || Math.abs(first.affinity - affinity) < NAME_AFFINITY_MIN;
+    return isNear && jobs.get(agent) === jobs.get(name);
   });
 }
 
