@@ -1,6 +1,6 @@
 /** Plays the findings and some fixed seeds. See docs/internals/stories.md. */
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
-import { beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { describePlay } from "../report.ts";
 import { Runner } from "../runner.ts";
 import { FINDINGS } from "../script/findings.ts";
@@ -21,8 +21,11 @@ const ALL_STORIES_MS = 1_800_000;
 const verdicts = new Map<Story, { readonly rules: readonly string[]; readonly report: string }>();
 let internalErrors: readonly string[] | undefined;
 
+// With `await using`, vitest would hide both errors if the stories fail and the stop does too.
+const runner = new Runner(NEWEST_DEFAULTS);
+afterAll(() => runner[Symbol.asyncDispose]());
+
 beforeAll(async () => {
-  await using runner = new Runner(NEWEST_DEFAULTS);
   await runner.findFailures(
     STORIES.map(([, story]) => story),
     (play) => {
