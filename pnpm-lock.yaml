@@ -556,6 +556,9 @@ importers:
       listr2:
         specifier: 'catalog:'
         version: 11.4.0
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
     devDependencies:
       triad:
         specifier: workspace:*
