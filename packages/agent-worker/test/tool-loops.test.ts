@@ -2,9 +2,10 @@
  * Long tool loops in hand-written steps: what the model gets, what a replay finds, and what the
  * limits advise.
  */
-import { WITHOUT_DEFAULTS } from "../../../test/test-team.ts";
+
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
+import { WITHOUT_DEFAULTS } from "../../../test/test-team.ts";
 import { countTokens } from "../src/index.ts";
 import type { ModelRequest } from "../src/model.ts";
 import { toSdkMessages } from "../src/models/compat/round-messages.ts";

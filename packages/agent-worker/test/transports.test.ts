@@ -1,5 +1,5 @@
 /** One table for both ways to a model's endpoint. Node's `fetch` is the judge of the direct one. */
-import { ORIGINAL_FETCH } from "../../../test/original-fetch.ts";
+
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
@@ -15,6 +15,7 @@ import {
   setGlobalDispatcher,
 } from "undici";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { ORIGINAL_FETCH } from "../../../test/original-fetch.ts";
 import { createEndpointFetch } from "../src/adapters/models/endpoint-fetch.ts";
 import { sendByFetch, sendDirectly } from "../src/adapters/models/transports.ts";
 

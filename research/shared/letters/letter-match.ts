@@ -4,9 +4,9 @@
  */
 import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
 import type {
-  TextAffinity,
   MatchResult,
   RoutedText,
+  TextAffinity,
   TextMatch,
 } from "../../../packages/coordinator/src/rules/routing/text-match.ts";
 import { keys } from "../../../packages/coordinator/src/rules/state/records/keys.ts";

@@ -9,8 +9,8 @@ export { teamWarnings } from "../authoring/team-warnings.ts";
 export { loadProblem } from "../process/threads/load-problem.ts";
 export { findTeam } from "../process/threads/load-team.ts";
 export { CodeKeeper, type TeamCode, versionOf } from "../process/threads/team-code.ts";
-export { modelLacks } from "./models/declared-model.ts";
 export { packageWarnings } from "../subprocess/package-warnings.ts";
+export { modelLacks } from "./models/declared-model.ts";
 
 export const draftExamples: typeof draftTeamExamples = async (...args) =>
   (await import("./example-drafts.ts")).draftTeamExamples(...args);

@@ -1,7 +1,7 @@
 /** The program that converts one file. */
 
-import { serveJob } from "../subprocess/serve-job.ts";
 import { CONVERSION, type Conversion, type Converted } from "../files/conversion.ts";
+import { serveJob } from "../subprocess/serve-job.ts";
 import { documentText, whyUnreadable } from "./document-text.ts";
 
 async function converted({ of, bytes }: Conversion): Promise<Converted> {

@@ -1,8 +1,8 @@
 /** Converts a file apart from the step, so that no file can stall or end a worker. */
 
+import { CONVERSION, type Conversion, type Converted, isHeic } from "../files/conversion.ts";
 import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
 import { beside, JobQueue } from "../subprocess/subprocess.ts";
-import { CONVERSION, type Conversion, type Converted, isHeic } from "../files/conversion.ts";
 
 const queue = new JobQueue(2);
 

@@ -6,10 +6,10 @@ import { pathToFileURL } from "node:url";
 import { draftExamples } from "@triad/agent-worker/team-file";
 import { limits } from "@triad/protocol";
 import { plural, TriadError } from "@triad/protocol/words";
+import { parseWhole } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, table } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { parseWhole } from "../settings/values.ts";
 import { resolveTriadFromHere } from "./check-team.ts";
 
 interface ExamplesFlags {

@@ -21,7 +21,7 @@ import type { NatsLink } from "../nats/nats-link.ts";
 import { natsSnapshotBus } from "../nats/snapshot-bus.ts";
 import type { Snapshot } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
-import { toConfState, type MembersRecord } from "../rules/state/records/members.ts";
+import { type MembersRecord, toConfState } from "../rules/state/records/members.ts";
 import type { LevelRecord } from "../rules/state/records/records.ts";
 import type { NodeClock } from "./node-clock.ts";
 

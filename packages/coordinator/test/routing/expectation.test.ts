@@ -6,7 +6,7 @@ import type { SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { RoutingCandidate } from "../../src/rules/routing/candidate.ts";
-import { estimateStep, computePoolMean } from "../../src/rules/routing/expectation.ts";
+import { computePoolMean, estimateStep } from "../../src/rules/routing/expectation.ts";
 import { ROUTER_DEFAULTS, route } from "../../src/rules/routing/router.ts";
 import { createStatistics } from "../../src/rules/routing/statistics.ts";
 

@@ -10,8 +10,8 @@ import { RELEASED } from "../../src/rules/released/rules.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   Checkpoints,
-  isCheckpointDue,
   computeStateHash,
+  isCheckpointDue,
 } from "../../src/rules/state/store/checkpoint.ts";
 import { finished, openTask, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 import { move, play } from "../state/random-history.ts";

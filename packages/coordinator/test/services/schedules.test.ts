@@ -4,7 +4,7 @@
  */
 import type { AddSchedule } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { findDueSlots, findNextSlot, findCronProblem } from "../../src/leader/duties/slots.ts";
+import { findCronProblem, findDueSlots, findNextSlot } from "../../src/leader/duties/slots.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 

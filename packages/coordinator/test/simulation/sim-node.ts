@@ -19,10 +19,10 @@ import { RaftDriver, type RaftDriverLimits } from "../../src/log/driver/raft-dri
 import type { Entry, Snapshot } from "../../src/raft/types.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
-  toConfState,
   createMembersRecord,
   type MembersRecord,
   readMemberWrites,
+  toConfState,
 } from "../../src/rules/state/records/members.ts";
 import type { Invariants } from "./invariants.ts";
 import { Promises } from "./promises.ts";

@@ -21,7 +21,7 @@ import { findBranchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
-import { readChatMessage, findTaskChat } from "../../src/rules/state/conversations/chat-store.ts";
+import { findTaskChat, readChatMessage } from "../../src/rules/state/conversations/chat-store.ts";
 import { readFacts } from "../../src/rules/state/conversations/facts.ts";
 import { findTaskFile } from "../../src/rules/state/conversations/files.ts";
 import { readExchanges } from "../../src/rules/state/conversations/user-memory.ts";

@@ -7,7 +7,7 @@ import type { Facts } from "@triad/protocol";
 import { FEATURE_LEVEL, type FileView, type StepFinished } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
-import { readFactsAt, readFacts } from "../../src/rules/state/conversations/facts.ts";
+import { readFacts, readFactsAt } from "../../src/rules/state/conversations/facts.ts";
 import { getPinnedView } from "../../src/rules/state/conversations/pinned-view.ts";
 import { readUser } from "../../src/rules/state/conversations/user-memory.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";

@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest";
 import { decodeConfChange, encodeConfChange } from "../../src/raft/conf-change-codec.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
-  planMemberChange,
-  toConfState,
-  decodeMembers,
   createMembersRecord,
+  decodeMembers,
   type MemberMove,
   type MembersRecord,
+  planMemberChange,
   readMemberWrites,
+  toConfState,
 } from "../../src/rules/state/records/members.ts";
 
 const member = (n: number) => ({

@@ -3,7 +3,7 @@ import { type Command, type EffectIntended, limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
-import { readKnownEffects, listStepQuestions } from "../../src/rules/state/store/journal.ts";
+import { listStepQuestions, readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import { AT, Counted, cancel, ERROR, intend, placeOf } from "./counted-state.ts";
 import {
   finished,

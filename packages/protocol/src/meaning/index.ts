@@ -6,8 +6,8 @@ export { CONFIDENCE_OF_CHANCE, confidenceOf } from "./confidence.ts";
 export { type Lessons, Matcher } from "./matcher.ts";
 export {
   type Described,
-  descriptionOf,
   declaresJob,
+  descriptionOf,
   findSharedJobs,
   type Purposes,
   purposesOf,

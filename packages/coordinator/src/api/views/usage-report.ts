@@ -2,7 +2,7 @@
 import type { ToolUsageRow, UsageReport, UsageRow } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
-import { DAY_MS, NO_SUMS, addSums } from "../../rules/state/accounts/usage-sums.ts";
+import { addSums, DAY_MS, NO_SUMS } from "../../rules/state/accounts/usage-sums.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
   ToolUsageRecord,

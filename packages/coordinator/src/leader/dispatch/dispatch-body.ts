@@ -12,10 +12,11 @@ import {
   limits,
   type TranscriptEvent,
 } from "@triad/protocol";
-import { getRemainingUsd, findTightestBudget } from "../../rules/state/accounts/budget.ts";
+import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
+import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type {
   InputRecord,
@@ -24,7 +25,7 @@ import type {
   TaskRecord,
 } from "../../rules/state/records/records.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
-import { readKnownEffects, readJournalChanges } from "../../rules/state/store/journal.ts";
+import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sumStepUsage } from "../../rules/state/store/usage.ts";
@@ -36,7 +37,6 @@ import { buildContextFields } from "./dispatched-context.ts";
 import { readEndOfView } from "./end-of-view.ts";
 import { sortFactsByAge } from "./facts-by-age.ts";
 import { buildScoringFields } from "./scored-dispatch.ts";
-import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 

@@ -11,12 +11,12 @@ import { type Assignment, spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
+import { getParty, NOBODY } from "./fair-queue.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
-import { NOBODY, getParty } from "./fair-queue.ts";
 import {
-  countPlaces,
   comparePlaceCounts,
+  countPlaces,
   type RunningSteps,
   type WaitingQueue,
 } from "./waiting-queue.ts";

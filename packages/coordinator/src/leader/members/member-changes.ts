@@ -30,9 +30,9 @@ import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
 import {
-  planMemberChange,
   type MemberMove,
   type MembersRecord,
+  planMemberChange,
 } from "../../rules/state/records/members.ts";
 import { ProposalError } from "../commit/proposal-queue.ts";
 import type { Replica } from "../replica.ts";

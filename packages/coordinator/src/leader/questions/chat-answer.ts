@@ -11,7 +11,7 @@ import type {
   TaskRecord,
 } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
-import { listOpenWaits, type JournalAddress } from "../../rules/state/store/journal.ts";
+import { type JournalAddress, listOpenWaits } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { parseChatText } from "./answer-check.ts";
 

@@ -4,9 +4,9 @@
  * a slow or absent model never sends a text to an agent with another job.
  */
 
-import { declaresJob, findSharedJobs } from "@triad/protocol/meaning";
 import { getDefaults } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
+import { declaresJob, findSharedJobs } from "@triad/protocol/meaning";
 import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../rules/routing/router.ts";
 import { type JobCandidate, routeWithinJob } from "../../rules/routing/same-job.ts";
 import { listRequiredSkills } from "../../rules/state/learning/candidates.ts";

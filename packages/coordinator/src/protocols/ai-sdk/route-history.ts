@@ -13,8 +13,8 @@ import { Pace } from "../../api/views/pace.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import {
-  hasInputGuardrails,
   endedBeforeAnyAgent,
+  hasInputGuardrails,
 } from "../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { wrapImported } from "../chats/history.ts";

@@ -7,9 +7,9 @@ import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
 import { listOtherVersions } from "../../rules/state/conversations/chat-branches.ts";
 import {
+  findTaskChat,
   readChat,
   readChatMessage,
-  findTaskChat,
   readTaskAt,
 } from "../../rules/state/conversations/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";

@@ -10,7 +10,7 @@ import type {
   Usage,
   WaitsPart,
 } from "@triad/protocol";
-import { sumUsage, NO_USAGE } from "../../rules/state/store/usage.ts";
+import { NO_USAGE, sumUsage } from "../../rules/state/store/usage.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import { TaskFailed } from "./errors.ts";
 

@@ -16,7 +16,7 @@
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
 import type { RoutingCandidate } from "./candidate.ts";
-import { sumMeasurements, computePoolMean } from "./expectation.ts";
+import { computePoolMean, sumMeasurements } from "./expectation.ts";
 import { ROUTER_DEFAULTS, type RouterSettings } from "./router-settings.ts";
 import { type SkillShare, toSkillShares } from "./statistics.ts";
 import {

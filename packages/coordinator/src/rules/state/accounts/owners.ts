@@ -9,7 +9,7 @@ import type { StoredRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
 import type { CountedFileRecord, ListingRecord, OwnedRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
-import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { toNameKey, toPersonKey } from "./person.ts";

@@ -6,8 +6,8 @@
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { readJournal, putJournal } from "../store/journal.ts";
-import { sumUsage, chargeTask, NO_USAGE, refundTask } from "../store/usage.ts";
+import { putJournal, readJournal } from "../store/journal.ts";
+import { chargeTask, NO_USAGE, refundTask, sumUsage } from "../store/usage.ts";
 import { chargeBudgets } from "./budget.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 

@@ -6,7 +6,7 @@ import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MinuteRecord } from "../records/user-records.ts";
 import { type Application, refuseCommand } from "../store/application.ts";
-import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import { toPersonKey } from "./person.ts";
 
 const MINUTE_MS = 60_000;

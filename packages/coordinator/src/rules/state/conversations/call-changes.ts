@@ -18,7 +18,7 @@ import {
 } from "../tasks/call-search.ts";
 import { isInUndo } from "../tasks/call-states.ts";
 import { CALLS_SHOWN, formatCall, isPrivateCall, toToolCall } from "./call-notes.ts";
-import { appendNote, createNoteMessage, truncateText, formatList } from "./notes.ts";
+import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 
 export interface CallChanges {
   readonly task: TaskRecord;

@@ -16,11 +16,11 @@ import {
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 import { formatResult } from "../tasks/call-results.ts";
 import { type FoundCall, isAgentCall } from "../tasks/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-states.ts";
-import { appendNote, createNoteMessage, truncateText, formatList } from "./notes.ts";
+import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 import { listUserFactNames } from "./user-facts.ts";
 import { findTaskPerson } from "./user-memory.ts";
 

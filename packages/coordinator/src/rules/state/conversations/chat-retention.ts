@@ -19,7 +19,7 @@ import { addEndedTask, removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { findRootTask, readTeamSettings } from "../store/version-choice.ts";
 import { isEditedAway } from "./chat-branches.ts";
-import { readChat, findTaskChat, dropChat, putChat } from "./chat-store.ts";
+import { dropChat, findTaskChat, putChat, readChat } from "./chat-store.ts";
 import { forgetExchanges } from "./user-memory.ts";
 
 /**

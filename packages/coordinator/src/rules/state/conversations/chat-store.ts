@@ -7,7 +7,7 @@ import type { ChatMessageRecord, ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 export const readChat = (tx: StateReader, key: string): ChatRecord | undefined =>

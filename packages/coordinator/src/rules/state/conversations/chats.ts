@@ -27,11 +27,11 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { computeChatExpiry } from "./chat-retention.ts";
 import {
-  readChat,
-  readChatMessage,
   findConversationChat,
   findTaskChat,
   putChat,
+  readChat,
+  readChatMessage,
 } from "./chat-store.ts";
 import { countFactBytes, readFactsAt } from "./facts.ts";
 import { inheritWatchedTasks } from "./told-calls.ts";

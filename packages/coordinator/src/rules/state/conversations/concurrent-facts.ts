@@ -5,16 +5,16 @@
  */
 import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@triad/protocol";
 import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";
+import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
-import { formatNames } from "../records/format-names.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 import { countDeltaBytes } from "./facts.ts";
 import { appendNote } from "./notes.ts";
 import { getPinnedView, isInRounds } from "./pinned-view.ts";
-import { readUserFactsAt, listUserFactNames } from "./user-facts.ts";
+import { listUserFactNames, readUserFactsAt } from "./user-facts.ts";
 import { findTaskPerson, readUser } from "./user-memory.ts";
 
 type OpenTask = TaskRecord & { readonly step: OpenStep };

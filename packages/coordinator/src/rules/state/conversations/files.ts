@@ -29,7 +29,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { listCallChain } from "../store/callers.ts";
-import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { TOO_MANY_FILES } from "./answer-files.ts";
 

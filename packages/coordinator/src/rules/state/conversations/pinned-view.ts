@@ -11,7 +11,7 @@ import { effectKind, type Facts } from "@triad/protocol";
 import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
-import { readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
+import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { readChangesSince, readFactsAt } from "./facts.ts";
 

@@ -22,7 +22,7 @@ import {
 import { hasWritten, noteWriter } from "../accounts/owners.ts";
 import { toPersonKey } from "../accounts/person.ts";
 import { keys } from "../records/keys.ts";
-import type { WorkBudget, NotesWalk } from "../records/long-task-records.ts";
+import type { NotesWalk, WorkBudget } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { KnownRecord, UserFact } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
@@ -35,11 +35,11 @@ import { setHolder } from "./replaced-facts.ts";
 import {
   changeUserFacts,
   type FactChanges,
-  fitsUser,
   findTaskPerson,
+  fitsUser,
   readMemoryRetention,
-  USER_FACTS_TOO_LARGE,
   readUser,
+  USER_FACTS_TOO_LARGE,
 } from "./user-memory.ts";
 
 function addNote(

@@ -17,11 +17,11 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { TraceRecord, UserFact, UserRecord } from "../records/user-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import { scheduleExpiry, cancelExpiry } from "../store/expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 import { countFactBytes } from "./facts.ts";
-import { readProvenRetention, computeMinimumRetention } from "./memory-retention.ts";
+import { computeMinimumRetention, readProvenRetention } from "./memory-retention.ts";
 import { hasHolders } from "./replaced-facts.ts";
 
 export const USER_FACTS_TOO_LARGE: {

@@ -22,7 +22,7 @@ import type { TaskRecord } from "../records/records.ts";
 import { NO_TRIAL, type OutcomeRecord, type ScoreSubject } from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { findRootTask, findLastVersion } from "../store/version-choice.ts";
+import { findLastVersion, findRootTask } from "../store/version-choice.ts";
 import { learnVariant, readVariants } from "./arms.ts";
 import { hashCustomer } from "./customer-hash.ts";
 

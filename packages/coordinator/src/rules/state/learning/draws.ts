@@ -10,21 +10,21 @@ import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import {
   type Arm,
-  type VariantDraw,
   NO_OUTCOME,
   NO_TRIAL,
   type SharePoint,
+  type VariantDraw,
   type VariantsRecord,
 } from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { hashToFraction, findRootTask, findVersionByWorkerId } from "../store/version-choice.ts";
+import { findRootTask, findVersionByWorkerId, hashToFraction } from "../store/version-choice.ts";
 import {
-  listArms,
-  computeBeliefs,
-  findDeclaration,
   advanceArms,
   applyStopReason,
+  computeBeliefs,
+  findDeclaration,
+  listArms,
   readVariants,
   replaceArms,
 } from "./arms.ts";

@@ -7,7 +7,7 @@
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readAgentManifest, readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readAgentManifest, readTeamSettings } from "../store/version-choice.ts";
 import { listRequiredSkills } from "./candidates.ts";
 
 /** Whether the task asks for no skills and no ensemble. */

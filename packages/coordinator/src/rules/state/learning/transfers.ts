@@ -5,7 +5,7 @@
 import { type DispatchBody, ROUTING_AGENT, type RoutingDecision } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readAgentManifest, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
 import { isForAnybody } from "./first-agent.ts";
 
 /** After so many, the agent that has the message must answer. */

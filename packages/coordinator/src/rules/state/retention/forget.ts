@@ -17,19 +17,19 @@ import {
   type OpenTask,
 } from "@triad/protocol";
 import {
-  findConversationChat,
   dropChat,
-  readTaskAt,
+  findConversationChat,
   listBranches,
+  readTaskAt,
 } from "../conversations/chat-store.ts";
 import { forgetReplaced } from "../conversations/replaced-facts.ts";
 import { forgetTraces, hasTraces } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type {
-  WorkBudget,
   ForgetRecord,
   ForgetScope,
   RemovalRecord,
+  WorkBudget,
 } from "../records/long-task-records.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";

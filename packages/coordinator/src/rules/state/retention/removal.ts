@@ -20,13 +20,13 @@ import { removeHolder } from "../conversations/replaced-facts.ts";
 import { removeNote } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
 import type {
-  WorkBudget,
   ConversationRemains,
   RemovalRecord,
   TaskRemains,
+  WorkBudget,
 } from "../records/long-task-records.ts";
 import type { PartialRecord, StepRecord, TaskRecord } from "../records/records.ts";
-import { removeSteps, countStepsBeforePage } from "../records/step-pages.ts";
+import { countStepsBeforePage, removeSteps } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
 import { removeEndedTask } from "../store/ended-tasks.ts";

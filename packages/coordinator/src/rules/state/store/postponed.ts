@@ -5,7 +5,7 @@
  */
 
 import { keys } from "../records/keys.ts";
-import type { WorkBudget, PostponedEnd } from "../records/long-task-records.ts";
+import type { PostponedEnd, WorkBudget } from "../records/long-task-records.ts";
 import type { OpenStep } from "../records/records.ts";
 import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";

@@ -21,7 +21,7 @@ import type {
   SignalWaiterRecord,
 } from "../records/signal-records.ts";
 import { type Application, refuseCommand, type Sha256 } from "./application.ts";
-import { scheduleExpiry, cancelExpiry } from "./expiries.ts";
+import { cancelExpiry, scheduleExpiry } from "./expiries.ts";
 import type { StateReader } from "./state-reader.ts";
 
 type WaiterAddress = Pick<SignalWaiterRecord, "task" | "step" | "member">;

@@ -6,7 +6,7 @@
 import { getDefaults } from "@triad/protocol";
 import { listOtherVersions } from "../conversations/chat-branches.ts";
 import { addRetention } from "../conversations/chat-retention.ts";
-import { readChat, putChat } from "../conversations/chat-store.ts";
+import { putChat, readChat } from "../conversations/chat-store.ts";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";

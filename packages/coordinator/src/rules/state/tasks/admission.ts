@@ -15,13 +15,13 @@ import { checkOverload } from "../accounts/shares.ts";
 import { isFree } from "../conversations/conversation-order.ts";
 import { countDeltaBytes } from "../conversations/facts.ts";
 import { checkRequestFiles } from "../conversations/files.ts";
-import { USER_MISSING, listUserFactNames } from "../conversations/user-facts.ts";
+import { listUserFactNames, USER_MISSING } from "../conversations/user-facts.ts";
 import {
   type Asker,
+  checkReachable,
   countCandidates,
   isOnlyForInternal,
   ONLY_INTERNAL,
-  checkReachable,
 } from "../learning/candidates.ts";
 import { findUnknownSkills } from "../learning/unknown-skills.ts";
 import { SCORING_PREFIX } from "../records/score-records.ts";

@@ -28,7 +28,7 @@ import {
   type TranscriptEvent,
   utf8Length,
 } from "@triad/protocol";
-import { getRemainingUsd, noteSpent, findTightestBudget } from "../accounts/budget.ts";
+import { findTightestBudget, getRemainingUsd, noteSpent } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { buildFilesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
@@ -41,22 +41,22 @@ import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import {
-  readJournal,
   type JournalAddress,
   putJournal,
   readAskedEffects,
+  readJournal,
   readNews,
 } from "../store/journal.ts";
 import { createWorkBudget, postponeEnd } from "../store/postponed.ts";
-import { readCalledTaskFacts, PAGE_STEPS } from "../store/step-index.ts";
-import { replaceMember, clearWaits } from "./assignment.ts";
+import { PAGE_STEPS, readCalledTaskFacts } from "../store/step-index.ts";
+import { clearWaits, replaceMember } from "./assignment.ts";
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { isKept, keepStep } from "./kept-steps.ts";
 import { waitForService } from "./outages.ts";
 import { type EffectResult, writeResult } from "./results.ts";
-import { reopenTask, markTaskOpen } from "./retry.ts";
+import { markTaskOpen, reopenTask } from "./retry.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import { indexSteps } from "./step-search.ts";
 import { findOwnedStep, isOwned, type OwnedStep } from "./steps.ts";

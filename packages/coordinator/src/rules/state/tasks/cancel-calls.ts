@@ -8,7 +8,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { markCancelled, removeCancelMark } from "../store/cancel-marks.ts";
-import { readJournal, putJournal } from "../store/journal.ts";
+import { putJournal, readJournal } from "../store/journal.ts";
 import { RECORDS_OF_END } from "../store/postponed.ts";
 import { countMembers } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";

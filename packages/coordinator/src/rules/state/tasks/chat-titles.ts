@@ -3,7 +3,7 @@
  * task of the scoring agent (scoring.ts).
  */
 import { chatTitleOf, SCORING_AGENT } from "@triad/protocol";
-import { readChatMessage, findTaskChat, putChat } from "../conversations/chat-store.ts";
+import { findTaskChat, putChat, readChatMessage } from "../conversations/chat-store.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";

@@ -16,15 +16,16 @@ import {
 } from "@triad/protocol";
 import { findExhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
-import { TOO_MANY_FILES, addAnswerFiles } from "../conversations/answer-files.ts";
+import { addAnswerFiles, TOO_MANY_FILES } from "../conversations/answer-files.ts";
 import { mergeConcurrentFacts } from "../conversations/concurrent-facts.ts";
 import { tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
 import { selectAllowedFacts, setFacts } from "../conversations/user-facts.ts";
 import { countCandidates } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
 import { countHandOff } from "../learning/handoff-counts.ts";
-import { learnCommitted, buildNegotiationTerms } from "../learning/learning.ts";
+import { buildNegotiationTerms, learnCommitted } from "../learning/learning.ts";
 import { learnRouting } from "../learning/lessons.ts";
+import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
@@ -37,14 +38,13 @@ import type {
   TaskRecord,
 } from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
-import { formatNames } from "../records/format-names.ts";
 import { addStep } from "../records/step-pages.ts";
 import { listStepBodies } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { toEventText } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteFacts } from "../store/step-index.ts";
-import { sumUsage, chargeTask, sumStepUsage } from "../store/usage.ts";
+import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { noteVersionSuccess } from "../team/version-trial.ts";
 import { assignPicks } from "./assignment.ts";

@@ -24,7 +24,7 @@ import type { Application } from "../store/application.ts";
 import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { readCalledTaskFacts } from "../store/step-index.ts";
-import { readTeamSettings, chooseVersion } from "../store/version-choice.ts";
+import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 
 /** A step with more effects is a fan-out, whose calls have nothing to do with each other. */
 const STEP_EFFECTS_MAX = 32;

@@ -34,18 +34,18 @@ import { formatQuestionId } from "../records/question-id.ts";
 import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
-  listOpenWaits,
-  isNews,
-  readJournal,
   computeNextSeq,
-  noteAsked,
+  isNews,
   type JournalAddress,
+  listOpenWaits,
+  noteAsked,
   putJournal,
+  readJournal,
 } from "../store/journal.ts";
 import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
 import { noteUndoable } from "../store/step-index.ts";
-import { sumUsage, NO_USAGE } from "../store/usage.ts";
+import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { announceQuestion } from "./announce-question.ts";
 import { replaceMember } from "./assignment.ts";
 import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";

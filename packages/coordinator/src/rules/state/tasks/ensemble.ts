@@ -40,7 +40,7 @@ import type {
 import { removePartials } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { toComparableText, toEventText } from "../store/bodies.ts";
-import { sumUsage, NO_USAGE } from "../store/usage.ts";
+import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";

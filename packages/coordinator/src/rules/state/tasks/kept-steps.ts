@@ -6,7 +6,7 @@
 
 import type { Member } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { readJournal, type JournalAddress, putJournal, readNews } from "../store/journal.ts";
+import { type JournalAddress, putJournal, readJournal, readNews } from "../store/journal.ts";
 
 /** Call this before the member gives its worker back. */
 export function keepStep(

@@ -12,7 +12,7 @@
 
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
-import { listStepFiles, addAnswerFiles } from "../conversations/answer-files.ts";
+import { addAnswerFiles, listStepFiles } from "../conversations/answer-files.ts";
 import { applyImportVerdicts } from "../conversations/imported-checks.ts";
 import type { InputRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";

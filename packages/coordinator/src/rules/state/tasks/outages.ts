@@ -17,7 +17,7 @@ import { keys } from "../records/keys.ts";
 import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { assignPicks, replaceMember, clearOutage } from "./assignment.ts";
+import { assignPicks, clearOutage, replaceMember } from "./assignment.ts";
 import { findReplacement } from "./failover.ts";
 import type { OwnedStep } from "./steps.ts";
 

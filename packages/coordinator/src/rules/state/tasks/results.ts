@@ -20,7 +20,7 @@ import type { FanOutTotals, JournalRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { readJournal, computeNextSeq, type JournalAddress, putJournal } from "../store/journal.ts";
+import { computeNextSeq, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The result as one text, or as a short text and one that may be stored apart. */

@@ -18,7 +18,7 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { removeCancelMark } from "../store/cancel-marks.ts";
 import { removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { NO_USAGE, sumStepUsage, refundTask } from "../store/usage.ts";
+import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
 import { clearWaits } from "./assignment.ts";
 import { removeScores } from "./scoring.ts";
 import { clearDeaths } from "./suspects.ts";

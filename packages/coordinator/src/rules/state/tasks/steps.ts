@@ -26,24 +26,24 @@ import { removePartials } from "../retention/removal.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
-import { isNews, readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
+import { isNews, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
-import { selectWorkers, getWorkerVersion, findVersionByWorkerId } from "../store/version-choice.ts";
-import { noteVersionFailure, isRejected } from "../team/version-trial.ts";
+import { findVersionByWorkerId, getWorkerVersion, selectWorkers } from "../store/version-choice.ts";
+import { isRejected, noteVersionFailure } from "../team/version-trial.ts";
 import {
   assignPicks,
+  clearOutage,
   hasLostWorker,
   releaseLost,
   replaceMember,
   voidOthers,
-  clearOutage,
 } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
-import { routeAgain, failOverTask } from "./failover.ts";
+import { failOverTask, routeAgain } from "./failover.ts";
 import { buildJoinedAnswer } from "./joined-answer.ts";
 import { finishCheck } from "./message-check.ts";
-import { endTask, continueUndo } from "./task-lifecycle.ts";
+import { continueUndo, endTask } from "./task-lifecycle.ts";
 import { askToUndo } from "./undo-by-hand.ts";
 
 export interface OwnedStep {

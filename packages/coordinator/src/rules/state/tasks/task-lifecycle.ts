@@ -3,7 +3,6 @@
  * conversation run one after the other, in log order.
  */
 
-import { announceToSources } from "../conversations/told-calls.ts";
 import {
   type Assignment,
   type Body,
@@ -22,7 +21,7 @@ import { checkSpaceLimits } from "../accounts/spaces.ts";
 import { countForUser } from "../accounts/user-limit.ts";
 import { listEarlierTasks } from "../conversations/acting-tasks.ts";
 import { checkChatPlace, enterChat } from "../conversations/chats.ts";
-import { isFree, getOpenStatus, waitsForPeople } from "../conversations/conversation-order.ts";
+import { getOpenStatus, isFree, waitsForPeople } from "../conversations/conversation-order.ts";
 import {
   appendCopies,
   checkFromStep,
@@ -32,13 +31,18 @@ import {
 import { takeFiles } from "../conversations/files.ts";
 import { readLinkedFiles } from "../conversations/linked-files.ts";
 import { buildStoppedAnswer } from "../conversations/stopped-answer.ts";
-import { tellChanges, tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
+import {
+  announceToSources,
+  tellChanges,
+  tellOpenStep,
+  watchTasks,
+} from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
 import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
 import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
-import { getAgentInput } from "../records/input-records.ts";
 import { listIgnoredQuestions } from "../learning/router-question.ts";
+import { getAgentInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
@@ -53,18 +57,18 @@ import { scheduleRemoval } from "../retention/retention.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
   hasInputGuardrails,
-  isInGuardrailStep,
   isHeldByGuardrail,
+  isInGuardrailStep,
   isUnchecked,
 } from "../store/guardrail-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
-import { checkAdmission, findDuplicate, countRequestBytes } from "./admission.ts";
+import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
-import { beginUndo, chooseRetryStep, applyStepUndone } from "./undo.ts";
+import { applyStepUndone, beginUndo, chooseRetryStep } from "./undo.ts";
 
 export function createConversation(id: string): ConversationRecord {
   return {

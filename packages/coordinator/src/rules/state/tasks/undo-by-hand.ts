@@ -6,7 +6,7 @@ import { getDefaults, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { readJournal, noteAsked, putJournal } from "../store/journal.ts";
+import { noteAsked, putJournal, readJournal } from "../store/journal.ts";
 import { announceQuestion } from "./announce-question.ts";
 import { replaceMember, voidOthers } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";

@@ -5,7 +5,7 @@
  */
 
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
-import { losesFiles, dropFilesFromStep, dropEffectFiles } from "../conversations/answer-files.ts";
+import { dropEffectFiles, dropFilesFromStep, losesFiles } from "../conversations/answer-files.ts";
 import { isInRounds } from "../conversations/pinned-view.ts";
 import { watchTasks } from "../conversations/told-calls.ts";
 import { keys } from "../records/keys.ts";
@@ -15,11 +15,11 @@ import { getPageEnd } from "../records/step-pages.ts";
 import { removePartials, removeStepsFrom } from "../retention/removal.ts";
 import { type Application, ok } from "../store/application.ts";
 import { isHeldByGuardrail } from "../store/guardrail-state.ts";
-import { readJournal, type JournalAddress, putJournal } from "../store/journal.ts";
+import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteSettled } from "../store/step-index.ts";
-import { NO_USAGE, sumStepUsage, refundTask } from "../store/usage.ts";
+import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
 import { voidOthers } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
 import { countMembers, createMember } from "./members.ts";

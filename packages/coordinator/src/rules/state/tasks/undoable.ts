@@ -6,7 +6,7 @@
 import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { isNoted, noteSettled, listUndoableSteps } from "../store/step-index.ts";
+import { isNoted, listUndoableSteps, noteSettled } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { countMembers, createMember } from "./members.ts";
 

@@ -6,12 +6,12 @@
  * goes on. told-calls.ts tells the model about the calls themselves.
  */
 import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
-import { readFactChange, readFacts, mergeFacts } from "../conversations/facts.ts";
+import { mergeFacts, readFactChange, readFacts } from "../conversations/facts.ts";
 import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
-import type { WorkBudget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
-import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import { formatNames } from "../records/format-names.ts";
+import type { FactsWalk, UndoWalks, WorkBudget } from "../records/long-task-records.ts";
+import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { createWorkBudget } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";

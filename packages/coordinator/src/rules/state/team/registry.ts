@@ -16,25 +16,25 @@ import {
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import { describeDelayedRetention } from "../conversations/memory-retention.ts";
+import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
 import type { WorkerRecord } from "../records/records.ts";
-import { formatNames } from "../records/format-names.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { canRunGuardrails } from "../store/guardrail-state.ts";
 import { noteHistory } from "../store/history.ts";
 import { dropStaged, readStagedTeam } from "../store/staging.ts";
-import { getWorkerVersion, findVersionByDigest } from "../store/version-choice.ts";
+import { findVersionByDigest, getWorkerVersion } from "../store/version-choice.ts";
 import { releaseLostSteps } from "./lost-steps.ts";
 import {
-  adoptVersion,
   addVersion,
-  recordFirstVersion,
-  readmitVersion,
+  adoptVersion,
   findManifestByDigest,
-  setCurrentVersion,
+  followReplacement,
   followRollback,
   followWorkers,
-  followReplacement,
+  readmitVersion,
+  recordFirstVersion,
+  setCurrentVersion,
 } from "./versions.ts";
 
 /** The digest that identifies a team: SHA-256 of the canonical manifest. */
