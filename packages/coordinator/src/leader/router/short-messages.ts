@@ -88,7 +88,8 @@ export function addContext(
     // A name or a number says no more than the greeting did, so it stays with the agent.
     if (!lacksSubject(tx, texts, alone)) return alone;
   }
-  return { ...text, followsQuestion: QUESTION_MARK.test(earlier[0]?.output ?? "") };
+  const answer = earlier[0]?.output;
+  return { ...text, followsQuestion: typeof answer === "string" && QUESTION_MARK.test(answer) };
 }
 
 function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {
