@@ -58,13 +58,37 @@ type Open = (signal: AbortSignal) => Promise<Opened>;
 
 export const toUserHeader = (user: string | undefined): Record<string, string> => {
   if (user === "") throw new TriadError("TRIAD_BAD_REQUEST", "`user` must not be empty.");
+  // As texts, all objects are equal. So all users would share their chats.
+  if (typeof user === "object")
+    throw new TriadError("TRIAD_BAD_REQUEST", "`user` must be a text, such as `session.user.id`.");
   return user === undefined ? {} : { "triad-user": encodeURIComponent(user) };
 };
+
+const OPTIONS: readonly string[] = [
+  "id",
+  "messages",
+  "user",
+  "agent",
+  "facts",
+  "runtimeContext",
+  "messageId",
+  "onError",
+  "signal",
+] satisfies readonly (keyof StreamChatOptions)[];
+
+/** A misspelt `user` would give the chat to nobody, and `to` would choose no agent. */
+function checkOptionNames(options: StreamChatOptions): void {
+  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+  if (unknown === undefined) return;
+  const message = `streamChat has no option "${unknown}". It takes ${OPTIONS.join(", ")}.`;
+  throw new TriadError("TRIAD_BAD_REQUEST", message);
+}
 
 export async function streamChat(
   requests: RequestSender,
   options: StreamChatOptions,
 ): Promise<ChatStream> {
+  checkOptionNames(options);
   const { id, user, messages, agent, facts, runtimeContext, messageId, signal } = options;
   if (!Array.isArray(messages))
     throw new TriadError(
