@@ -9,6 +9,8 @@
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
 
+import { learnFailed } from "../learning/learning.ts";
+import { getDefaults } from "@triad/protocol";
 import {
   type AgentManifest,
   CHECK_STEP,
@@ -72,6 +74,29 @@ export function failOverTask(
   if (replacement === undefined) return undefined;
   countReplaced(app, task, failed.agent ?? "");
   return replaceAgent(app, { ...task, step }, failed, replacement);
+}
+
+/**
+ * The member's models are unavailable, and its attempts would take minutes. Returns the task with
+ * another agent, if that one has a skill or its description in common with this one.
+ */
+export function failOverAtOnce(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  failed: Member,
+): TaskRecord | undefined {
+  const { tx } = app;
+  const replacement = getDefaults(tx.team()).drawsAmongAgents
+    ? findReplacement(tx, task, failed)
+    : undefined;
+  const own = tx.agent(failed.agent ?? "")?.manifest;
+  if (replacement === undefined || own === undefined) return undefined;
+  const { description } = tx.agent(replacement.agent)?.manifest ?? {};
+  const hasSameDescription = description !== undefined && description === own.description;
+  if (!hasSameDescription && Object.keys(own.capabilities).length === 0) return undefined;
+  learnFailed(app, task, own.name, failed.requires);
+  countReplaced(app, task, own.name);
+  return replaceAgent(app, task, failed, replacement);
 }
 
 /**

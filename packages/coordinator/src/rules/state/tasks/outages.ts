@@ -18,7 +18,7 @@ import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { assignPicks, clearOutage, replaceMember } from "./assignment.ts";
-import { findReplacement } from "./failover.ts";
+import { failOverAtOnce, findReplacement } from "./failover.ts";
 import type { OwnedStep } from "./steps.ts";
 
 /** The last one repeats. It bounds how long a task still waits after the service's return. */
@@ -46,6 +46,13 @@ export function waitForService(
     because: "lost",
   };
 
+  app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
+  const replaced = kind === "model" ? failOverAtOnce(app, task, member) : undefined;
+  if (replaced !== undefined) {
+    app.putTask(assignPicks(app, replaced, picks));
+    return;
+  }
+
   let next: Member;
   if (services.length === 0 || findReplacement(app.tx, task, member) !== undefined) {
     next = endWait(released, outage, "declined");
@@ -72,7 +79,6 @@ export function waitForService(
     };
     next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
   }
-  app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   app.putTask(assignPicks(app, replaceMember(task, next), picks));
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
