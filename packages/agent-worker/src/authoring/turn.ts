@@ -573,7 +573,8 @@ export interface Turn extends TurnFiles {
   mcp(server: McpServer): Promise<ServerTools>;
   /**
    * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
-   * size of an output (16 MiB) is dropped.
+   * size of an output (16 MiB) is dropped. After a wait, the step starts again and sends all of its
+   * text again. So a reader of events begins anew at each `started`.
    */
   emit(delta: string): void;
   /**

@@ -115,6 +115,7 @@ function statusOf(row: TaskRow): string {
   if (steeredBy !== undefined) return `${status}, steered`;
   if (status === "completed" && failedCalls !== undefined) return `${status}, a call failed`;
   const wait = status === "queued" ? undefined : findMainWait(row);
+  if (row.waitingFor !== undefined) return status;
   if (wait?.calledTask !== undefined) return `${status}, ${describeWait(wait, minuteOf)}`;
   if (wait !== undefined) return describeWait(wait, minuteOf);
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;

@@ -164,7 +164,7 @@ function buildCheckFields(
       check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
     };
   const checkedFor = task.check?.passedFor;
-  // Only an agent's first step asks.
+  // Only an agent's first step needs to know whose guardrails have passed the message.
   const isFirst = task.rounds === undefined || task.handoffs > 0;
   return {
     ...(task.check !== undefined && task.step?.n === 1 ? { checked: true } : {}),

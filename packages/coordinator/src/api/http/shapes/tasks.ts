@@ -425,7 +425,9 @@ export const taskEventData = z.object({
         "The task that asks, if this one has called it. Its answer goes there.",
       ),
     })
-    .describe("`waiting`: a person is asked."),
+    .describe(
+      "`waiting`: a person is asked, or the task sleeps. After `started`, a step sends its text from the beginning.",
+    ),
   retried: z
     .object({ ...committed, step: whole })
     .describe("`retried`: the failed task continues from this step."),

@@ -40,7 +40,13 @@ import { countMembers } from "../tasks/members.ts";
 
 /** The tasks and steps that the command itself looks at, and the records that it changes. */
 const AT_ONCE = 256;
+/** A trace is what a user's memory has kept of the conversation, such as a fact. */
 const TRACES_AT_ONCE = 32;
+/** Retention removes the tasks that ended first. With this time as its end, a task is due at once. */
+const FORGOTTEN_AT = 0;
+/** How many records the change of one task or trace counts for in a command's budget. */
+const RECORDS_PER_TASK = 3;
+const RECORDS_PER_TRACE = 4;
 
 export const readRemoval = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
@@ -70,7 +76,7 @@ export function forgetConversation(app: Application, command: ForgetConversation
   if (begun !== undefined && begun.conversation?.id === id)
     tx.put(keys.removal, { ...begun, ...readScope(command), isForgotten: true });
   forgetIn(app, id, readScope(command), { records: 2 * AT_ONCE });
-  tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
+  tx.put(keys.meta, { ...tx.meta(), oldestTask: FORGOTTEN_AT });
   return ok;
 }
 
@@ -127,7 +133,7 @@ export function forgetCalled(
   budget: WorkBudget,
 ): void {
   const called = app.tx.task(id);
-  if (called !== undefined && called.endedAt !== 0)
+  if (called !== undefined && called.endedAt !== FORGOTTEN_AT)
     forgetIn(app, called.conversation, readScope(scope), budget);
 }
 
@@ -159,16 +165,17 @@ function forgetIn(
     // It was retried since the request.
     if (task.phase !== "ended") continue;
     removeEndedTask(app, task.id, task.endedAt ?? 0);
-    addEndedTask(app, task.id, 0);
-    app.putTask({ ...task, ...scope, endedAt: 0 });
-    budget.records -= 3;
+    addEndedTask(app, task.id, FORGOTTEN_AT);
+    app.putTask({ ...task, ...scope, endedAt: FORGOTTEN_AT });
+    budget.records -= RECORDS_PER_TASK;
   }
+  // If tasks are left, the budget is spent, and the loop below does not run.
   let isDone = false;
   // An undo may bring a replaced fact back, and a task may replace one. So one command must see
   // both lists empty.
   while (!isDone && forgetReplaced(app, { conversation: id }, budget)) {
     const traces = forgetTraces(app, id, TRACES_AT_ONCE);
-    budget.records -= 1 + 4 * traces;
+    budget.records -= 1 + RECORDS_PER_TRACE * traces;
     isDone = traces < TRACES_AT_ONCE;
   }
   if (!isDone) tx.put(keys.forget(id), { left, tasks, ...scope });
@@ -209,8 +216,10 @@ export function checkRemoval(
 }
 
 function isForgotten(tx: StateReader, conversation: string): boolean {
-  if (tx.meta().oldestTask !== 0) return false;
+  if (tx.meta().oldestTask !== FORGOTTEN_AT) return false;
   if (tx.get(keys.forget(conversation)) !== undefined) return true;
   const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
-  return first !== undefined && tx.task((first as ConversationTaskRecord).task)?.endedAt === 0;
+  return (
+    first !== undefined && tx.task((first as ConversationTaskRecord).task)?.endedAt === FORGOTTEN_AT
+  );
 }

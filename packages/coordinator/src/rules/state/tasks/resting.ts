@@ -56,6 +56,7 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
   if (phase === "queued" && startAt !== undefined)
     return { isForPerson: false, dueAt: pickEarlierTime(deadlineAt, startAt), questions: [] };
+  // A member in the state "waiting" waits for a worker. Only a "parked" one can rest.
   if (
     phase !== "open" ||
     step === null ||

@@ -30,6 +30,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   const { tx } = app;
   const task = tx.task(command.task);
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  // The task keeps the ids of its latest requests, so one that is sent twice counts once.
   if (task.resolutions.includes(command.request))
     return { outcome: "duplicate", task: task.id, status: task.status };
   if (
@@ -89,6 +90,7 @@ export function reopenTask(
     // Removes a deadline that has passed, because it would end the task immediately.
     deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
   };
+  // The task's end has added the failed step's usage. The step's next end adds it again.
   const unpaid = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
   return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
 }
@@ -129,6 +131,7 @@ function resumeMember(member: Member): Member {
   return { ...rest, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "lost" };
 }
 
+/** Its attempts so far are `forgiven`: they don't count towards the limit. No worker owns fence 0. */
 function restartMember(member: Member): Member {
   return {
     ...member,
