@@ -25,7 +25,7 @@ import { endOfTurn } from "./adapters/end-of-turn.ts";
 import { type LoopLag, watchLoopLag } from "./adapters/loop-lag.ts";
 import { PROCESS_CLOCK } from "./adapters/process-clock.ts";
 import { teamWarnings } from "./authoring/team-warnings.ts";
-import { ModelQueue } from "./models/model-queue.ts";
+import { ModelQueue } from "./process/cluster/model-queue.ts";
 import type {
   CallEnd,
   EffectCommand,

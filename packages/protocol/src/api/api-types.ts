@@ -1199,7 +1199,7 @@ export interface TaskEventData {
     readonly worker: string;
     readonly attempt: number;
   };
-  /** `waiting`: a person is asked. */
+  /** `waiting`: a person is asked, or the task sleeps. After `started`, a step sends its text from the beginning. */
   readonly waiting: {
     readonly task: string;
     /** ISO 8601, by the leader's clock. */

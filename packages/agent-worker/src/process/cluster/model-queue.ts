@@ -16,8 +16,8 @@ import {
   pause,
   untilAnswered,
 } from "@triad/protocol";
-import type { CallEnd, CallParty, Clock, ModelTurns } from "../ports.ts";
-import type { CoordinatorDirectory } from "../process/cluster/coordinator-directory.ts";
+import type { CallEnd, CallParty, Clock, ModelTurns } from "../../ports.ts";
+import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 const MINUTE_MS = 60_000;
 /** Longer than the leader holds back an answer. */
