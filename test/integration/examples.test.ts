@@ -111,7 +111,7 @@ function commandsOf({ text, page }: Block): readonly string[] {
 /** Commands that don't run here, with the reason. */
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [
-    /^scripts\/(?:demo|test)\b/,
+    /^(?:[A-Z]+=\S+ )*scripts\/(?:demo|test)\b/,
     "the demo and the suite run for minutes; CI runs both by themselves",
   ],
   [/^git clone\b|^cd\b/, "a clone needs a server; every CI run begins with one"],
