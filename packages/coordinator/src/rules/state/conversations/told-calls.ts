@@ -227,6 +227,7 @@ function isNews(tx: StateReader, { origin, told, isStale }: WatchedTask, call: F
   const wasTold = call.id in told || isStale === true;
   const isOnPath = origin === "own" || origin === "source";
   if (isSuperseded(call)) return false;
+  if (!wasTold && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
   if (isAgentCall(call)) return isOnPath && call.callers.length === 0 && call.state === "undone";
   if (isOnPath && isInUndo(call.state)) return true;
   if (origin !== "own") return wasTold || hasLastingEffect(call);
@@ -239,6 +240,12 @@ function isNews(tx: StateReader, { origin, told, isStale }: WatchedTask, call: F
   // The answer of a called agent comes with a report of its calls.
   const hasAnswered = isAgentCall(own) && (own.state === "done" || own.state === "failed");
   return wasTold || (hasLastingEffect(call) && !(isCommitted && hasAnswered));
+}
+
+/** A step that began before feature level 3 keeps its release's transcript, which has no such notes. */
+function isFromBeforeNotes(tx: StateReader, call: FoundCall): boolean {
+  const [{ task, step, member } = call] = call.callers;
+  return task.isIndexed !== true && tx.journal(task.id, step, member)?.sees === undefined;
 }
 
 function keepWatching(
