@@ -25,7 +25,6 @@ import { endOfTurn } from "./adapters/end-of-turn.ts";
 import { type LoopLag, watchLoopLag } from "./adapters/loop-lag.ts";
 import { PROCESS_CLOCK } from "./adapters/process-clock.ts";
 import { teamWarnings } from "./authoring/team-warnings.ts";
-import { ModelQueue } from "./process/cluster/model-queue.ts";
 import type {
   CallEnd,
   EffectCommand,
@@ -38,6 +37,7 @@ import type {
 import { NatsBodyUploader } from "./process/cluster/body-uploader.ts";
 import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordinator-directory.ts";
 import { LeaderLink } from "./process/cluster/leader-link.ts";
+import { ModelQueue } from "./process/cluster/model-queue.ts";
 import { transcriptSource } from "./process/cluster/transcript-source.ts";
 import type { WorkerHealth } from "./process/http/worker-http.ts";
 import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";

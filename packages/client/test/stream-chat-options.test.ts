@@ -8,5 +8,8 @@ it.each<[object, string]>([
   [{ to: "shipping" }, 'no option "to"'],
 ])("streamChat refuses %j before it sends anything", async (options, words) => {
   const sent = streamChat(undefined as never, { id: "chat", messages: [], ...options });
-  await expect(sent).rejects.toMatchObject({ code: "TRIAD_BAD_REQUEST", message: expect.stringContaining(words) });
+  await expect(sent).rejects.toMatchObject({
+    code: "TRIAD_BAD_REQUEST",
+    message: expect.stringContaining(words),
+  });
 });

@@ -9,12 +9,11 @@
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
 
-import { learnFailed } from "../learning/learning.ts";
-import { getDefaults } from "@triad/protocol";
 import {
   type AgentManifest,
   CHECK_STEP,
   effectKind,
+  getDefaults,
   limits,
   ROUTING_AGENT,
   type RoutingDecision,
@@ -24,6 +23,7 @@ import {
 import { listCapableAgents, listRequiredSkills } from "../learning/candidates.ts";
 import { countReplaced } from "../learning/count-scores.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
+import { learnFailed } from "../learning/learning.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
