@@ -105,8 +105,8 @@ interface TypedTool<Input, Output> extends Omit<Tool, SdkField | "inputSchema" |
   readonly needsApproval?: OfSdk;
   readonly toModelOutput?: OfSdk;
   /** Types are inferred from the last signature. The first lets different tools fit one list. */
-  execute(input: OfSdk, call: OfSdk): OfSdk;
-  execute(input: Input, call: OfSdk): Output | PromiseLike<Output> | AsyncIterable<Output>;
+  execute: ((input: OfSdk, call: OfSdk) => OfSdk) &
+    ((input: Input, call: OfSdk) => Output | PromiseLike<Output> | AsyncIterable<Output>);
 }
 
 /**
