@@ -61,9 +61,9 @@ it("a task waits for its context key, and outlasts the rotation of each secret",
     .toMatchObject([{ services: ["context key"], tasks: 1 }]);
 
   writeFileSync(keyFile, `${newKey}\r\n${oldKey}`);
+  await awaitTask(early, { output: "Ann, old" });
   writeFileSync(nextTokenFile, "second-token");
-  await restart(["--from-here"], { PROVIDER_KEY: "new" });
-  await awaitTask(early, { output: "Ann, new" });
+  await restart(["--from-here", "--team", teamFile("operated")], { PROVIDER_KEY: "new" });
 
   const oldClient = client;
   client = await connect("second-token");
@@ -80,11 +80,10 @@ it("a task waits for its context key, and outlasts the rotation of each secret",
 it("only the task that kills its workers fails", SLOW, async () => {
   const gate = join(folder, "gate");
   const harmless = await client.submit({ to: "importer", input: gate });
-  const poison = await client.submit({ to: "importer", input: "poison" });
-  const pids = new Set<number | undefined>();
-  const countWorkers = async (): Promise<number> =>
-    pids.add((await client.cluster()).workers[0]?.pid).size;
-  await expect.poll(countWorkers, SLOW).toBeGreaterThanOrEqual(3);
+  const deaths = join(folder, "poison");
+  writeFileSync(deaths, "");
+  const poison = await client.submit({ to: "importer", input: deaths });
+  await expect.poll(() => readFileSync(deaths, "utf8")).toContain("xx");
   writeFileSync(gate, "");
   await awaitTask(poison.id, { status: "failed", error: { code: "TRIAD_STEP_UNSTABLE" } });
   expect((await client.task(poison.id)).error?.message).toContain("4 workers died");

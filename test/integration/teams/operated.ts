@@ -1,5 +1,5 @@
 /** One agent reads secrets after a question. The other one may kill its worker. */
-import { existsSync } from "node:fs";
+import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent } from "triad";
 import { defineTestTeam } from "../../test-team.ts";
@@ -22,7 +22,10 @@ export default defineTestTeam({
       name: "importer",
       prompt,
       async step(turn) {
-        if (turn.input === "poison") process.kill(process.pid, "SIGKILL");
+        if (turn.input.endsWith("poison")) {
+          appendFileSync(turn.input, "x");
+          process.kill(process.pid, "SIGKILL");
+        }
         // The input names a file. The step runs until the test has written it.
         while (!existsSync(turn.input)) await pause(50);
         return turn.finish({ output: "Imported." });
