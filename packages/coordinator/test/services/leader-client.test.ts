@@ -159,7 +159,7 @@ it("a leader that is lost or stops after it has appended a command does not say 
     const replica = {
       leads: true,
       leader: "",
-      outdated: { refusal: () => undefined },
+      outdated: { checkCommand: () => undefined },
       propose: queue.propose.bind(queue),
     };
     const { propose } = messageHandlers({ replica, members: () => [{ id: "c2" }] } as never);
