@@ -123,7 +123,7 @@ export function summariseMatrix(rows: readonly Row[]): Summary {
     caveats: [
       "The models are simulated. They take 200, 400 and 800 ms, give or take a half, and the slow one takes 1,600 ms. All answer equally well. Smaller differences take longer to find.",
       "Retries, `failover` and waiting for an outage are off, so each try of the broken agent is a failed task. With `failover`, another agent would take it.",
-      "Waits include the time of the cluster, which shares its machine with the clients. The other policies learn nothing, and get 24 tasks in each phase.",
+      "Waits include the time of the cluster, which shares its machine with the clients and with other work. The policies run one after the other, so a difference of a tenth is noise, and can put the router ahead of the best possible choice. The other policies learn nothing, and get 24 tasks in each phase.",
     ],
   };
 }
