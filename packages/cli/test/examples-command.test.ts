@@ -1,8 +1,10 @@
 /** `triad examples`, with a simulated model. */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { runTriad } from "./run-triad.ts";
 
@@ -27,7 +29,7 @@ const model = {
   },
 };
 const agent = (name, description) => ({ name, description, instructions: "Help." });
-export default defineTeam({ name: "shop", model, routing: { fallback: "person" }, agents: [
+export default defineTeam({ defaults: "${NEWEST_DEFAULTS}", name: "shop", model, routing: { fallback: "person" }, agents: [
   agent("billing", "Handles invoices and refunds."), agent("spare", "Handles invoices and refunds."),
   agent("shipping", "Tracks parcels."), agent("person", "Asks the staff."),
   { ...agent("vault", "Pays out."), internal: true },
