@@ -58,6 +58,11 @@ export async function startServer(env: Environment): Promise<Deployment> {
       stdio: ["ignore", "ignore", "pipe"],
     });
     child.stderr?.setEncoding("utf8").on("data", (text) => (log += text));
+    // The stories would only say, minutes later, that nobody answers.
+    child.once("exit", (code, signal) => {
+      if (!child.killed)
+        console.error(`the server has ended (${code ?? signal}): ${log.slice(-4_000)}`);
+    });
     await eventually("the server has a worker", hasWorker, START);
   }
 

@@ -51,11 +51,10 @@ function shrinkPlay(runner: Runner, play: Play): Promise<Play> {
   });
 }
 
-async function main(): Promise<number> {
+async function main(runner: Runner): Promise<number> {
   const names = chooseStories();
   const print = (title: string, play: Play): void =>
     console.log(`\n== ${title}\n${describePlay(play, REQUESTS)}`);
-  await using runner = new Runner(DEFAULTS);
   let played = 0;
   const failures = await runner.findFailures([...names.keys()], (play) => {
     if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
@@ -73,4 +72,10 @@ async function main(): Promise<number> {
   return failures.length + errors.length === 0 ? 0 : 1;
 }
 
-process.exit(await main());
+const runner = new Runner(DEFAULTS);
+const exitCode = await main(runner).catch((error: unknown) => {
+  console.error(error);
+  return 1;
+});
+await runner[Symbol.asyncDispose]();
+process.exit(exitCode);
