@@ -19,7 +19,7 @@ import { Shop } from "./shop.ts";
 
 export const kubernetes: Part = {
   name: "kubernetes",
-  does: "only if named: installs Kubernetes' control plane with micromamba, and runs rollouts, a drain and new secrets under load; takes about 15 minutes",
+  does: "only if named: installs Kubernetes' control plane with micromamba, and runs rollouts, a drain and new secrets under load; takes up to 30 minutes",
   onRequest: true,
   async run(root) {
     if (findProgram("micromamba") === undefined)
