@@ -3,7 +3,7 @@
  * environment contains nothing of the checkout.
  */
 import { spawn } from "node:child_process";
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, sep } from "node:path";
 
@@ -109,14 +109,17 @@ function killGroup(leader: number, signal: NodeJS.Signals = "SIGKILL"): void {
 
 /**
  * The caller's environment without the checkout's commands on PATH and without variables that
- * affect Triad, Node or npm. NODE_EXTRA_CA_CERTS stays.
+ * affect Triad, Node or npm. NODE_EXTRA_CA_CERTS stays. So does nats-server, which the set-up
+ * downloads into the checkout if the machine has none.
  */
 function usersEnvironment(root: string): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
     ([name]) => !/^(?:TRIAD_|NODE_(?!EXTRA_CA_CERTS$)|npm_)/i.test(name),
   );
+  const isInCheckout = (folder: string): boolean => `${folder}${sep}`.startsWith(`${root}${sep}`);
   const path = (process.env["PATH"] ?? "")
     .split(delimiter)
-    .filter((folder) => folder !== "" && !`${folder}${sep}`.startsWith(`${root}${sep}`));
+    .filter((folder) => folder !== "")
+    .filter((folder) => !isInCheckout(folder) || existsSync(join(folder, "nats-server")));
   return { ...Object.fromEntries(kept), PATH: path.join(delimiter) };
 }
