@@ -2,6 +2,8 @@
 export class Outside {
   /** Label of a deed → the keys with which it was done, and not undone since. */
   readonly ledger: Map<string, Set<string>> = new Map();
+  /** The deeds that were undone at some time. */
+  readonly undone: Set<string> = new Set();
   /** A person has mended everything that made calls fail. */
   isMended = false;
   private readonly tries = new Map<string, number>();
@@ -55,7 +57,9 @@ export class Outside {
   undoes(label: string, key?: string): void {
     const keys = this.ledger.get(label);
     if (key !== undefined) keys?.delete(key);
-    if (key === undefined || keys?.size === 0) this.ledger.delete(label);
+    if (key !== undefined && keys?.size !== 0) return;
+    this.ledger.delete(label);
+    this.undone.add(label);
   }
 
   /** A person who is asked to undo a deed does so. */

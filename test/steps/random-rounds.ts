@@ -18,7 +18,7 @@ import {
   UNDONE,
 } from "./random-jobs.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";
-import { SmallCluster } from "./small-cluster.ts";
+import { drawCache, SmallCluster } from "./small-cluster.ts";
 
 const CHAT = "chat";
 const MESSAGES = 3;
@@ -53,8 +53,10 @@ class Play {
       outage: oneOf(random, [0, 0.3]),
     };
     this.losesWorkers = this.faults.loss > 0;
-    this.cluster = new SmallCluster(teamOf(seed, this.jobs, this.outside), async (agent) =>
-      this.modelOf(agent),
+    this.cluster = new SmallCluster(
+      teamOf(seed, this.jobs, this.outside),
+      async (agent) => this.modelOf(agent),
+      drawCache(seed),
     );
     this.cluster.onCommand = () => this.disturb();
   }
@@ -155,13 +157,17 @@ class Play {
   }
 
   /** The last thing that a request says about each job must be true. */
-  private compareWithLedger(agent: string, lines: readonly string[]): void {
+  private compareWithLedger(agent: string, request: ModelRequest): void {
+    const lines = linesOf(request);
     for (const job of this.jobs.flat()) {
       // A called agent is not shown the calls of its caller.
       const label = agent === "clerk" ? partOf(job.label) : job.label;
       const word = lastWordOn(label, lines) ?? "";
       const isPaid = this.outside.ledger.has(label);
-      if (word.includes(UNDONE) ? isPaid : word.includes('"paid') && !isPaid)
+      // After a real undo, a parallel call of the clerk may pay anew. This one is not shown that.
+      const isOfOtherCall = agent === "clerk" && request.prompt !== job.label;
+      const isPaidAnew = isOfOtherCall && this.outside.undone.has(label);
+      if (word.includes(UNDONE) ? isPaid && !isPaidAnew : word.includes('"paid') && !isPaid)
         this.problems.push(
           `${label} is ${isPaid ? "paid" : "not paid"}, but a model reads: ${word}`,
         );
@@ -173,7 +179,7 @@ class Play {
       const refusal = refusalOf(request);
       if (refusal !== undefined)
         this.problems.push(`a provider would refuse a request: ${refusal}`);
-      this.compareWithLedger(agent, linesOf(request));
+      this.compareWithLedger(agent, request);
       if (this.random() < this.faults.outage)
         throw new TriadError("TRIAD_MODEL_FAILED", "the model is down", { retryable: true });
       if (this.paid.has(request.idempotencyKey) && !this.losesWorkers)

@@ -3,6 +3,7 @@
  * `testConversation` and the tests of Triad itself run on it. Time is skipped only when its owner
  * says so.
  */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MemoryLeader } from "@triad/coordinator/memory";
 import {
@@ -27,6 +28,7 @@ import type { EffectRecorder, StepOutcome, StepSink } from "../ports.ts";
 import { createStepSettler } from "../process/pool/step-settler.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
+import { KeptSteps } from "../steps/kept-steps.ts";
 import { type StartSurroundings, type StepStart, startStep } from "./step-start.ts";
 
 /** What a start gets from the owner of the cluster. */
@@ -51,12 +53,19 @@ export interface ClusterOwner {
   /** Answers in the leader's place if a step wants a file, or the memory of its user. */
   ask?(request: StepRequest): Promise<never>;
   wallMs?(): number;
+  /**
+   * Turns on the cache of waiting steps, and says whether a step is still in it. Authors' tests do
+   * without, so that they find code that can't be replayed.
+   */
+  isStillKept?(): boolean;
   /** Guardrails run in the first step, and no check comes before it. */
   readonly skipsChecks?: boolean;
 }
 
 interface Running {
   readonly dispatch: Dispatch;
+  /** What a kept step needs of the dispatch. */
+  readonly changes: Dispatch | undefined;
   start?: StepStart;
 }
 
@@ -72,6 +81,8 @@ export class MemoryCluster {
   private readonly bodies = new Map<string, string>();
   /** By fence. */
   private readonly running = new Map<number, Running>();
+  /** By task and member. */
+  private readonly kept = new Map<string, StepStart>();
   private readonly lost = new Set<number>();
   /** A stand-in may send a message. Its step must not count as a part of the stand-in's call. */
   private readonly outside = AsyncLocalStorage.snapshot();
@@ -156,14 +167,11 @@ export class MemoryCluster {
     dispatch: Dispatch,
     effects: EffectRecorder,
     warn: ClusterOwner["warn"] = () => undefined,
+    kept?: KeptSteps,
   ): StepStart {
     const { team = this.team, ...own } = this.owner.surroundings(dispatch);
-    return startStep(team, dispatch, {
-      ...own,
-      memory: this.memory,
-      effects,
-      log: this.logger(warn),
-    });
+    const surroundings = { ...own, memory: this.memory, effects, log: this.logger(warn) };
+    return startStep(team, dispatch, surroundings, kept);
   }
 
   events(
@@ -190,13 +198,10 @@ export class MemoryCluster {
     const { owner } = this;
     const dispatch = owner.dispatched === undefined ? sent : owner.dispatched(sent);
     if (dispatch === undefined || this.failure !== undefined) return;
-    // The worker ends sleeps by its own clock, which has skipped nothing.
-    const { aheadMs } = this;
-    const openEffects = (dispatch.openEffects ?? []).map((open) =>
-      open.until === undefined ? open : { ...open, until: open.until - aheadMs },
-    );
+    const changes = owner.isStillKept && this.leader.buildDispatch(sent.task, sent.member, true);
     const running: Running = {
-      dispatch: { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } },
+      dispatch: this.receive(dispatch),
+      changes: changes?.resumes && this.receive(changes),
     };
     this.running.set(dispatch.fence, running);
     this.outside(
@@ -205,11 +210,32 @@ export class MemoryCluster {
     );
   }
 
+  private receive(dispatch: Dispatch): Dispatch {
+    // The worker ends sleeps by its own clock, which has skipped nothing.
+    const { aheadMs } = this;
+    const openEffects = (dispatch.openEffects ?? []).map((open) =>
+      open.until === undefined ? open : { ...open, until: open.until - aheadMs },
+    );
+    return { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } };
+  }
+
+  private resumeOrStart({ dispatch, changes }: Running): StepStart {
+    const { owner } = this;
+    const key = `${dispatch.task} ${dispatch.member}`;
+    const cache = owner.isStillKept && new KeptSteps(1, () => 0);
+    const resumed =
+      changes && owner.isStillKept?.() ? this.kept.get(key)?.resume(changes) : undefined;
+    const start =
+      resumed ?? this.startApart(dispatch, this.sink, (text) => owner.warn(text), cache);
+    if (cache !== undefined) this.kept.set(key, start);
+    return start;
+  }
+
   private async perform(running: Running): Promise<void> {
     const { dispatch } = running;
     const { fence } = dispatch;
     if (!this.running.has(fence)) return;
-    running.start = this.startApart(dispatch, this.sink, (message) => this.owner.warn(message));
+    running.start = this.resumeOrStart(running);
     const outcome = await running.start.outcome;
     if (this.lost.has(fence)) return;
     const end =

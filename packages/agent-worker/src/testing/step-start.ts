@@ -1,8 +1,10 @@
 /** Runs one start of a step in this thread, with the worker's own runner. */
+
 import type { Dispatch } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
+import type { KeptSteps } from "../steps/kept-steps.ts";
 import { StepRunner } from "../steps/step-runner.ts";
 import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
 
@@ -15,15 +17,18 @@ export interface StepStart {
   abort(): void;
   /** Stops to watch the step's time, so that a step that never ends keeps no process alive. */
   leave(): void;
+  /** Resumes a kept step as its next start. Returns undefined if it must be replayed. */
+  resume(next: Dispatch): StepStart | undefined;
 }
 
 export function startStep(
   team: TeamDefinition,
   dispatch: Dispatch,
   given: StartSurroundings,
+  kept?: KeptSteps,
 ): StepStart {
   watchTransientValues();
-  const { promise, resolve } = Promise.withResolvers<StepOutcome>();
+  let ending = Promise.withResolvers<StepOutcome>();
   let tick: NodeJS.Timeout | undefined;
   const clock: Clock = {
     monotonicMs: () => performance.now(),
@@ -42,13 +47,18 @@ export function startStep(
   };
   const events = {
     started: () => undefined,
-    ended: (_fence: number, outcome: StepOutcome) => resolve(outcome),
+    ended: (_fence: number, outcome: StepOutcome) => ending.resolve(outcome),
   };
-  const runner = new StepRunner(team, clock, { ...defaults, ...given }, events);
-  runner.run(dispatch);
-  return {
-    outcome: promise,
-    abort: () => runner.abort(dispatch.fence),
+  const runner = new StepRunner(team, clock, { ...defaults, ...given }, events, kept);
+  const watchStart = ({ fence }: Dispatch): StepStart => ({
+    outcome: ending.promise,
+    abort: () => runner.abort(fence),
     leave: () => clearTimeout(tick),
-  };
+    resume(next) {
+      ending = Promise.withResolvers();
+      return runner.resume(next) ? watchStart(next) : undefined;
+    },
+  });
+  runner.run(dispatch);
+  return watchStart(dispatch);
 }
