@@ -1,7 +1,7 @@
 /** Consent: each payment that needs an approval has its own yes. A question takes one answer. */
 import type { Play } from "../play.ts";
 import { keepsWork, type Question } from "../task-list.ts";
-import { stands, type Try } from "../world/bank.ts";
+import { type Payment, stands, type Try } from "../world/bank.ts";
 
 export function checkConsent(play: Play): void {
   const unused = new Set(play.consents);
@@ -24,8 +24,18 @@ function listTriesThatNeedConsent({ world, story, defaults }: Play): readonly Tr
     const { approval, onDoubt, readOnly } = story.tools[attempt.call.tool]!;
     const mayRepeat = defaults.repeatsApprovedCall || onDoubt || readOnly;
     const isFirst = tries.find(({ call }) => call === attempt.call) === attempt;
-    return approval !== undefined && (isFirst || !mayRepeat);
+    if (approval === undefined) return false;
+    return isFirst || !(mayRepeat || replacesUndonePayment(world.bank.ledger, attempt));
   });
+}
+
+/** A retried task repeats an undone call with the yes that it had. Only one of the two stands. */
+function replacesUndonePayment(ledger: readonly Payment[], attempt: Try): boolean {
+  return ledger
+    .filter(({ tries }) => tries.some(({ call, at }) => call === attempt.call && at < attempt.at))
+    .every(
+      ({ tries, undos }) => !tries.includes(attempt) && undos.some(({ at }) => at < attempt.at),
+    );
 }
 
 /** An approval names the equal calls that have run for this user in the conversation. */

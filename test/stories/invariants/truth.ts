@@ -51,10 +51,7 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   const viewAt = findEarliestView(play, request) + 1;
   const isOwed = isOwedTo(play, request, payment);
   const hasStood = stands(payment, viewAt) && stands(payment, request.at);
-  // A member of an ensemble gets no summary. It is told that old messages are missing.
-  const isCutShort =
-    play.isInEnsemble(request.task) && request.text.includes("Earlier messages are not shown");
-  if (isOwed && hasStood && !isCutShort && !request.text.includes(tool))
+  if (isOwed && hasStood && !isCutShort(play, request) && !request.text.includes(tool))
     trace.fail("truth/payment-untold", where);
 
   // Notes don't tell equal calls apart.
@@ -71,6 +68,23 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   if (claim === "not made" && isOwed && hasStood) trace.fail("truth/told-as-not-made", detail);
   if (claim === "done" && isOwed && payment.undos.some(({ at }) => at < viewAt))
     trace.fail("truth/told-as-done", detail);
+}
+
+/**
+ * Whether the request gets no summary, and says that old messages are missing. A member of an
+ * ensemble gets none. Nor does a user who came after it was made, if it covers another's secrets.
+ */
+function isCutShort(play: Play, { task, text, user }: ModelRequest): boolean {
+  if (!text.includes("Earlier messages are not shown")) return false;
+  const { requests } = play.world.model;
+  const beforeUser = requests.slice(
+    0,
+    requests.findIndex((one) => one.user === user),
+  );
+  const hasPrivateSummary = beforeUser.some(
+    ({ move }) => move.content.startsWith(SUMMARY) && move.content.includes("secret-of-"),
+  );
+  return hasPrivateSummary || play.isInEnsemble(task);
 }
 
 /** A moment before the first start of the request's step. */
