@@ -21,6 +21,7 @@ import {
   pipelineRecall,
 } from "./causes.ts";
 import { BUDGETS, chainMeasurements, SUMMARY_KEEP } from "./chains.ts";
+import { addInstructedChains, measureInstructedChain } from "./instructed.ts";
 import { LiveRelay, type Negotiation } from "./live.ts";
 import { CHECKPOINTS, loadCorpus, TRANSITIONS } from "./sessions.ts";
 import { stitchedMeasurements } from "./stitched.ts";
@@ -70,7 +71,7 @@ const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
   },
 };
 
-function plan({ profile, seeds }: PlanOptions): Plan {
+function plan({ profile, seeds, flags }: PlanOptions): Plan {
   const amounts = AMOUNTS[profile];
   const numbers = Array.from({ length: seeds }, (_, i) => i + 1);
   const { kind, dataHash } = loadCorpus();
@@ -127,6 +128,16 @@ function plan({ profile, seeds }: PlanOptions): Plan {
           weight: 400 * amounts.sessions,
         }),
       ),
+      ...(flags["instructions"] === true ? amounts.liveFacts : []).flatMap((facts) =>
+        liveSeeds.map(
+          (seed): Cell => ({
+            id: `instructed ${facts} ${seed}`,
+            seed,
+            parameters: { part: "instructed", facts },
+            weight: 500,
+          }),
+        ),
+      ),
       ...amounts.liveFacts.map((facts) => live("on", facts)),
       ...amounts.standstillFacts.map((facts) => live("standstill", facts)),
     ],
@@ -155,6 +166,8 @@ class HandoffsRunner implements CellRunner {
         return [causes(seed, causeHops)];
       case "stitched":
         return stitchedMeasurements(seed, sessions);
+      case "instructed":
+        return [await measureInstructedChain(seed, facts, Math.max(...checkpoints))];
       default: {
         const live = await this.#liveRelay(parameters["negotiation"] as Negotiation);
         return [
@@ -204,8 +217,9 @@ export const experiment: Experiment = {
   nullHypothesis: "H0: recall at the last hop does not depend on the number of hops.",
   negativeControl:
     "Negative control: the whole transcript and a pipeline without any cause of loss must have recall 1 at every hop; our view must fall below 1 if the facts exceed its budget.",
+  flags: { instructions: { type: "boolean", help: "also measure agents with instructions" } },
   seeds: { quick: 10, default: 10, full: 20 },
   plan,
   begin: async (context) => new HandoffsRunner(context),
-  summarise: summariseHandoffs,
+  summarise: (rows) => addInstructedChains(summariseHandoffs(rows), rows),
 };

@@ -41,7 +41,7 @@ export interface Stitched {
   readonly units: readonly Readonly<Record<string, Sum>>[];
 }
 
-const partOf = (rows: readonly Row[], part: string): readonly Row[] =>
+export const partOf = (rows: readonly Row[], part: string): readonly Row[] =>
   rows.filter(({ parameters }) => parameters["part"] === part);
 
 /**

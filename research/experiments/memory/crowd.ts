@@ -7,19 +7,22 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseMetrics } from "@triad/client/metrics";
+import type { Requirements } from "@triad/protocol";
 import { TestCluster } from "@triad/testkit";
 import { Load } from "../../../bench/shared/load.ts";
 import { byName, cpuUs, type NamedProcess, rssMib } from "../../../bench/shared/processes.ts";
 import type { Measurement } from "../harness/experiment.ts";
+import { type MemoryOrder, nameOf } from "./order.ts";
 import { stepMsOf } from "./pace.ts";
 import { watchProcessors } from "./processors.ts";
-import type { MemoryOrder } from "./team.ts";
 
 export interface CrowdOptions {
   /** The number of active agents. Each has a conversation, all at the same time. */
   readonly agents: number;
   /** The number of agents in the team, including the active ones. Default: only these. */
   readonly registered?: number;
+  /** The agents have `instructions` in place of a `step`. All are active, and more than `hops`. */
+  readonly isInstructed?: boolean;
   readonly hops: number;
   readonly waitMs: number;
   /** How long to wait before memory is read, so that garbage can be collected. */
@@ -38,11 +41,18 @@ const total = (byProcess: Readonly<Record<string, number>>): number =>
   Object.values(byProcess).reduce((sum, mib) => sum + mib, 0);
 const rounded = (value: number): number => Math.round(value * 100) / 100;
 export async function measureCrowd(
-  { agents, registered = agents, hops, waitMs, settleMs = SETTLE_MS }: CrowdOptions,
+  {
+    agents,
+    registered = agents,
+    isInstructed = false,
+    hops,
+    waitMs,
+    settleMs = SETTLE_MS,
+  }: CrowdOptions,
   signal: AbortSignal,
 ): Promise<Measurement> {
   await using cluster = await TestCluster.start({
-    team: join(import.meta.dirname, "team.ts"),
+    team: join(import.meta.dirname, isInstructed ? "team-instructed.ts" : "team.ts"),
     workers: 2,
     threads: 1,
     env: { TRIAD_MEMORY_AGENTS: String(registered), TRIAD_MEMORY_WAIT_MS: String(waitMs) },
@@ -67,7 +77,7 @@ export async function measureCrowd(
     );
     const underLoad = watchProcessors(processes);
     const usedBefore = byName(processes, cpuUs);
-    const conversations = await runAll(load, orders, waitMs, signal);
+    const conversations = await runAll(load, orders, { waitMs, isInstructed }, signal);
     const steps = conversations.reduce((sum, starts) => sum + starts.length, 0);
     const stepMs = stepMsOf(conversations);
     const used = byName(processes, cpuUs);
@@ -91,7 +101,7 @@ export async function measureCrowd(
         peakMib: rounded(total(peak)),
         afterMib: rounded(total(after)),
         stateBytes: await stateBytes(load, cluster.info.http),
-        triples: agents * hops,
+        triples: agents * (isInstructed ? hops + 1 : hops),
         steps,
         processorsIdle: rounded(processorsIdle),
         processorsOther: rounded(processorsOther),
@@ -137,14 +147,15 @@ async function processesOf(cluster: TestCluster): Promise<readonly NamedProcess[
 async function runAll(
   load: Load,
   orders: readonly MemoryOrder[],
-  waitMs: number,
+  { waitMs, isInstructed }: Pick<CrowdOptions, "waitMs" | "isInstructed">,
   signal: AbortSignal,
 ): Promise<readonly (readonly bigint[])[]> {
   const tasks: string[] = [];
   const fromMs = performance.now();
   await inLanes(SUBMITS_AT_ONCE, orders, async (order) => {
     await sleep(Math.max(0, fromMs + (order.first * waitMs) / orders.length - performance.now()));
-    tasks.push((await accepted(load, order, signal)).task);
+    const target = isInstructed ? { to: nameOf(order.first) } : { requires: { work: 1 } };
+    tasks.push((await accepted(load, order, target, signal)).task);
   });
   const conversations: (readonly bigint[])[] = [];
   await inLanes(WAITS_AT_ONCE, tasks, async (task) => {
@@ -180,11 +191,12 @@ async function startsOf(load: Load, task: string, signal: AbortSignal): Promise<
 async function accepted(
   load: Load,
   order: MemoryOrder,
+  target: { readonly to: string } | { readonly requires: Requirements },
   signal: AbortSignal,
 ): Promise<{ readonly task: string }> {
   const body = {
     input: JSON.stringify(order),
-    requires: { work: 1 },
+    ...target,
     maxTransitions: order.hops + 1,
     idempotencyKey: randomUUID(),
   };

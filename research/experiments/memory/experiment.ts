@@ -97,6 +97,20 @@ function amongMany(
   );
 }
 
+/** The smallest and the largest size again, with agents that have `instructions`. */
+function planInstructed(
+  { flags }: PlanOptions,
+  { agents: sizes, hops, waitMs }: Amounts,
+): readonly Cell[] {
+  if (flags["instructions"] !== true) return [];
+  return [Math.min(...sizes), Math.max(...sizes)].map((agents) => ({
+    id: `agents ${agents} with instructions hops ${hops} wait ${waitMs}`,
+    seed: 1,
+    parameters: { agents, hops, waitMs, isInstructed: true },
+    weight: CLUSTER_MS + (hops + 1) * (waitMs + agents),
+  }));
+}
+
 function plan(options: PlanOptions): Plan {
   const { profile, seeds } = options;
   const amounts = AMOUNTS[profile];
@@ -113,7 +127,7 @@ function plan(options: PlanOptions): Plan {
   return {
     configuration: { ...amounts, coordinators: 3, workers: 2, version: 4 },
     dataHash: null,
-    cells: [...cells, ...amongMany(options, amounts)],
+    cells: [...cells, ...amongMany(options, amounts), ...planInstructed(options, amounts)],
   };
 }
 
@@ -135,9 +149,13 @@ class MemoryRunner implements CellRunner {
     this.#context.say(
       registered === agents ? `${agents} agents` : `${agents} of ${registered} agents`,
     );
+    const isInstructed = parameters["isInstructed"] === true;
     const { settleMs } = AMOUNTS[this.#context.profile];
     return [
-      await measureCrowd({ agents, registered, hops, waitMs, settleMs }, this.#context.signal),
+      await measureCrowd(
+        { agents, registered, isInstructed, hops, waitMs, settleMs },
+        this.#context.signal,
+      ),
     ];
   }
 
@@ -157,6 +175,7 @@ export const experiment: Experiment = {
   negativeControl:
     "Negative control: throughput is compared with what the same steps could reach if hand-offs took no time, which no run may exceed; every conversation must have completed all of its steps.",
   flags: {
+    instructions: { type: "boolean", help: "also measure agents with instructions" },
     registered: {
       type: "string",
       default: "10000",

@@ -13,6 +13,7 @@ import {
   processTable,
   registeredTable,
   regressionTable,
+  tabulateInstructed,
 } from "./tables.ts";
 
 const PAPER_GB = 76.5;
@@ -33,7 +34,8 @@ const WHAT_IT_HOLDS =
   "The paper does not say what its 76.5 GB include: probably runtimes, prompts and conversation buffers, maybe models. Our figures include no model, so the two are not directly comparable";
 
 export function summariseMemory(rows: readonly Row[]): Summary {
-  const crowds = crowdsOf(rows);
+  const crowds = crowdsOf(rows.filter(({ parameters }) => parameters["isInstructed"] !== true));
+  const instructed = crowdsOf(rows.filter(({ parameters }) => parameters["isInstructed"] === true));
   const alone = crowds.filter(isAlone);
   const counts = [...new Set(alone.map(({ agents }) => agents))].sort((a, b) => a - b);
   const most = counts.at(-1)!;
@@ -52,14 +54,15 @@ export function summariseMemory(rows: readonly Row[]): Summary {
     sentence:
       `A live cluster (3 coordinators, 2 workers, nats-server, supervisor) with ${most} active agents, whose models are simulated by waiting ${waitMs} ms, uses ${idle.toFixed(0)} MiB when idle and ${peak.toFixed(0)} MiB under load with ${most} conversations at once; ` +
       `by linear regression, one more registered agent adds ${kib(lines.idle.slope)} when idle (${crowds.length} clusters), and one more active agent with its conversation of ${hops + 1} steps adds ${kib(lines.peak.slope)} (${alone.length} clusters). An agent takes ${stateBytesEach.toFixed(0)} bytes of replicated state. ` +
-      `${registeredSentence(crowds)}${throughputSentence(alone, linear)} ${WHAT_IT_HOLDS}.`,
+      `${registeredSentence(crowds)}${throughputSentence(alone, linear)} ${describeInstructed(instructed)}${WHAT_IT_HOLDS}.`,
     tables: [
       regressionTable(crowds, lines),
       crowdTable(alone, counts),
       ...(among === undefined ? [] : [among]),
       processTable(ofMost),
+      ...(instructed.length === 0 ? [] : [tabulateInstructed(instructed)]),
     ],
-    checks: checksOf(rows, crowds),
+    checks: checksOf(rows, crowdsOf(rows)),
     picture: {
       description:
         "Resident memory of all processes against active agents, idle and under load, on straight lines. Steps per second against agents, with the maximum that the waiting time allows.",
@@ -102,6 +105,14 @@ function caveatsOf(crowds: readonly Crowd[]): readonly string[] {
 /** How version 4 measures differently from version 3. The rule and the loads are the same. */
 const PROTOCOL =
   "Two things changed before these runs, but not the rule and the loads. Conversations start evenly spread over the duration of one step, not all at once, because independent agents do not run in lockstep. And steps per second are the number of agents divided by the mean time from the start of a step to the start of the next one in its conversation. Before, the steps within a period were counted. A period can include one wave too many or too few, which made small numbers of agents look up to a tenth faster than possible.";
+
+/** Describes the largest team with `instructions`. Empty if none was measured. */
+function describeInstructed(crowds: readonly Crowd[]): string {
+  const [largest] = crowds.toSorted((a, b) => b.agents - a.agents);
+  if (largest === undefined) return "";
+  const { agents, idleMib, peakMib } = largest;
+  return `These agents have a hand-written step. One cluster of ${agents} active agents with \`instructions\` uses ${idleMib.toFixed(0)} MiB when idle and ${peakMib.toFixed(0)} MiB under load. `;
+}
 
 /** Describes the same number of active agents in a large team. Empty if this was not measured. */
 function registeredSentence(crowds: readonly Crowd[]): string {

@@ -108,6 +108,14 @@ export function crowdTable(alone: readonly Crowd[], counts: readonly number[]): 
   );
 }
 
+export function tabulateInstructed(crowds: readonly Crowd[]): Table {
+  return meansTable(
+    "Agents with `instructions`; a simulated model in the workers waits, and then hands off",
+    [["agents, all active", ({ agents }) => agents, 0], ...MEMORY, ...PACE],
+    crowds.map((crowd) => [crowd]),
+  );
+}
+
 /**
  * Clusters of a large team, each above the same number of active agents alone if that was measured.
  */

@@ -13,23 +13,7 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
-
-/** A task's input, as JSON. */
-export interface MemoryOrder {
-  /**
-   * The number of the active agent that the first step hands over to. Each agent then hands over to
-   * the next.
-   */
-  readonly first: number;
-  readonly active: number;
-  /** The steps after the first. The router chooses the agent of the first step. */
-  readonly hops: number;
-}
-
-const COUNT = Number(process.env["TRIAD_MEMORY_AGENTS"] ?? 100);
-const WAIT_MS = Number(process.env["TRIAD_MEMORY_WAIT_MS"] ?? 1_000);
-
-export const nameOf = (number: number): string => `agent-${number}`;
+import { COUNT, type MemoryOrder, nameOf, WAIT_MS } from "./order.ts";
 
 async function pass(turn: Turn): Promise<StepResult> {
   const { first, hops, active } = JSON.parse(turn.input) as MemoryOrder;

@@ -8,6 +8,7 @@ import { SeededRandom } from "@triad/testkit";
 import { describe, expect, it } from "vitest";
 import { PIPELINES, pipelineRecall } from "../handoffs/causes.ts";
 import { experiment } from "../handoffs/experiment.ts";
+import { measureInstructedChain } from "../handoffs/instructed.ts";
 import { lossOf } from "../handoffs/loss.ts";
 import { readView, scoreReading } from "../handoffs/reader.ts";
 import { relaySteps, STRAY } from "../handoffs/relay.ts";
@@ -190,6 +191,11 @@ describe("the summary of the published rows", () => {
     expect(figures["oursMovesBy"]).toBeGreaterThan(0);
     for (const { title } of tables) expect(title).toMatch(/simulated|replayed|agents: a script/);
   });
+});
+
+it("the model of an agent with instructions sees the current facts at every hop", async () => {
+  const { values } = await measureInstructedChain(1, 20, 10);
+  expect(values["recall"]).toEqual(Array(10).fill(1));
 });
 
 it("the plan names each cell once and has cells of every part", async () => {

@@ -34,3 +34,14 @@ test("a small run measures the memory of every process, idle and under load, and
     expect(Number(values[share])).toBeLessThanOrEqual(1);
   }
 });
+
+test("agents with instructions complete all steps, and wait for their model in each", {
+  timeout: RUN_MS,
+}, async () => {
+  const { values } = await measureCrowd(
+    { agents: 4, isInstructed: true, hops: 2, waitMs: 50, settleMs: 100 },
+    AbortSignal.timeout(RUN_MS),
+  );
+  expect(values["steps"]).toBe(4 * 3);
+  expect(values["stepMs"]).toBeGreaterThanOrEqual(50);
+});
