@@ -121,6 +121,18 @@ it("takes the router's next choice for a text, also after rounds without tools, 
   });
 });
 
+it("keeps the job that the routing model has chosen against the router", async () => {
+  const description = "Handles refunds.";
+  const agents = [
+    agent("shipping", {}, { description: "Tracks parcels." }),
+    agent("billing", {}, { description, step: fails }),
+    agent("twin", {}, { description }),
+  ];
+  const team = teamOf(agents, { routing: { model: "openai:simulated", modelBelow: 1 } });
+  const chat = testConversation(team, { model: ["billing"] });
+  expect((await chat.say("The parcel was not worth it.")).output).toBe("twin");
+});
+
 it("does not replace an agent that has called a tool in an earlier round", async () => {
   const chat = testConversation(instructed(), {
     model: [{ calls: [{ name: "refund", input: {} }] }],

@@ -109,6 +109,45 @@ describe("a model that stays away", () => {
     expect([output, requests.length > 0, countMinutes()]).toEqual(["Booked.", true, 0]);
   });
 
+  const BOOKS = { description: "Books rooms." };
+  test.each<[string, object, object, Partial<AnyTeamConfig>, number]>([
+    ["at once by one with its description", BOOKS, BOOKS, {}, 2],
+    [
+      "at once by one with its skill",
+      { capabilities: { rooms: 1 } },
+      { capabilities: { rooms: 0.3 } },
+      {},
+      2,
+    ],
+    ["after all attempts by one with another job", BOOKS, { description: "Cooks." }, {}, 4],
+    ["after all attempts under older defaults", BOOKS, BOOKS, { defaults: "0.6" }, 4],
+  ])("has its agent replaced %s", async (_how, first, second, team, attempt) => {
+    const model = simulateModel("other", () => "Booked.");
+    const agents = [
+      defineAgent({
+        name: "best",
+        instructions: "Book.",
+        examples: ["I need a room."],
+        retry: { attempts: 3 },
+        ...first,
+      }),
+      defineAgent({
+        name: "other",
+        instructions: "Help.",
+        examples: ["Is lunch ready?"],
+        model,
+        ...second,
+      }),
+    ];
+    const { chat } = openDesk(() => refuse(529), { failover: true, agents, ...team });
+    const { task } = await chat.say("I need a room.");
+    expect(clusterOf(chat).leader.state.step(task, 1)).toMatchObject({
+      agent: "other",
+      attempt,
+      routing: { replaces: ["best"] },
+    });
+  });
+
   test("fails the single step of a test", async () => {
     const { error } = await runStep(openDesk(() => refuse(529)).team, "clerk", {
       input: "A room.",

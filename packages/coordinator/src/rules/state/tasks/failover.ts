@@ -91,12 +91,19 @@ export function failOverAtOnce(
     : undefined;
   const own = tx.agent(failed.agent ?? "")?.manifest;
   if (replacement === undefined || own === undefined) return undefined;
-  const { description } = tx.agent(replacement.agent)?.manifest ?? {};
-  const hasSameDescription = description !== undefined && description === own.description;
-  if (!hasSameDescription && Object.keys(own.capabilities).length === 0) return undefined;
+  if (!sharesDescription(tx, own, replacement.agent) && Object.keys(own.capabilities).length === 0)
+    return undefined;
   learnFailed(app, task, own.name, failed.requires);
   countReplaced(app, task, own.name);
   return replaceAgent(app, task, failed, replacement);
+}
+
+function sharesDescription(
+  tx: StateReader,
+  { description }: AgentManifest,
+  other: string,
+): boolean {
+  return description !== undefined && description === tx.agent(other)?.manifest.description;
 }
 
 /**
@@ -212,8 +219,8 @@ function findRoutingChoice(
 }
 
 /**
- * By the cosine of the declared capabilities. If the agent declares none, the router's next choice
- * for the text.
+ * By the cosine of the declared capabilities. If the agent declares none, one with its description,
+ * or else the router's next choice for the text.
  */
 function findMostSimilarAgent(
   tx: StateReader,
@@ -234,8 +241,14 @@ function findMostSimilarAgent(
   const able = listCapableAgents(tx, skills, "user").filter(
     (name) => !tried.includes(name) && !noTexts.has(name),
   );
-  if (Object.keys(failed.capabilities).length === 0)
-    return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
+  if (Object.keys(failed.capabilities).length === 0) {
+    const ranked = choice.candidates
+      .map(({ agent }) => agent)
+      .filter((name) => able.includes(name));
+    if (!getDefaults(tx.team()).drawsAmongAgents) return ranked[0];
+    // A routing model or the user may have chosen another job than the router's first.
+    return [...ranked, ...able].find((name) => sharesDescription(tx, failed, name)) ?? ranked[0];
+  }
   let best: { readonly name: string; readonly likeness: number } | undefined;
   for (const { name, capabilities } of readManifests(able)) {
     const likeness = computeSimilarity(failed.capabilities, capabilities);
