@@ -22,7 +22,7 @@ const PARCEL = "Can you track the delivery of my parcel?";
 const UNRELATED = "A squirrel is singing operas on our roof.";
 const GREETINGS = ["Hi", "Good evening", "Guten Morgen", "Bonjour", "Здравствуйте", "你好"];
 
-/** @param chooseTarget where an agent's model transfers to, if it has the tool */
+/** @param chooseTarget where an agent's model transfers to, or whom the routing model names */
 function openShop(
   config: Partial<AnyTeamConfig> = {},
   chooseTarget?: (agent: string) => string | undefined,
@@ -38,7 +38,7 @@ function openShop(
     model: ({ tools = [] }, { agent }) => {
       const offered = tools.map(({ name }) => name.replace(TRANSFER, ""));
       calls.push({ agent, offered });
-      if (agent === ROUTING_AGENT) return "none";
+      if (agent === ROUTING_AGENT) return chooseTarget?.(agent) ?? "none";
       const to = chooseTarget?.(agent) ?? "";
       return offered.includes(to) ? { calls: [{ name: TRANSFER + to }] } : "Anything else?";
     },
@@ -85,6 +85,27 @@ describe("short messages", () => {
     const { play, calls } = openShop({ routing: { model: "openai:simulated" } });
     expect(await play("Hello", REFUND, "Yes, please", "4711")).toBe("billing");
     expect(calls).toHaveLength(4);
+  });
+
+  test.each(["Посылка", "Colis", "Still waiting"])(
+    "the routing model reads %s, which is as short as a greeting",
+    async (request) => {
+      for (const agent of ["billing", "shipping"]) {
+        const { play } = openShop({ routing: { model: "openai:simulated" } }, () => agent);
+        expect(await play(request)).toBe(agent);
+      }
+    },
+  );
+
+  test("a greeting reaches no fallback if the routing model finds no agent", async () => {
+    const routing = { fallback: "person", model: "openai:simulated" };
+    const { play } = openShop({ ...WITH_FALLBACK, routing });
+    for (const greeting of GREETINGS) expect(await play(greeting)).not.toBe("person");
+    expect(await play(UNRELATED)).toBe("person");
+  });
+
+  test("a sentence of signs that the word table lacks is no greeting", async () => {
+    expect(await openShop(WITH_FALLBACK).play("駐車場の時間を確認")).toBe("person");
   });
 
   test("ratings of a greeting teach nothing", async () => {

@@ -135,6 +135,30 @@ describe("the routing agent", () => {
   });
 });
 
+describe("the last agent has its bonus in a replay only if it had it then", () => {
+  const team = defineTestTeam({
+    name: "shop",
+    model: MODEL,
+    agents: [
+      defineAgent({ name: "billing", description: "Handles refunds.", instructions: "Refund." }),
+      defineAgent({ name: "shipping", description: "Tracks parcels.", instructions: "Track." }),
+    ],
+  });
+
+  it.each([
+    ["Hello", "I want my money back.", undefined],
+    ["Hello", "My package is late.", undefined],
+    ["Please refund my order.", "4711", "billing"],
+    ["Please track my parcel.", "4711", "shipping"],
+  ])("%s, and then %s", async (first, second, lastAgent) => {
+    const chat = testConversation(team, { model: ["One.", "Two."] });
+    await chat.say(first);
+    const recording = await recorded(chat, (await chat.say(second)).task);
+    expect(recording.lastAgent).toBe(lastAgent);
+    expect(await replayTask(team, recording)).toMatchObject(EXACT);
+  });
+});
+
 describe("tools of an MCP server", () => {
   const team = (instructions: string) =>
     desk({ instructions, tools: (turn: Turn) => turn.mcp("some-server") });

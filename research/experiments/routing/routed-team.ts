@@ -7,6 +7,7 @@ import {
   type TestConversation,
   testConversation,
 } from "@triad/agent-worker/testing";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { agentOf, type Sentence, type Trial } from "./cases.ts";
 
 export type EmbeddingModel = NonNullable<TeamConfig["embedding"]>["model"];
@@ -30,7 +31,7 @@ export class RoutedTeam {
     const { embedding, choose, withoutDefaults = false, ...routing } = helpers;
     const team = defineTeam({
       name: "routed",
-      ...(withoutDefaults ? {} : { defaults: "0.6" }),
+      ...(withoutDefaults ? {} : { defaults: NEWEST_DEFAULTS }),
       agents: [...agents, agentOf(FALLBACK, "")],
       routing: { ...routing, fallback: FALLBACK, ...(choose && { model: "chooser" }) },
       ...(embedding && { embedding: { model: embedding, withinMs: EMBED_WITHIN_MS } }),

@@ -233,6 +233,8 @@ export const dispatchBodySchema = z.object({
       extraBonus: optional(z.number()),
       /** A greeting or a short reply: the best agent gets it, however unsure. From level 6. */
       takesBest: optional(z.literal(true)),
+      /** If no agent fits, the best one gets it, and not the fallback. From level 6. */
+      mayBeGreeting: optional(z.literal(true)),
       candidates: list(
         z.object({
           agent: token,

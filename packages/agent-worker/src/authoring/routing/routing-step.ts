@@ -44,9 +44,11 @@ const MODEL_PROBLEM = /^TRIAD_(?:MODEL_|REPLAY_MISS|BUDGET_EXCEEDED)/;
 export async function routingStep(turn: RoutingTurn, plan: RoutingPlan): Promise<StepResult> {
   const given = turn.choice ?? { confidence: 0, lessons: 0, candidates: [] };
   const choice = (await plan.ranking?.rank(turn.input, given, turn)) ?? given;
+  const best = choice.candidates[0]?.agent;
   const to =
-    (turn.choice?.takesBest && choice.candidates[0]?.agent) ??
+    (turn.choice?.takesBest && best) ??
     (await chosen(turn, choice, plan)) ??
+    (turn.choice?.mayBeGreeting && best) ??
     plan.fallback ??
     (await askUser(turn, choice, plan));
   return to === undefined ? turn.finish({ output: plan.words.sorry }) : turn.handoff({ to });

@@ -34,8 +34,9 @@ export function chooseFallbackAgent(
   if (fallback !== undefined && incumbent === fallback && isBareReply(input, decision))
     return { agent: fallback, reason: "fallback" };
   // An embedding model ranks every text. It may read a word that the built-in vectors can't.
-  if (needsNoDecision(decision)) return modelBelow === 1 ? deferred : undefined;
+  if (needsNoDecision(input, decision)) return modelBelow === 1 ? deferred : undefined;
   if (confidence < modelBelow && mayHandOff) return deferred;
+  if (decision.textKind === "greeting") return undefined;
   // "Yes, please" fits no agent, but it belongs to the conversation.
   if (confidence >= minConfidence || candidates.some(({ parts }) => parts.incumbent > 0))
     return undefined;
@@ -56,15 +57,17 @@ export function describeChoice(
     bonus: (score - parts.affinity) / ROUTER_DEFAULTS.textAffinityWeight,
     isIncumbent: parts.incumbent > 0,
   }));
+  const input = tx.input(task)?.input ?? "";
   const choice = {
     confidence,
     lessons,
     candidates,
-    ...(needsNoDecision(decision) && { takesBest: true as const }),
+    ...(needsNoDecision(input, decision) && { takesBest: true as const }),
+    ...(decision.textKind === "greeting" && { mayBeGreeting: true as const }),
   };
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
   if (incumbent === undefined || !getDefaults(tx.team()).adaptsIncumbentBonus) return { choice };
-  const readability = VECTORS.measureReadability(tx.input(task)?.input ?? "");
+  const readability = VECTORS.measureReadability(input);
   const given = computeIncumbentBonus(readability, "built-in");
   return { choice: { ...choice, extraBonus: computeIncumbentBonus(readability, "model") - given } };
 }

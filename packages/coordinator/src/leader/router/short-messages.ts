@@ -22,6 +22,11 @@ const GREETING_WORDS_MAX = 3;
 const GREETING_CONTENT_MAX = 0.87;
 /** For more words, such as "Hi, how are you?". */
 const SMALL_TALK_CONTENT_MAX = 0.55;
+/** "Hello" or "Hi there". "Good morning" says as much as "Keep reading", so it may be a request. */
+const BARE_GREETING_CONTENT_MAX = 0.5;
+const BARE_GREETING_LETTERS_MAX = 9;
+/** Four signs. The table lacks many signs, so a longer text only seems to say little. */
+const CHINESE_GREETING_LETTERS_MAX = 10;
 const QUESTION_MARK = /[?？؟]/;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
@@ -50,15 +55,23 @@ export function classifyText(
   const isReadable = readability.known >= KNOWN_MIN;
   if (incumbent !== null) return isReadable || words <= TERSE_WORDS_MAX ? "reply" : undefined;
   const contentMax = words <= GREETING_WORDS_MAX ? GREETING_CONTENT_MAX : SMALL_TALK_CONTENT_MAX;
-  const isPhrase = isReadable && readability.content < contentMax;
+  const isLong = readability.hasChineseSigns && readability.letters > CHINESE_GREETING_LETTERS_MAX;
+  const isPhrase = isReadable && !isLong && readability.content < contentMax;
   if ((words <= 1 || isPhrase) && confidence < CLEAR_FROM) return "greeting";
   return confidence < CONFIDENCE_OF_CHANCE ? "vague" : undefined;
 }
 
 /** Whether the best agent gets the text without a model, a question or the fallback. */
-export function needsNoDecision({ textKind, candidates }: RoutingDecision): boolean {
-  const stays = (candidates[0]?.parts.incumbent ?? 0) > 0;
-  return textKind === "greeting" || (textKind === "reply" && stays);
+export function needsNoDecision(input: string, { textKind, candidates }: RoutingDecision): boolean {
+  if (textKind === "greeting") return isBareGreeting(input);
+  return textKind === "reply" && (candidates[0]?.parts.incumbent ?? 0) > 0;
+}
+
+function isBareGreeting(input: string): boolean {
+  const { content, letters } = VECTORS.measureReadability(input);
+  // Letters without any content are those that the table can't read.
+  if (content === 0) return letters === 0;
+  return content < BARE_GREETING_CONTENT_MAX && letters <= BARE_GREETING_LETTERS_MAX;
 }
 
 /** "By e-mail" is only a reply. "I lost my card" is short too, but has a subject of its own. */
