@@ -15,7 +15,7 @@ import {
 import fc from "fast-check";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { EffectRecord, Member, TaskRecord } from "../../src/rules/state/records/records.ts";
-import { isNews } from "../../src/rules/state/store/journal.ts";
+import { isUndelivered } from "../../src/rules/state/store/journal.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
 
 export interface EffectMove {
@@ -200,7 +200,7 @@ function checkCommand(before: Now, command: Command, result: CommandResult, afte
     const known = [...before.effects.values()].find((record) => record.n === command.n);
     // An answer that came since this start began is told by the next one.
     const isUnheard =
-      known !== undefined && before.member !== undefined && isNews(known, before.member);
+      known !== undefined && before.member !== undefined && isUndelivered(known, before.member);
     assert.ok(
       known?.state !== "done" || known.again === true || isUnheard,
       `called again: ${said}`,

@@ -28,7 +28,7 @@ export function chargeBudgets({ tx }: Application, id: string, usd: number): voi
 }
 
 /** Gives the task its sum, so that each call of a fan-out need not add up the others. */
-export function noteSpent({ tx }: Application, task: TaskRecord): void {
+export function storeSpentTotal({ tx }: Application, task: TaskRecord): void {
   if (task.budget !== undefined && tx.get(keys.spent(task.id)) === undefined)
     tx.put(keys.spent(task.id), { usd: readSpentUsd(tx, task) });
 }

@@ -74,11 +74,11 @@ export function expireChat(app: Application, key: string): void {
   for (const { conversation } of chat.branches.length > 1 ? chat.branches : [])
     forgetExchanges(app, conversation, (exchange) => isEditedAway(app.tx, exchange));
   dropChat(app, chat);
-  for (const { conversation } of chat.branches) expireFirst(app, conversation);
+  for (const { conversation } of chat.branches) expireOldestTask(app, conversation);
 }
 
 /** Follows R3. */
-export function expireFirst(app: Application, conversation: string): void {
+export function expireOldestTask(app: Application, conversation: string): void {
   const [first] = app.tx.first(keys.conversationTasks(conversation), 1).values();
   if (first !== undefined) expireTask(app, (first as ConversationTaskRecord).task);
 }

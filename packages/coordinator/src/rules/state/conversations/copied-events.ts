@@ -109,7 +109,7 @@ export function checkFromStep(
 }
 
 /** The new conversation gets the files of the events, and a deletion of their authors finds it. */
-export function shareOriginals(
+export function inheritFilesAndAuthors(
   app: Application,
   task: TaskRecord,
   { source, before, opened, after }: SeenEvents,

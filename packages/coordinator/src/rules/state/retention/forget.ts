@@ -138,7 +138,7 @@ export function forgetCalled(
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
-export function forgetSome(app: Application, budget: WorkBudget): void {
+export function forgetSomeConversations(app: Application, budget: WorkBudget): void {
   while (budget.records > 0) {
     const [next] = app.tx.first(keys.forgets, 1);
     if (next === undefined) return;

@@ -12,7 +12,7 @@
 import { type Body, CHECK_STEP, spaceOf } from "@triad/protocol";
 import { noteWriter, unlistConversation } from "../accounts/owners.ts";
 import { toPersonKey } from "../accounts/person.ts";
-import { EXPIRED, expireFirst, expireTask } from "../conversations/chat-retention.ts";
+import { EXPIRED, expireOldestTask, expireTask } from "../conversations/chat-retention.ts";
 import { readChatMessage } from "../conversations/chat-store.ts";
 import { releaseFiles } from "../conversations/files.ts";
 import { forgetRequests } from "../conversations/known-requests.ts";
@@ -31,10 +31,10 @@ import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
 import { removeEndedTask } from "../store/ended-tasks.ts";
 import { removeJournal } from "../store/journal.ts";
-import { forgetTold } from "../store/outbox.ts";
+import { removeTaskSnapshots } from "../store/outbox.ts";
 import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
-import { voidOthers } from "../tasks/assignment.ts";
+import { abortOtherMembers } from "../tasks/assignment.ts";
 import { countMembers } from "../tasks/members.ts";
 import { countTask } from "../tasks/task-counts.ts";
 import { forgetCalled, readScope } from "./forget.ts";
@@ -82,12 +82,12 @@ export function removeScorings(
     const task = id === undefined ? undefined : app.tx.task(id);
     if (task === undefined) continue;
     if (task.phase !== "ended") {
-      if (task.step !== null) voidOthers(app, task.step, -1);
+      if (task.step !== null) abortOtherMembers(app, task.step, -1);
       countTask(app, task, -1);
       app.tx.remove(keys.open(task.id));
     }
     // A score has one step, so it goes at once.
-    removeSome(app, beginRemoval(app, task), { records: Number.POSITIVE_INFINITY });
+    continueRemoval(app, beginRemoval(app, task), { records: Number.POSITIVE_INFINITY });
   }
 }
 
@@ -106,7 +106,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   tx.remove(keys.input(id));
   if (task.budget !== undefined) tx.remove(keys.spent(id));
   forgetRequests(app, task);
-  forgetTold(tx, id);
+  removeTaskSnapshots(tx, id);
   if (task.key !== null && tx.idempotency(task.key)?.task === id) {
     // The key must not outlive its task.
     tx.remove(keys.idempotency(task.key));
@@ -124,7 +124,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   if (isInChat) {
     removeScorings(app, [{ task: readChatMessage(tx, id).titling }]);
     tx.remove(keys.chatMessage(id));
-    if (task.endedAt !== 0) expireFirst(app, task.conversation);
+    if (task.endedAt !== 0) expireOldestTask(app, task.conversation);
   }
   return {
     task: { id, members: countMembers(task), steps, journals, events, ...notes },
@@ -157,7 +157,7 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
 }
 
 /** Follows M2. Returns what is left, if anything is. */
-export function removeSome(
+export function continueRemoval(
   app: Application,
   removal: RemovalRecord,
   budget: WorkBudget,

@@ -20,9 +20,9 @@ import { expireSignal } from "../store/signal-store.ts";
 import { dropStaged, isStagedDue } from "../store/staging.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
-import { forgetSome, readRemoval } from "./forget.ts";
+import { forgetSomeConversations, readRemoval } from "./forget.ts";
 import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
-import { beginRemoval, removeSome } from "./removal.ts";
+import { beginRemoval, continueRemoval } from "./removal.ts";
 
 /** The records that every task has, and that its removal reads. */
 const TASK_RECORDS = 4;
@@ -141,15 +141,15 @@ function removeTasks(app: Application, most: number, budget: WorkBudget): void {
   const { tx } = app;
   const wasForgetting = tx.meta().oldestTask === 0;
   if (wasForgetting) forgetSomeUsers(app, budget);
-  if (wasForgetting) forgetSome(app, budget);
+  if (wasForgetting) forgetSomeConversations(app, budget);
   const begun = readRemoval(tx);
-  let left = begun && removeSome(app, begun, budget);
+  let left = begun && continueRemoval(app, begun, budget);
   for (const due of left === undefined && budget.records > 0 ? listDueTasks(app, most) : []) {
     tx.remove(keys.due("task", due.at, due.id));
     budget.records -= TASK_RECORDS;
     const task = tx.task(due.id);
     if (task !== undefined && isKeptByChat(tx, task)) removeEndedTask(app, task.id, due.at);
-    else left = task && removeSome(app, beginRemoval(app, task), budget);
+    else left = task && continueRemoval(app, beginRemoval(app, task), budget);
     if (left !== undefined || budget.records <= 0) break;
   }
   if (left !== undefined) tx.put(keys.removal, left);

@@ -104,7 +104,7 @@ export interface KnownEffects {
 const NOTHING_KNOWN: KnownEffects = { effects: [], openEffects: [] };
 
 /** Whether the effect has a result that the latest start of the step was not sent. */
-export function isNews(
+export function isUndelivered(
   { outcome, seq = 0 }: EffectRecord,
   { start }: Pick<Member, "start">,
 ): boolean {
@@ -112,7 +112,7 @@ export function isNews(
 }
 
 /** The results that this start was not sent. */
-export function readNews(
+export function readUndeliveredResults(
   tx: StateReader,
   { task, step, member }: JournalAddress,
   start: Pick<Member, "start">,
@@ -122,7 +122,7 @@ export function readNews(
       .journal(task, step, member)
       ?.fanOut?.news?.flatMap((n) => tx.effect(task, step, member, n) ?? []) ??
     tx.effects(task, step, member);
-  return candidates.filter((effect) => isNews(effect, start));
+  return candidates.filter((effect) => isUndelivered(effect, start));
 }
 
 /** For a start whose worker has kept the one before: the new results, and what is still asked. */
@@ -131,8 +131,8 @@ export function readJournalChanges(
   place: JournalAddress,
   member: Member,
 ): KnownEffects {
-  const effects = readNews(tx, place, { start: member.start - 1 }).filter(
-    (effect) => !isNews(effect, member),
+  const effects = readUndeliveredResults(tx, place, { start: member.start - 1 }).filter(
+    (effect) => !isUndelivered(effect, member),
   );
   return {
     effects: effects.sort(compareResultOrder).map(toJournalEntry),
@@ -167,7 +167,7 @@ export function readKnownEffects(
     // No start needs these. But workers of the previous release number their effects by what they
     // are sent.
     if (effect.undoes === "over" && count > limits.EFFECTS_MAX) continue;
-    if (effect.outcome !== null && !isNews(effect, member)) effects.push(effect);
+    if (effect.outcome !== null && !isUndelivered(effect, member)) effects.push(effect);
     else {
       const isOpen = isUnderWay(tx, effect);
       const { until } = isOpen && isSleep(effect) ? effect : {};

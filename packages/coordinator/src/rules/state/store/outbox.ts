@@ -163,7 +163,7 @@ function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
 }
 
 /** No copy of a task outlives the task. */
-export function forgetTold(tx: Transaction, task: string): void {
+export function removeTaskSnapshots(tx: Transaction, task: string): void {
   const { first, next } = tx.outbox(spaceOf(task)) ?? EMPTY;
   if (first < next) for (const key of tx.list(keys.allTold(task)).keys()) tx.remove(key);
 }

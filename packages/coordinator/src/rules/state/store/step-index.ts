@@ -23,21 +23,26 @@ export const isIndexed = (tx: StateReader, task: TaskRecord): boolean =>
   task.isIndexed === true || readSearch(tx, task.id)?.isDone === true;
 
 /** The step has a call with an undo. The steps that have called its task can then be undone too. */
-export function noteUndoable(tx: Transaction, task: string, step: number): void {
+export function markUndoable(tx: Transaction, task: string, step: number): void {
   const key = keys.undoPage(task, getPageNumber(step));
   const page = readPage(tx, key);
   if (page.steps.includes(step)) return;
   if (step !== CHECK_STEP) tx.put(key, { ...page, steps: [...page.steps, step] });
   const parent = tx.task(task)?.parent;
   if (parent !== undefined && tx.task(parent.task) !== undefined)
-    noteUndoable(tx, parent.task, parent.step);
+    markUndoable(tx, parent.task, parent.step);
 }
 
-export const isNoted = (tx: StateReader, task: string, step: number): boolean =>
+export const isMarkedUndoable = (tx: StateReader, task: string, step: number): boolean =>
   readPage(tx, keys.undoPage(task, getPageNumber(step))).steps.includes(step);
 
 /** The step has nothing to undo any more: it was undone, or its calls have failed. */
-export function noteSettled(tx: Transaction, task: string, step: number, isUndone: boolean): void {
+export function unmarkUndoable(
+  tx: Transaction,
+  task: string,
+  step: number,
+  isUndone: boolean,
+): void {
   if (step === CHECK_STEP) return;
   const key = keys.undoPage(task, getPageNumber(step));
   const { steps, undone } = readPage(tx, key);
@@ -102,7 +107,7 @@ export function readCalledTaskFacts(tx: StateReader, { id, steps }: TaskRecord):
 }
 
 /** Call it once the step is stored. */
-export function noteFacts(tx: Transaction, { id, parent }: TaskRecord, step: number): void {
+export function indexCalledFacts(tx: Transaction, { id, parent }: TaskRecord, step: number): void {
   if (parent !== undefined && step % PAGE_STEPS === 0)
     tx.put(keys.calledFacts(id, getPageNumber(step)), { facts: readPageFacts(tx, id, step) });
 }

@@ -76,7 +76,7 @@ export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported"
 }
 
 /** Returns why the team can never accept this request, or undefined. */
-export function findMisfit(
+export function validateTaskOrder(
   app: { readonly tx: StateReader },
   command: TaskOrder,
   asker: Asker = "user",
@@ -117,7 +117,7 @@ export function checkAdmission(
   command: OpenTask,
   asker: Asker,
 ): CommandResult | undefined {
-  const misfit = findMisfit(app, command, asker) ?? checkRequestFiles(app.tx, command);
+  const misfit = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
   const overload = checkOverload(app.tx, command.task, countRequestBytes(command));

@@ -173,7 +173,7 @@ export function releaseLost(app: Application, member: Member, alone: boolean): R
 }
 
 /** Voids all assignments of a step except one, so that their workers are told to abort. */
-export function voidOthers(app: Application, step: OpenStep, except: number): void {
+export function abortOtherMembers(app: Application, step: OpenStep, except: number): void {
   for (const member of step.members) {
     if (member.state === "assigned" && member.member !== except)
       app.emit({ kind: "voided", worker: member.worker, fence: member.fence });

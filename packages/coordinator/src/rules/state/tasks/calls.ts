@@ -28,7 +28,7 @@ import {
   type TranscriptEvent,
   utf8Length,
 } from "@triad/protocol";
-import { findTightestBudget, getRemainingUsd, noteSpent } from "../accounts/budget.ts";
+import { findTightestBudget, getRemainingUsd, storeSpentTotal } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { buildFilesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
@@ -45,7 +45,7 @@ import {
   putJournal,
   readAskedEffects,
   readJournal,
-  readNews,
+  readUndeliveredResults,
 } from "../store/journal.ts";
 import { createWorkBudget, postponeEnd } from "../store/postponed.ts";
 import { PAGE_STEPS, readCalledTaskFacts } from "../store/step-index.ts";
@@ -102,7 +102,7 @@ export function openCall(
     failCall(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
-  noteSpent(app, caller);
+  storeSpentTotal(app, caller);
   const view = getPinnedView(app.tx, caller, place.member);
   const earlierCalls = findEarlierCalls(app.tx, caller, place, view, order.to);
   const facts = collectCallFacts(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
@@ -396,7 +396,7 @@ export function resumeStep(
     return;
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
-  const news = readNews(app.tx, { task: id, step, member: number }, member);
+  const news = readUndeliveredResults(app.tx, { task: id, step, member: number }, member);
   if (isKept(member)) {
     if (news.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
     return;

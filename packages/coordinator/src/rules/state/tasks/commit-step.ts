@@ -43,7 +43,7 @@ import { listStepBodies } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { toEventText } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { noteFacts } from "../store/step-index.ts";
+import { indexCalledFacts } from "../store/step-index.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { noteVersionSuccess } from "../team/version-trial.ts";
@@ -176,7 +176,7 @@ export function commitStep(
   else
     addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
   clearStep(app, task, record.n + 1);
-  noteFacts(tx, task, record.n);
+  indexCalledFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
   for (const body of listStepBodies(record)) app.retain(body);
   const { worker, attempt, fence } = member;

@@ -35,7 +35,7 @@ import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
   computeNextSeq,
-  isNews,
+  isUndelivered,
   type JournalAddress,
   listOpenWaits,
   noteAsked,
@@ -44,7 +44,7 @@ import {
 } from "../store/journal.ts";
 import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
-import { noteUndoable } from "../store/step-index.ts";
+import { markUndoable } from "../store/step-index.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { announceQuestion } from "./announce-question.ts";
 import { replaceMember } from "./assignment.ts";
@@ -98,10 +98,10 @@ function recordIntent(
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   // A call that is made again may find work that its task still has.
   const isAgain = before?.call !== undefined && before.undone === true;
-  if (command.undo === true || isAgain) noteUndoable(app.tx, task.id, command.step);
+  if (command.undo === true || isAgain) markUndoable(app.tx, task.id, command.step);
   if (before === undefined) return addEffect(app, task, member, command);
   // Others have written the result since this start began. The next replay gets it.
-  if (isNews(before, member) && before.again !== true)
+  if (isUndelivered(before, member) && before.again !== true)
     return waitForNext(app, task, member, before, command);
   if (
     before.call !== undefined &&
@@ -407,7 +407,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     );
   }
   const { outcome, at } = command;
-  if (isAsleep && isNews(before, found.member) && command.seq !== undefined) {
+  if (isAsleep && isUndelivered(before, found.member) && command.seq !== undefined) {
     // The sleep also ended here. What counts is when the code got.
     putEffect(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
     return { ...ok, task: command.task };

@@ -42,7 +42,7 @@ import type { Application } from "../store/application.ts";
 import { toComparableText, toEventText } from "../store/bodies.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
-import { assignPicks, voidOthers } from "./assignment.ts";
+import { assignPicks, abortOtherMembers } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { endTask, freeConversation } from "./task-lifecycle.ts";
 
@@ -186,7 +186,7 @@ function commitVote(
     );
   });
   const others = learnOthers(app, task, answers, winner);
-  voidOthers(app, task.step, winner.member.member);
+  abortOtherMembers(app, task.step, winner.member.member);
   removePartials(app, task.id);
   const closed = { picks, members, others, verdict, missing: closing ? missing : [] };
   const next: NextMove = { kind: "finish" };

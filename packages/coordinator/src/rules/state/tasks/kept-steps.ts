@@ -6,7 +6,12 @@
 
 import type { Member } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { type JournalAddress, putJournal, readJournal, readNews } from "../store/journal.ts";
+import {
+  type JournalAddress,
+  putJournal,
+  readJournal,
+  readUndeliveredResults,
+} from "../store/journal.ts";
 
 /** Call this before the member gives its worker back. */
 export function keepStep(
@@ -16,7 +21,7 @@ export function keepStep(
 ): Pick<Member, "kept"> {
   const journal = readJournal(app.tx, place);
   if (journal.fanOut === undefined) return {};
-  const news = readNews(app.tx, place, member).map(({ n }) => n);
+  const news = readUndeliveredResults(app.tx, place, member).map(({ n }) => n);
   putJournal(app, place, { ...journal, fanOut: { ...journal.fanOut, news } });
   return { kept: { start: member.start, workerToken: member.workerToken } };
 }

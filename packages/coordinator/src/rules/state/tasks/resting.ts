@@ -19,7 +19,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
 /** Call this for each task that a command has written. */
-export function settleRest(tx: Transaction, id: string): void {
+export function updateRestingState(tx: Transaction, id: string): void {
   const task = tx.task(id);
   if (task === undefined || task.scores !== undefined) return;
   const rests = computeRest(tx, task);
@@ -49,7 +49,7 @@ export function settleRest(tx: Transaction, id: string): void {
   if (parent === undefined) return;
   // Follows R2. A task that wakes changes nothing for a caller that is awake.
   const hasWoken = rests === undefined && task.phase !== "ended";
-  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) settleRest(tx, parent.task);
+  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateRestingState(tx, parent.task);
 }
 
 function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {

@@ -22,7 +22,7 @@ import {
 import { keys } from "../records/keys.ts";
 import type { ScheduleRecord } from "../records/schedule-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import { findMisfit } from "./admission.ts";
+import { validateTaskOrder } from "./admission.ts";
 import { openTask } from "./task-lifecycle.ts";
 
 const refuseUnknownSchedule = (id: string): CommandResult =>
@@ -41,7 +41,7 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
   }
   if (nextAt === undefined || nextAt <= app.at)
     return refuseCommand("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
-  const misfit = findMisfit(app, order);
+  const misfit = validateTaskOrder(app, order);
   if (misfit !== undefined) return misfit;
   const all =
     before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];

@@ -12,7 +12,7 @@ import type { EffectRecord, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { noteUndoable } from "../store/step-index.ts";
+import { markUndoable } from "../store/step-index.ts";
 import { findRootTask } from "../store/version-choice.ts";
 import {
   getAddress,
@@ -79,7 +79,7 @@ export function passOnSharedUndos(app: Application, task: TaskRecord, step: Open
       const duty = one === heir ? { undo: true as const } : { undoneBy: getAddress(heir) };
       putEffect(app, { ...one, effect: { ...rest, ...duty } });
     }
-    noteUndoable(tx, heir.place.task, heir.place.step);
+    markUndoable(tx, heir.place.task, heir.place.step);
   }
 }
 

@@ -9,9 +9,9 @@ import type { WorkBudget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import {
   isIndexed,
-  noteFacts,
-  noteSettled,
-  noteUndoable,
+  indexCalledFacts,
+  unmarkUndoable,
+  markUndoable,
   readSearch,
 } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
@@ -38,8 +38,8 @@ function indexStep(tx: Transaction, task: TaskRecord, n: number, budget: WorkBud
     if (called !== undefined && !indexSteps(tx, called, budget)) return false;
   }
   budget.records -= countMembers(task) + effects.length;
-  if (effects.some(({ undone }) => undone === true)) noteSettled(tx, task.id, n, true);
-  if (effects.some((effect) => canUndo(tx, effect))) noteUndoable(tx, task.id, n);
-  if (n !== CHECK_STEP && n <= task.steps) noteFacts(tx, task, n);
+  if (effects.some(({ undone }) => undone === true)) unmarkUndoable(tx, task.id, n, true);
+  if (effects.some((effect) => canUndo(tx, effect))) markUndoable(tx, task.id, n);
+  if (n !== CHECK_STEP && n <= task.steps) indexCalledFacts(tx, task, n);
   return true;
 }

@@ -26,7 +26,7 @@ import { removePartials } from "../retention/removal.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
-import { isNews, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
+import { isUndelivered, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
 import { findVersionByWorkerId, getWorkerVersion, selectWorkers } from "../store/version-choice.ts";
 import { isRejected, noteVersionFailure } from "../team/version-trial.ts";
@@ -36,7 +36,7 @@ import {
   hasLostWorker,
   releaseLost,
   replaceMember,
-  voidOthers,
+  abortOtherMembers,
 } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
@@ -172,7 +172,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   const { round, goesOn, refusal } = command;
   // One refusal ends an ensemble too.
   if (!isEnsembleStep(task) || refusal !== undefined) {
-    voidOthers(app, task.step, member.member);
+    abortOtherMembers(app, task.step, member.member);
     if (refusal !== undefined) removePartials(app, task.id);
     const verdict = joined === undefined ? {} : { verdict: joined.verdict };
     const closing = {
@@ -277,7 +277,7 @@ function noteFailure(
     // The step had thrown before it could get the failures that others have recorded since.
     const isAgain =
       command.again?.includes(effect.n) === true ||
-      (isNews(effect, member) && effect.outcome?.kind === "threw");
+      (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
     if (isAgain && effect.outcome !== null)
       app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), {
         ...effect,

@@ -26,7 +26,7 @@ import {
   appendCopies,
   checkFromStep,
   readSeenEvents,
-  shareOriginals,
+  inheritFilesAndAuthors,
 } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { readLinkedFiles } from "../conversations/linked-files.ts";
@@ -64,7 +64,7 @@ import {
 import { removeContext } from "../store/runtime-context.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
-import { assignPicks, voidOthers } from "./assignment.ts";
+import { assignPicks, abortOtherMembers } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
@@ -366,7 +366,7 @@ export function startTask(
     return;
   }
   if (seen !== undefined) {
-    shareOriginals(app, task, seen);
+    inheritFilesAndAuthors(app, task, seen);
     conversation = appendCopies(app, conversation, seen.before);
   }
   for (const heard of input.imported?.flatMap(({ events }) => events) ?? [])
@@ -476,7 +476,7 @@ export function endTask(
       ? before
       : chargeTask(before, sumStepUsage(tx, before.id, before.step) ?? NO_USAGE);
   if (task.step !== null) {
-    voidOthers(app, task.step, -1);
+    abortOtherMembers(app, task.step, -1);
     removePartials(app, task.id);
   }
   const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);

@@ -8,7 +8,7 @@ import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { noteAsked, putJournal, readJournal } from "../store/journal.ts";
 import { announceQuestion } from "./announce-question.ts";
-import { replaceMember, voidOthers } from "./assignment.ts";
+import { replaceMember, abortOtherMembers } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";
 import { canUndo } from "./undoable.ts";
 
@@ -72,7 +72,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
   noteAsked(app, place, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
-  voidOthers(app, step, -1);
+  abortOtherMembers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   const parked = replaceMember(announceQuestion(app, { ...task, step }, member, record), {
     ...rest,

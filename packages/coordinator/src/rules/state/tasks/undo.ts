@@ -18,9 +18,9 @@ import { isHeldByGuardrail } from "../store/guardrail-state.ts";
 import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { noteSettled } from "../store/step-index.ts";
+import { unmarkUndoable } from "../store/step-index.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
-import { voidOthers } from "./assignment.ts";
+import { abortOtherMembers } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
 import { countMembers, createMember } from "./members.ts";
 import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
@@ -43,7 +43,7 @@ export function beginUndo(
   if (before.undoing !== undefined || undoing.status === "completed") return false;
   if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
   const stop = (walks?: UndoWalks): true => {
-    if (sofar === undefined && before.step !== null) voidOthers(app, before.step, -1);
+    if (sofar === undefined && before.step !== null) abortOtherMembers(app, before.step, -1);
     const idle: Member = { ...createMember(0, null), state: "finished" };
     const step = {
       n: before.step?.n ?? before.steps + 1,
@@ -65,7 +65,7 @@ export function beginUndo(
   if ("walks" in without) return stop(without.walks);
   app.putConversation(without);
   if (before.step !== null) {
-    voidOthers(app, before.step, -1);
+    abortOtherMembers(app, before.step, -1);
     removePartials(app, before.id);
     // Called tasks that still run are cancelled, and undo their own work.
     app.over.push({ task: before.id, step: before.step.n });
@@ -106,7 +106,7 @@ export function applyStepUndone(
   const { undoing: _, ...rest } = task;
   const ended = { ...task, step: undoing.step };
   const next = findStepToUndo(app.tx, ended, step.n);
-  if (next?.n !== step.n) noteSettled(app.tx, id, step.n, true);
+  if (next?.n !== step.n) unmarkUndoable(app.tx, id, step.n, true);
   const { from = undoing.step } = undoing;
   // A message that has passed is not checked again.
   const first =

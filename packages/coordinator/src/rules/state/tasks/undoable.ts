@@ -6,7 +6,7 @@
 import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { isNoted, listUndoableSteps, noteSettled } from "../store/step-index.ts";
+import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { countMembers, createMember } from "./members.ts";
 
@@ -51,7 +51,7 @@ function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: 
     journal.fanOut !== undefined &&
     task.isIndexed === true &&
     step !== CHECK_STEP &&
-    !isNoted(tx, task.id, step);
+    !isMarkedUndoable(tx, task.id, step);
   return tx
     .effects(task.id, step, member)
     .some((effect) => (!skipsCalls || effect.undo === true) && canUndo(tx, effect));
@@ -59,7 +59,7 @@ function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: 
 
 /** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
 export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
-  if (!isNoted(tx, task.id, n)) return;
+  if (!isMarkedUndoable(tx, task.id, n)) return;
   const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),
   ).flat();
@@ -67,7 +67,7 @@ export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): vo
   const isOld = ({ call }: EffectRecord): boolean =>
     call !== undefined && tx.task(call)?.isIndexed !== true;
   if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect)))
-    noteSettled(tx, task.id, n, false);
+    unmarkUndoable(tx, task.id, n, false);
 }
 
 type MemberHistory = Pick<Member, "agent" | "attempt" | "start" | "deaths">;

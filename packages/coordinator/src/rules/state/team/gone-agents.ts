@@ -18,15 +18,15 @@ import { endTask } from "../tasks/task-lifecycle.ts";
 import { askToUndo } from "../tasks/undo-by-hand.ts";
 
 /** Follows G1. */
-export function failWhatIsGone(app: Application, gone: readonly string[]): void {
+export function beginGoneAgentScan(app: Application, gone: readonly string[]): void {
   const meta = app.tx.meta();
   const names = [...new Set([...(meta.goneAgents?.names ?? []), ...gone])];
   app.tx.put(keys.meta, { ...meta, goneAgents: { names, after: keys.opens } });
-  failSomeTasks(app);
+  continueGoneAgentScan(app);
 }
 
 /** Reads the next piece, if there is one. */
-export function failSomeTasks(app: Application): void {
+export function continueGoneAgentScan(app: Application): void {
   const { tx } = app;
   const { goneAgents } = tx.meta();
   if (goneAgents === undefined) return;

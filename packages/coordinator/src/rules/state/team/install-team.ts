@@ -17,7 +17,7 @@ import { forgetLessons } from "../learning/lesson-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { failWhatIsGone } from "./gone-agents.ts";
+import { beginGoneAgentScan } from "./gone-agents.ts";
 
 /** An agent that exists only in another version whose workers are still running. */
 export interface ExtraAgent {
@@ -104,7 +104,7 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
     forgetVariants(app, name);
     forgetLessons(app, name);
   }
-  failWhatIsGone(app, gone);
+  beginGoneAgentScan(app, gone);
 }
 
 const FORMER_SKILLS_MAX = 64;

@@ -31,7 +31,7 @@ import {
   findManifestByDigest,
   followReplacement,
   followRollback,
-  followWorkers,
+  reconcileVersions,
   readmitVersion,
   recordFirstVersion,
   setCurrentVersion,
@@ -97,7 +97,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
     { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) },
     share,
   );
-  followWorkers(app);
+  reconcileVersions(app);
   if (command.manifest === undefined) dropStaged(app);
   app.emit({ kind: "team" });
   return warning === undefined ? ok : { ...ok, message: warning };
@@ -180,7 +180,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     );
   if (isNews) {
     tx.put(keys.worker(id), { ...before, version, ...checks });
-    followWorkers(app);
+    reconcileVersions(app);
     return { outcome: "ok", token: before.token };
   }
   const replaced =
@@ -203,7 +203,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   noteHistory(app, { kind: "workerUp", of: id });
   if (replaced !== undefined) followReplacement(app, replaced, version);
   followRollback(app);
-  followWorkers(app);
+  reconcileVersions(app);
   app.emit({ kind: "worker", worker: id });
   if (before !== undefined && before.state !== "down") releaseLostSteps(app);
   return { outcome: "ok", token: app.seq };
@@ -228,7 +228,7 @@ export function applyWorkerLost(app: Application, command: WorkerLost): CommandR
   app.tx.put(keys.worker(worker.id), { ...worker, state: "down", down: { at: app.at, isLost } });
   noteHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
   app.emit({ kind: "worker", worker: worker.id });
-  followWorkers(app);
+  reconcileVersions(app);
   releaseLostSteps(app);
   forgetOldest(app);
   return ok;

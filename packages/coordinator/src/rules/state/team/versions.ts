@@ -285,7 +285,7 @@ function forgetVersion(tx: Transaction, id: string, agents: readonly string[]): 
  * Applies V1 and V2. Called when workers came or went, or when a version has been without workers
  * for long enough.
  */
-export function followWorkers(app: Application): void {
+export function reconcileVersions(app: Application): void {
   const { tx } = app;
   const current = tx.rollout()?.current;
   if (current === undefined) return;
@@ -304,7 +304,7 @@ export function followWorkers(app: Application): void {
     if (!isDue) oldest = Math.min(oldest ?? emptyAt, emptyAt);
     else if (version.id !== current) giveUp(app, version);
     else if (promoteSuccessor(app, running)) {
-      followWorkers(app);
+      reconcileVersions(app);
       return;
     }
   }
