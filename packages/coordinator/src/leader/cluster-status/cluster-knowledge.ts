@@ -51,14 +51,14 @@ export interface ClusterViewPorts {
 
 export class ClusterKnowledge {
   private readonly ports: ClusterViewPorts;
-  private readonly heard = new Map<string, ReceivedStatus>();
+  private readonly statuses = new Map<string, ReceivedStatus>();
   /** Coordinator id → the index of its last counted difference. */
   private readonly differedAt = new Map<string, number>();
   private readonly lags = new Map<string, { readonly lagMs: number; readonly atMs: number }>();
 
   private readonly startedMs: number;
   /** When another coordinator last knew a leader. */
-  private ledMs: number | undefined;
+  private leaderKnownAtMs: number | undefined;
 
   constructor(ports: ClusterViewPorts) {
     this.ports = ports;
@@ -68,14 +68,14 @@ export class ClusterKnowledge {
   hear(status: CoordinatorStatus): void {
     if (!this.ports.peers.some((peer) => peer.id === status.id)) return;
     if (status.clockMs !== undefined) this.ports.time.hear(status.id, status.clockMs);
-    if (status.leader !== "") this.ledMs = this.ports.clock.monotonicMs();
-    this.heard.set(status.id, { status, atMs: this.ports.clock.monotonicMs() });
+    if (status.leader !== "") this.leaderKnownAtMs = this.ports.clock.monotonicMs();
+    this.statuses.set(status.id, { status, atMs: this.ports.clock.monotonicMs() });
   }
 
   /** The statuses of coordinators that are still members. */
   private listPeerStatuses(): readonly (readonly [string, ReceivedStatus])[] {
     const members = new Set(this.ports.peers.map(({ id }) => id));
-    return [...this.heard].filter(([id]) => members.has(id));
+    return [...this.statuses].filter(([id]) => members.has(id));
   }
 
   /** Remembers the worker's lag. It is lost when this process ends. */
@@ -145,7 +145,7 @@ export class ClusterKnowledge {
     const nowMs = this.ports.clock.monotonicMs();
     const own = this.ports.own();
     return this.ports.peers.map(({ id }) => {
-      const heard = this.heard.get(id);
+      const heard = this.statuses.get(id);
       const status =
         id === own.id
           ? own
@@ -162,7 +162,7 @@ export class ClusterKnowledge {
    */
   isDiskFull(ownIsFull: boolean): boolean {
     let isAnyFull = ownIsFull;
-    for (const { status } of this.heard.values()) isAnyFull ||= status.disk?.isFull === true;
+    for (const { status } of this.statuses.values()) isAnyFull ||= status.disk?.isFull === true;
     return isAnyFull && isDiskFull(this.view());
   }
 
@@ -201,7 +201,7 @@ export class ClusterKnowledge {
       ...(leader === ""
         ? {
             noLeaderSince: iso(
-              this.ports.clock.wallMs() - (nowMs - (this.ledMs ?? this.startedMs)),
+              this.ports.clock.wallMs() - (nowMs - (this.leaderKnownAtMs ?? this.startedMs)),
             ),
           }
         : {}),

@@ -1,7 +1,10 @@
 /**
- * The time that most coordinators agree on. Log time follows the leader's clock and never goes
- * back. So without this, one clock that is days ahead would remove idempotency keys and end tasks
- * that are not due, and the same requests would open second tasks.
+ * Protects the cluster from one wrong clock. The leader stamps each log entry with the time, which
+ * never goes back. A leader whose clock is days ahead would expire idempotency keys and tasks that
+ * are not due, and repeated requests would open second tasks.
+ *
+ * So each coordinator compares its clock with those in the others' status messages. If it is far
+ * from their median, it uses the median. With clocks at 12:00, 12:00 and 15:00, all use 12:00.
  */
 import type { Clock } from "../../ports.ts";
 

@@ -1,7 +1,11 @@
 /**
- * Raises the cluster's feature level to the highest one that every coordinator supports, in one
- * step. Until then, a coordinator can go back to the previous version. Below SERVED_LEVEL_MIN, the
- * cluster takes no commands.
+ * Completes a rolling upgrade. The feature level says by which release's rules all coordinators
+ * apply the log. For example, it stays at 5 while one of three coordinators still runs the old
+ * release, and rises to 6 when that one is upgraded too. Until then, each can be downgraded. An
+ * operator may hold the level to keep that option.
+ *
+ * This release serves the levels from SERVED_LEVEL_MIN to FEATURE_LEVEL. Below them, the cluster
+ * takes no commands.
  *
  * - The level rises only if every coordinator was heard from lately and supports it. If an operator
  *   holds the level, it rises only on request.
@@ -26,14 +30,14 @@ import { heldTooLow } from "../../rules/released/older-levels.ts";
 /**
  * Wait this long before proposing the same level again. The first entry may still be on its way.
  */
-const AGAIN_MS = 2_000;
+const PROPOSE_AGAIN_MS = 2_000;
 /** Time for the leader to hear of a request and for its entry to be applied here. */
 const RAISE_MS = 10_000;
 /**
  * Right after a coordinator restarts, the others still know the status of its previous version.
  * Wait this long before blaming it.
  */
-const HEARD_MS = 3_000;
+const STALE_STATUS_MS = 3_000;
 /**
  * Time after the start in which the other coordinators are heard from and the leader raises the
  * level.
@@ -64,9 +68,9 @@ export interface LevelKeeperPorts {
 
 export class LevelKeeper {
   private readonly ports: LevelKeeperPorts;
-  private asks = false;
-  private askedMs = Number.NEGATIVE_INFINITY;
-  private warned = "";
+  private isRaiseRequested = false;
+  private proposedAtMs = Number.NEGATIVE_INFINITY;
+  private lastWarning = "";
 
   private readonly startedMs: number;
 
@@ -88,7 +92,7 @@ export class LevelKeeper {
 
   /** What this coordinator reports about its own feature levels. */
   get own(): LevelStatus {
-    return { supports: FEATURE_LEVEL, holds: this.ports.holds, asks: this.asks };
+    return { supports: FEATURE_LEVEL, holds: this.ports.holds, asks: this.isRaiseRequested };
   }
 
   /** Why the cluster takes no commands, if its level is the reason. */
@@ -107,10 +111,11 @@ export class LevelKeeper {
   /** Call this several times a second. */
   pass(): void {
     const { clock, level, raise } = this.ports;
-    if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.askedMs < AGAIN_MS) return;
+    if (level() >= FEATURE_LEVEL || clock.monotonicMs() - this.proposedAtMs < PROPOSE_AGAIN_MS)
+      return;
     const target = this.chooseTargetLevel();
-    if (target <= level()) this.explain();
-    else if (raise(target)) this.askedMs = clock.monotonicMs();
+    if (target <= level()) this.reportUnservedLevel();
+    else if (raise(target)) this.proposedAtMs = clock.monotonicMs();
   }
 
   /**
@@ -122,7 +127,7 @@ export class LevelKeeper {
     const { clock, level } = this.ports;
     const startedMs = clock.monotonicMs();
     const wanted = level() < SERVED_LEVEL_MIN ? SERVED_LEVEL_MIN : FEATURE_LEVEL;
-    this.asks = true;
+    this.isRaiseRequested = true;
     try {
       return await untilAnswered({
         clock,
@@ -131,14 +136,14 @@ export class LevelKeeper {
           if (level() >= wanted) return { kind: "answer", value: level() };
           const behind = this.listBlockers();
           const isBlocked = behind.length > 0 && this.chooseTargetLevel() <= level();
-          if (isBlocked && clock.monotonicMs() - startedMs > HEARD_MS)
+          if (isBlocked && clock.monotonicMs() - startedMs > STALE_STATUS_MS)
             throw createBlockedError(level(), behind);
           return { kind: "again" };
         },
         late: () => new TriadError("TRIAD_NO_LEADER", "no leader raised the feature level in time"),
       });
     } finally {
-      this.asks = false;
+      this.isRaiseRequested = false;
     }
   }
 
@@ -169,7 +174,7 @@ export class LevelKeeper {
    * Says why the cluster stays below the served levels, and stops this coordinator if waiting does
    * not help.
    */
-  private explain(): void {
+  private reportUnservedLevel(): void {
     const { clock, level, coordinators, warn, stop } = this.ports;
     if (!this.isUnserved) return;
     const old = coordinators().flatMap(({ id, levels }) =>
@@ -181,10 +186,10 @@ export class LevelKeeper {
     if (old.length > 0) stop(createTooOldError(old));
     else if (holders.length > 0 && !this.ports.isEmpty())
       stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
-    else if (clock.monotonicMs() - this.startedMs > HEARD_MS) {
+    else if (clock.monotonicMs() - this.startedMs > STALE_STATUS_MS) {
       const message = this.refusal()?.message ?? "";
-      if (message !== this.warned) warn(message);
-      this.warned = message;
+      if (message !== this.lastWarning) warn(message);
+      this.lastWarning = message;
     }
   }
 

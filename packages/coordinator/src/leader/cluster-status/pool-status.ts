@@ -1,6 +1,9 @@
 /**
- * The workers and the queue of each pool. Only the leader knows which agent a routed task waits
- * for.
+ * Reports the workers and waiting tasks of each pool, so that an operator sees which pool needs
+ * more workers. A pool is a named group of workers for certain agents, such as "gpu".
+ *
+ * Only the leader knows which agent a task waits for. So it publishes the counts in its status,
+ * where the other coordinators read them.
  */
 import {
   type ClusterView,

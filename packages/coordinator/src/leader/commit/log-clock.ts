@@ -1,16 +1,16 @@
 /**
- * The leader's wall clock, adjusted so that it never falls behind log time.
+ * A wall clock for the leader that never falls behind log time: the timestamp of the latest log
+ * entry, which never goes back.
  *
- * Log time is ahead of the wall clock if the clock was set back or the previous leader's clock ran
- * ahead. Log time never goes back. If it stood still until the clock caught up, deadlines given
- * meanwhile would be past already or never come. So it advances with the monotonic clock at 0.9
- * times its speed until the wall clock has caught up.
+ * For example, the previous leader's clock was a minute ahead. If log time stood still for that
+ * minute, no timeout would pass meanwhile. So this clock continues from log time at 0.9 times the
+ * real speed, and the real clock catches up after ten minutes.
  */
 
 import type { Clock, NextPass } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-const SLOWER = 0.9;
+const SLEW_RATE = 0.9;
 
 export class LogClock implements Clock {
   private readonly clock: Clock;
@@ -35,9 +35,9 @@ export class LogClock implements Clock {
     const wallMs = this.time.wallMs();
     const { at } = this.state.meta();
     const nowMs = this.clock.monotonicMs();
-    const goneOnMs = this.from.at + Math.floor((nowMs - this.from.seenMs) * SLOWER);
-    if (wallMs >= Math.max(at, goneOnMs)) return wallMs;
-    if (at <= goneOnMs) return goneOnMs;
+    const slewedMs = this.from.at + Math.floor((nowMs - this.from.seenMs) * SLEW_RATE);
+    if (wallMs >= Math.max(at, slewedMs)) return wallMs;
+    if (at <= slewedMs) return slewedMs;
     this.from = { at, seenMs: nowMs };
     return at;
   }

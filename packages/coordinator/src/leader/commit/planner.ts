@@ -1,7 +1,12 @@
 /**
- * Plans a command at the leader: it determines the command's effect and picks agents for the steps
- * that it opens. It rehearses the command with the real apply code on a copy of the state, sees
- * which steps wait afterwards, and asks the router for picks.
+ * Prepares a command at the leader, before it enters the Raft log. Applying the log must be
+ * deterministic, so whatever depends on clocks, load or chance is decided here and written into the
+ * command.
+ *
+ * The planner rehearses the command: it applies it to a copy of the state, as a dry run. If that
+ * shows a refusal or a duplicate, the sender usually gets its answer without a log entry. If it
+ * opens a step, the router makes a pick: an agent and a worker for it. So one entry can both finish
+ * step 1 of a task and assign step 2. A step needs a pick for each member (participating agent).
  *
  * This runs synchronously. Nothing may await between reading the state and appending.
  */
@@ -101,11 +106,11 @@ export class Planner {
     );
     const tx = after instanceof Transaction ? after : new Transaction(after);
     if (result.outcome !== "ok") {
-      const viaLog =
+      const needsLogEntry =
         result.outcome === "refused"
           ? NEEDS_LOG.has(result.code ?? "")
-          : isOfLaterEntry(tx, command);
-      return viaLog
+          : hasFenceFromLaterEntry(tx, command);
+      return needsLogEntry
         ? { kind: "append", command: attachPicks(command, []), picks: [] }
         : { kind: "answer", result };
     }
@@ -177,7 +182,7 @@ export class Planner {
         return { kind: "placed" };
       }
       if (full !== undefined)
-        return { kind: "full", agent: full, wants: describeNeeds(task), party };
+        return { kind: "full", agent: full, wants: getQueueGroupKey(task), party };
       // A member that is due but was not tried is part of an entry in flight. Keep the task queued
       // until that entry is applied.
       const due =
@@ -253,7 +258,8 @@ export class Planner {
 
   /** Replaces durations with absolute times from the leader's clock. */
   private resolveTimes(command: Command, nowMs: number): Command {
-    if (command.type === "StepFailed") return { ...command, retryAt: this.retryAt(command, nowMs) };
+    if (command.type === "StepFailed")
+      return { ...command, retryAt: this.computeRetryAt(command, nowMs) };
     if (command.type === "AddSchedule") {
       const nextAt =
         findCronProblem(command.cron, command.zone) === undefined
@@ -282,7 +288,7 @@ export class Planner {
    * The leader's clock plus backoffMs · 2^(attempt − 1), at most 30 s, or the pause that the
    * endpoint asked for if longer. Adds up to 25 % jitter.
    */
-  private retryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
+  private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
     const tx = this.state;
     const member = tx.task(command.task)?.step?.members[command.member];
     const retry = member?.agent == null ? undefined : tx.agent(member.agent)?.manifest.retry;
@@ -304,15 +310,16 @@ function isProbeDue({ step }: TaskRecord, at: number): boolean {
   return due.length > 0 && due.every(({ outage }) => outage !== undefined && at < outage.until);
 }
 
+/** The queue groups of tasks that wait for an entry to be applied, and for an overloaded leader. */
 const IN_FLIGHT = "in flight";
 const LEADER = "time of the leader";
 
 /**
- * Equal for tasks that match the same agents. Contains the agent to keep, the requested skills
- * (none: the text decides), and the number of members. Rounds that gave up their place are apart,
- * so that they don't wait behind all tasks that have not begun.
+ * Tasks with the same key can go to the same agents, so the queue groups them. Tasks in the middle
+ * of a model's tool loop (`rounds`) get their own group, so that they don't wait behind all tasks
+ * that have not begun.
  */
-function describeNeeds(task: TaskRecord): string {
+function getQueueGroupKey(task: TaskRecord): string {
   const { step } = task;
   if (step === null) return "";
   const kept = step.members.flatMap(({ state, agent }) =>
@@ -339,10 +346,11 @@ function attachPicks(command: Command, picks: readonly Assignment[]): Command {
 }
 
 /**
- * True if the fence belongs to an entry that is not applied here. Only a deposed leader that does
- * not know it yet sees one, and it cannot tell whether the fence is void.
+ * True if the command's fence (fencing token) was issued by an entry that is not applied here. Only
+ * a deposed leader that does not know it yet sees one, and it can't tell whether the fence is
+ * valid.
  */
-function isOfLaterEntry(tx: StateReader, command: Command): boolean {
+function hasFenceFromLaterEntry(tx: StateReader, command: Command): boolean {
   // This copy already counts the command itself.
   return "fence" in command && command.fence >= tx.meta().seq * limits.FENCE_STRIDE;
 }

@@ -1,18 +1,19 @@
 /**
- * Turns commands into results. It collects the commands of one iteration of the event loop, plans
- * them in order, appends them in as few entries as possible, and answers when those entries are
- * applied. An answer always comes from the applied entry, never from the proposal.
+ * Batches commands into Raft entries (group commit). It collects the commands of one iteration of
+ * the event loop, plans them in order, and appends them in as few entries as possible. Planning
+ * refuses a command or adds its picks: the agents and workers for the steps that it opens. The
+ * result of an appended command comes from applying its entry, never from the plan.
  *
- * Q1: If an entry was overwritten or its leader stepped down, its commands are rejected as `lost`.
- * Their outcome is unknown; only a retry with the same ids is safe.
- * Q2: No promise stays open. Each one is settled by apply, by loss of leadership, or by stop.
- * Q3: Nothing is appended that can't be decoded again. Once committed, it would crash every
- * coordinator, again at each start.
- * Q4: One iteration plans a limited number of commands for a limited time, and a limited number is
- * in flight. So a burst can't keep the leader from its heartbeats. On a slow processor the entries
- * get smaller, and so each is applied in a short time too.
- * Q5: Commands of running work go before new tasks. Those keep a share of each iteration, because
- * accepting one costs little. If even they wait for too long, further ones are refused.
+ * - Q1: If an entry was overwritten or its leader stepped down, its commands are rejected as
+ *   `lost`. Their outcome is unknown; only a retry with the same ids is safe.
+ * - Q2: No promise stays open. Each one is settled by apply, by loss of leadership, or by stop.
+ * - Q3: Nothing is appended that can't be decoded again. Once committed, it would crash every
+ *   coordinator, again at each start.
+ * - Q4: One iteration plans a limited number of commands for a limited time, and a limited number
+ *   is in flight. So a burst can't keep the leader from its heartbeats. On a slow processor the
+ *   entries get smaller, and so each is applied in a short time too.
+ * - Q5: Commands of running work go before new tasks. Those keep a share of each iteration, because
+ *   accepting one costs little. If even they wait for too long, further ones are refused.
  */
 import {
   type Assignment,
@@ -50,8 +51,8 @@ interface PlannedProposal extends Proposal {
   readonly planned: Command;
   readonly picks: readonly Assignment[];
   /**
-   * A frequent command in the form that decoding gives. Other commands may have undefined fields or
-   * half characters.
+   * Encoding and decoding would give the same value, so the leader need not decode it. Other
+   * commands may have undefined fields or lone surrogates.
    */
   readonly isPlain: boolean;
 }
@@ -77,19 +78,16 @@ export interface ProposalQueuePorts {
 
 /** Most commands in the queue. Further ones are rejected as `busy`. */
 const QUEUE_MAX = 16_384;
-/** Q4 */
-const PASS_MAX = 128;
+/** The size and the planning time of one batch, and the commands that are not yet applied (Q4). */
+const BATCH_COMMANDS_MAX = 128;
 const SLICE_MS = 5;
 const IN_FLIGHT_MAX = 512;
-/**
- * Q5. One of this many commands may be a new task, and the oldest of those may have waited for this
- * time.
- */
-const OPENING_EVERY = 4;
+/** Every fourth command of a batch is a new task, if one waits (Q5). */
+const NEW_TASK_EVERY = 4;
 /**
  * Long enough for a burst, and shorter than the 8 s for which a coordinator waits for the leader.
  */
-const BEHIND_MS = 5_000;
+const NEW_TASK_WAIT_MS_MAX = 5_000;
 /**
  * Workers send their commands in bursts, between which the queue is empty. So a wait is remembered
  * for this time.
@@ -100,12 +98,9 @@ type QueuedProposal = Proposal & { readonly sinceMs: number };
 
 export class ProposalQueue {
   private readonly ports: ProposalQueuePorts;
-  private readonly running: QueuedProposal[] = [];
-  private readonly opening: QueuedProposal[] = [];
-  /**
-   * The waits of the latest passes, without those that a later one has exceeded. So the first is
-   * the longest.
-   */
+  private readonly runningWork: QueuedProposal[] = [];
+  private readonly newTasks: QueuedProposal[] = [];
+  /** A sliding-window maximum of the recent batches' waiting times. The first is the longest. */
   private waits: readonly { readonly waitedMs: number; readonly atMs: number }[] = [];
   private readonly pending = new Map<number, PendingEntry>();
   private inFlight = 0;
@@ -124,9 +119,9 @@ export class ProposalQueue {
     if (this.stopped) return Promise.reject(new ProposalError("stopped"));
     if (!this.ports.leads()) return Promise.reject(new ProposalError("notLeader"));
     const sinceMs = this.ports.clock.monotonicMs();
-    const queue = command.type === "OpenTask" ? this.opening : this.running;
-    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > BEHIND_MS;
-    if (queue.length >= QUEUE_MAX || (isBehind && queue === this.opening))
+    const queue = command.type === "OpenTask" ? this.newTasks : this.runningWork;
+    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > NEW_TASK_WAIT_MS_MAX;
+    if (queue.length >= QUEUE_MAX || (isBehind && queue === this.newTasks))
       return Promise.reject(new ProposalError("busy"));
     return new Promise((resolve, reject) => {
       queue.push({ command, resolve, reject, sinceMs });
@@ -141,62 +136,62 @@ export class ProposalQueue {
   get queueMs(): number {
     const nowMs = this.ports.clock.monotonicMs();
     const lately = this.waits.filter(({ atMs }) => nowMs - atMs <= REMEMBERED_MS);
-    return Math.max(lately[0]?.waitedMs ?? 0, nowMs - (this.running[0]?.sinceMs ?? nowMs));
+    return Math.max(lately[0]?.waitedMs ?? 0, nowMs - (this.runningWork[0]?.sinceMs ?? nowMs));
   }
 
-  /** Q4, Q5 */
-  private *takePass(): Generator<QueuedProposal> {
+  /** Yields one batch (Q4). Running work comes first, but new tasks get turns (Q5). */
+  private *takeBatch(): Generator<QueuedProposal> {
     const atMs = this.ports.clock.monotonicMs();
-    const waitedMs = atMs - (this.running[0]?.sinceMs ?? atMs);
+    const waitedMs = atMs - (this.runningWork[0]?.sinceMs ?? atMs);
     this.waits = [
       ...this.waits.filter((one) => one.waitedMs > waitedMs && atMs - one.atMs <= REMEMBERED_MS),
       { waitedMs, atMs },
     ];
-    for (let taken = 1; taken <= PASS_MAX; taken++) {
-      const isOpeningsTurn = taken % OPENING_EVERY === 0;
+    for (let taken = 1; taken <= BATCH_COMMANDS_MAX; taken++) {
+      const isNewTasksTurn = taken % NEW_TASK_EVERY === 0;
       const next =
-        (isOpeningsTurn ? this.opening.shift() : undefined) ??
-        this.running.shift() ??
-        this.opening.shift();
+        (isNewTasksTurn ? this.newTasks.shift() : undefined) ??
+        this.runningWork.shift() ??
+        this.newTasks.shift();
       if (next === undefined) return;
       yield next;
-      if (isOpeningsTurn && this.ports.clock.monotonicMs() - atMs >= SLICE_MS) return;
+      if (isNewTasksTurn && this.ports.clock.monotonicMs() - atMs >= SLICE_MS) return;
     }
   }
 
   private takeAll(): readonly QueuedProposal[] {
-    return [...this.running.splice(0), ...this.opening.splice(0)];
+    return [...this.runningWork.splice(0), ...this.newTasks.splice(0)];
   }
 
   private schedule(): void {
     if (
       this.scheduled ||
-      this.running.length + this.opening.length === 0 ||
+      this.runningWork.length + this.newTasks.length === 0 ||
       this.inFlight >= IN_FLIGHT_MAX
     )
       return;
     this.scheduled = true;
     this.ports.clock.soon(() => {
       this.scheduled = false;
-      this.pass();
+      this.planAndAppendBatch();
     });
   }
 
-  private pass(): void {
+  private planAndAppendBatch(): void {
     if (!this.ports.leads()) {
       for (const item of this.takeAll()) item.reject(new ProposalError("notLeader"));
       return;
     }
     const nowMs = this.ports.clock.wallMs();
     const planned: PlannedProposal[] = [];
-    for (const item of this.takePass()) {
+    for (const item of this.takeBatch()) {
       const plan = this.ports.plan(item.command, nowMs);
       if (plan.kind === "answer") {
         item.resolve({ ...plan.result, index: this.ports.appliedIndex() });
         continue;
       }
       const isPlain = isPlainCommand(plan.command as unknown);
-      const flaw = isPlain ? undefined : findFlaw(plan.command);
+      const flaw = isPlain ? undefined : findSchemaError(plan.command);
       if (flaw !== undefined) {
         item.resolve({
           outcome: "refused",
@@ -325,7 +320,7 @@ export class ProposalQueue {
  * Checks Q3. Commands from the bus were decoded before, but not those made from an HTTP request or
  * extended here.
  */
-function findFlaw(
+function findSchemaError(
   command: Command,
 ): { readonly message: string; readonly details?: unknown } | undefined {
   try {

@@ -45,7 +45,10 @@ export class StateMetrics {
     this.reportRunningTasks();
   }
 
-  /** The negotiation of the last committed step is computed only when the metrics are read. */
+  /**
+   * Measures the negotiation at the last committed step: how far the context vectors of its agents
+   * agree. This is computed only when the metrics are read.
+   */
   async measureLastStep(
     negotiate: (task: string, n: number) => Promise<AgentCounters>,
   ): Promise<void> {
@@ -115,7 +118,7 @@ export class StateMetrics {
   private reportTeam(): void {
     const team = this.ports.state.team();
     if (team === undefined) return;
-    // Its secant belongs to the bound of the team before.
+    // The last step ran in the previous team, so it must not be compared with this team's bound.
     this.lastStep = undefined;
     const scorer = this.ports.state.agent(SCORING_AGENT) === undefined ? [] : [SCORING_AGENT];
     this.ports.metrics.team([...scorer, ...team.agents], team.alpha, team.lipschitzBound);

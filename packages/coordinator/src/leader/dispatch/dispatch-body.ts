@@ -2,6 +2,9 @@
  * Builds a dispatch: the message that tells a worker to run a step. Workers don't have the state,
  * so it carries what the step needs, such as its input, the conversation and the results of its
  * earlier calls.
+ *
+ * A member is one agent's part in the step; only an ensemble has several. Effects are its recorded
+ * calls. Its view is the conversation as it first saw it, so that a replay gets the same input.
  */
 
 import type { JournalEntry } from "@triad/protocol";
@@ -60,22 +63,22 @@ export function readWholeTranscript(
 export function buildDispatch(
   tx: StateReader,
   id: string,
-  k: number,
+  memberIndex: number,
   transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) =>
     readWholeTranscript(tx, view),
   mayResume = false,
 ): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
   const task = tx.task(id);
-  const member = task?.step?.members[k];
+  const member = task?.step?.members[memberIndex];
   const input = tx.input(id);
   if (task?.step == null || member === undefined || input === undefined) return undefined;
   const { fence, attempt, start, alone } = member;
   const [step, agent] = [task.step.n, member.agent ?? ""];
-  const view = getPinnedView(tx, task, k);
+  const view = getPinnedView(tx, task, memberIndex);
   const { conversation } = view;
   const resumes = mayResume && isResumed(member);
   const { effects, openEffects, undos } = resumes
-    ? readJournalChanges(tx, { task: id, step, member: k }, member)
+    ? readJournalChanges(tx, { task: id, step, member: memberIndex }, member)
     : readKnownEffects(tx, id, step, member);
   const userFacts = readUserFactsAt(tx, task, step);
   const runtimeContext = readRuntimeContext(tx, task);
@@ -100,7 +103,7 @@ export function buildDispatch(
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
     ...buildBudgetFields(tx, task, task.step),
     ensemble: task.strategy.kind === "ensemble" && !isInGuardrailStep(task),
-    ...buildCheckFields(task, input),
+    ...buildGuardrailFields(task, input),
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
@@ -119,7 +122,7 @@ export function buildDispatch(
       fence,
       task: id,
       step,
-      member: k,
+      member: memberIndex,
       attempt,
       start,
       alone,
@@ -130,6 +133,7 @@ export function buildDispatch(
   };
 }
 
+/** For a step that undoes its work: names the subagent calls that have nothing to undo. */
 function describeUndo(
   tx: StateReader,
   effects: readonly JournalEntry[],
@@ -146,6 +150,9 @@ function describeUndo(
   };
 }
 
+/**
+ * Tells the worker whether this run retries an unavailable service, and which waits were given up.
+ */
 function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBody, "pastWaits"> {
   if (outage === undefined && endedWaits.length === 0) return {};
   const broken = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
@@ -155,7 +162,7 @@ function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBo
   };
 }
 
-function buildCheckFields(
+function buildGuardrailFields(
   task: TaskRecord,
   input: InputRecord,
 ): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
@@ -185,8 +192,8 @@ function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<DispatchBody, 
 }
 
 /**
- * Each member of a step gets an equal share. The step's own answers are not taken off here, because
- * the worker does that as it replays them.
+ * Each member gets an equal share of the remaining budget. The cost of the step's own model calls
+ * is added back, because the worker subtracts it again as it replays them.
  */
 function buildBudgetFields(
   tx: StateReader,

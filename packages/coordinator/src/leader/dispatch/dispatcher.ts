@@ -1,8 +1,10 @@
 /**
- * Sends assignments to their workers: after an entry is applied, and when a heartbeat shows that
- * one is missing or void. All assignments come from the state. The dispatcher itself remembers only
- * what it last sent, so a new leader compares heartbeats with the state instead of replaying
- * anything.
+ * Sends each assigned step to its worker, in a message called a dispatch. An assignment is
+ * identified by its fence (fencing token).
+ *
+ * Messages may be lost, so a worker's heartbeat lists the fences that it runs. If the state assigns
+ * it 7 and 8, and it reports 8 and 9, then 7 is sent again and 9 is aborted. A new leader catches
+ * up in the same way, so it needs nothing that the old one remembered.
  */
 import {
   CHECK_STEP,
@@ -66,11 +68,11 @@ const SLICE_MS = 20;
 export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
-  private readonly numbers = new Map<string, number>();
+  private readonly lastMessageNumbers = new Map<string, number>();
   private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
-  private readonly due = new Map<string, Set<number>>();
-  private forgetAt = SENT_MIN;
+  private readonly queuedFences = new Map<string, Set<number>>();
+  private pruneAtSize = SENT_MIN;
   private scheduled = false;
 
   constructor(ports: DispatcherPorts) {
@@ -79,10 +81,10 @@ export class Dispatcher {
 
   /** Starts a new term: numbering restarts, and nothing counts as sent. */
   reset(): void {
-    this.numbers.clear();
+    this.lastMessageNumbers.clear();
     this.sent.clear();
     this.transcripts.clear();
-    this.due.clear();
+    this.queuedFences.clear();
   }
 
   /**
@@ -92,13 +94,14 @@ export class Dispatcher {
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
     const tx = this.ports.state;
-    for (const id of this.numbers.keys()) if (tx.worker(id) === undefined) this.numbers.delete(id);
+    for (const id of this.lastMessageNumbers.keys())
+      if (tx.worker(id) === undefined) this.lastMessageNumbers.delete(id);
   }
 
   /** Adds the assignment with this fence to this iteration's message to the worker. */
   enqueue(worker: string, fence: number): void {
-    const fences = this.due.get(worker);
-    if (fences === undefined) this.due.set(worker, new Set([fence]));
+    const fences = this.queuedFences.get(worker);
+    if (fences === undefined) this.queuedFences.set(worker, new Set([fence]));
     else fences.add(fence);
     if (this.scheduled) return;
     this.scheduled = true;
@@ -155,8 +158,8 @@ export class Dispatcher {
 
   private flush(): void {
     this.ports.beforeFlush?.();
-    const due = [...this.due];
-    this.due.clear();
+    const due = [...this.queuedFences];
+    this.queuedFences.clear();
     if (!this.ports.messenger.connected) return;
     const endMs = this.ports.clock.monotonicMs() + SLICE_MS;
     for (const [worker, fences] of due) this.flushWorker(worker, fences, endMs);
@@ -164,10 +167,10 @@ export class Dispatcher {
 
   private flushWorker(worker: string, fences: ReadonlySet<number>, endMs: number): void {
     const held = this.ports.index.getAssignedSteps(worker);
-    let isLate = false;
+    let isOutOfTime = false;
     let items: DispatchItem[] = [];
     let bytes = 0;
-    const ship = (): void => {
+    const sendItems = (): void => {
       if (items.length > 0) this.send(worker, { kind: "dispatch", ...this.buildHeader(), items });
       items = [];
       bytes = 0;
@@ -175,49 +178,49 @@ export class Dispatcher {
     for (const fence of fences) {
       const entry = held.get(fence);
       if (entry === undefined) continue;
-      if (isLate) {
+      if (isOutOfTime) {
         this.enqueue(worker, fence);
         continue;
       }
-      const no = (this.numbers.get(worker) ?? 0) + 1;
-      const dispatch = this.build(worker, entry, fence, no);
+      const no = (this.lastMessageNumbers.get(worker) ?? 0) + 1;
+      const dispatch = this.buildItem(worker, entry, fence, no);
       if (dispatch === undefined) continue;
       if (dispatch.body.length > limits.DISPATCH_BODY_BYTES_MAX) {
         this.ports.unsendable(dispatch.task, dispatch.body.length);
         continue;
       }
-      this.numbers.set(worker, no);
+      this.lastMessageNumbers.set(worker, no);
       const atMs = this.ports.clock.monotonicMs();
-      isLate = atMs >= endMs;
+      isOutOfTime = atMs >= endMs;
       this.sent.set(fence, { no, atMs });
       for (const item of splitDispatch(dispatch)) {
         const size = ITEM_BYTES + item.body.length;
         if (bytes + size > limits.DISPATCH_BYTES_MAX || items.length >= limits.ASSIGNMENTS_MAX)
-          ship();
+          sendItems();
         items.push(item);
         bytes += size;
       }
     }
-    ship();
-    this.forget();
+    sendItems();
+    this.pruneSent();
   }
 
   /**
    * Drops entries for fences that the state no longer knows, so that the map does not outgrow the
    * work in progress.
    */
-  private forget(): void {
-    if (this.sent.size < this.forgetAt) return;
+  private pruneSent(): void {
+    if (this.sent.size < this.pruneAtSize) return;
     const live = new Set<number>();
     for (const task of this.ports.index.workingTasks().values())
       for (const member of task.step?.members ?? []) live.add(member.fence);
     for (const fence of this.sent.keys()) if (!live.has(fence)) this.sent.delete(fence);
     // Wait until the map has doubled. With many live fences, each search would find nothing to
     // drop.
-    this.forgetAt = Math.max(SENT_MIN, 2 * this.sent.size);
+    this.pruneAtSize = Math.max(SENT_MIN, 2 * this.sent.size);
   }
 
-  private build(
+  private buildItem(
     worker: string,
     held: AssignedStep,
     fence: number,
@@ -235,9 +238,9 @@ export class Dispatcher {
   }
 
   /**
-   * Returns only the events since this actor's last dispatch, if the worker has the earlier ones.
-   * Returns the whole recent transcript for a repeated dispatch, for a check, and for a member that
-   * runs alone.
+   * A worker caches the transcript of each actor (an agent in one conversation), so it usually gets
+   * only the new events. It gets the whole recent transcript for a repeated dispatch, for the step
+   * that runs input guardrails, and for a step that runs alone in a thread.
    */
   private selectTranscript(
     tx: StateReader,
@@ -261,9 +264,12 @@ export class Dispatcher {
             actor,
             isInRounds && member.start === 1,
           );
-    const news = since > 0 && since <= total ? readEventsSince(tx, id, since, total) : undefined;
+    const newEvents =
+      since > 0 && since <= total ? readEventsSince(tx, id, since, total) : undefined;
     const sent =
-      news === undefined ? readWholeTranscript(tx, view) : { since, facts: {}, events: news };
+      newEvents === undefined
+        ? readWholeTranscript(tx, view)
+        : { since, facts: {}, events: newEvents };
     if (!isApart) {
       const bytes =
         ACTOR_BYTES +

@@ -36,5 +36,6 @@ function listNewestAnswers(
     bytes += eventBytes(event);
     return bytes > limits.DISPATCH_TRANSCRIPT_BYTES_MAX;
   });
-  return events.slice(Math.min(2 * Math.ceil((tooOld + 1) / 2), events.length - 2));
+  const firstWholePair = 2 * Math.ceil((tooOld + 1) / 2);
+  return events.slice(Math.min(firstWholePair, events.length - 2));
 }

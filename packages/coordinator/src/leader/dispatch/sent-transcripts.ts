@@ -1,10 +1,11 @@
 /**
- * Remembers how much of each conversation was sent to a worker's actors in this term, so that the
- * next dispatch carries only new events.
+ * Saves sending the whole conversation with every step. A worker caches the transcript of each
+ * actor (an agent in one conversation), and this remembers how much it was sent. If it has 40 of 42
+ * events, the next step carries only two.
  *
- * This is a guess: a message may be lost, or a thread may have ended or dropped its transcript. The
- * worker notices by the hash chain and asks for everything. Kept in memory only, with the same size
- * limit as on the worker's side.
+ * This is a guess: a message may be lost, or the worker may have dropped the transcript. The worker
+ * notices by the events' hash chain, and asks for everything. Kept in memory only, with the same
+ * size limit as the worker's cache.
  */
 import { BoundedMap, limits } from "@triad/protocol";
 
@@ -15,7 +16,10 @@ interface ActorsOfWorker {
   readonly token: number;
   /** The last event sent to each, with the estimated size of what the actor keeps. */
   readonly actors: BoundedMap<number>;
-  /** The same for actors between two rounds, whose worker keeps their transcripts at any size. */
+  /**
+   * The same for actors in the middle of a model's tool loop. Their worker caches transcripts of
+   * any size.
+   */
   readonly inRounds: BoundedMap<number>;
 }
 

@@ -3,6 +3,10 @@
  * deadline, declares silent workers lost, sends assignments to workers, and compares heartbeats.
  * All of it derives from the state, so a new leader continues without anything that the old one
  * remembered.
+ *
+ * It reacts to applied entries, to heartbeats, and to a periodic timer (`pass`). A tick is an empty
+ * command that lets the state do its cleanup. A worker's token identifies its registration, and a
+ * fence identifies one assignment of a step.
  */
 
 import { type Command, type CommandResult, type Heartbeat, limits } from "@triad/protocol";
@@ -69,7 +73,7 @@ export interface LeaderPorts {
 
 const TASK_PREFIX = keys.task("");
 /** Events that may free capacity. */
-const FREES: ReadonlySet<StateEvent["kind"]> = new Set<StateEvent["kind"]>([
+const CAPACITY_EVENTS: ReadonlySet<StateEvent["kind"]> = new Set<StateEvent["kind"]>([
   "attempt",
   "voided",
   "taskEnded",
@@ -86,11 +90,11 @@ export class LeaderDuties {
   private readonly watch: WorkerWatch;
   private leading = false;
   private cancelPass: (() => void) | undefined;
-  private lastTurnMs = 0;
+  private lastPassMs = 0;
   private lastCheckMs = 0;
   private lastTickAt = 0;
   private month = 0;
-  private isBehind = false;
+  private isCleanupBehind = false;
   private isTicking = false;
   private connected = false;
   private configuring = false;
@@ -103,7 +107,7 @@ export class LeaderDuties {
     this.schedules = new ScheduleDuty({
       state,
       embed: (order) => ports.index.texts.embedTask(state, order),
-      send: (command) => this.send(command),
+      send: (command) => this.proposeOwnCommand(command),
       warn,
     });
   }
@@ -113,12 +117,12 @@ export class LeaderDuties {
     const { clock, dispatcher, index } = this.ports;
     this.leading = true;
     this.connected = this.ports.messenger.connected;
-    this.lastTurnMs = clock.monotonicMs();
-    this.watch.restartCount(this.lastTurnMs);
+    this.lastPassMs = clock.monotonicMs();
+    this.watch.restartCount(this.lastPassMs);
     dispatcher.reset();
     this.timers.clear();
     this.ports.waiting.clear();
-    this.configure();
+    this.proposeSettings();
     for (const worker of this.ports.state.workers()) this.dismissIfOutdated(worker);
     for (const task of index.waiting()) this.assigner.changed(task);
     for (const task of index.workingTasks().values()) {
@@ -136,7 +140,7 @@ export class LeaderDuties {
    * Writes this coordinator's retention settings to the state, where all coordinators read the same
    * values. Called repeatedly until the state has them.
    */
-  private configure(): void {
+  private proposeSettings(): void {
     const { state, wanted = {}, propose, warn } = this.ports;
     const tx = state;
     const before = tx.config();
@@ -192,7 +196,7 @@ export class LeaderDuties {
     if (!this.leading) return;
     let freed = false;
     for (const event of events) {
-      freed ||= FREES.has(event.kind);
+      freed ||= CAPACITY_EVENTS.has(event.kind);
       if (event.kind === "routed") this.ports.dispatcher.enqueue(event.pick.worker, event.fence);
       else if (event.kind === "reached") this.ports.index.outages.noteAnswer(event.service);
       else if (event.kind === "takenBack") {
@@ -205,7 +209,7 @@ export class LeaderDuties {
       // A registration counts as a sign of life. Otherwise a returning worker would be declared
       // lost before its first heartbeat.
       else if (event.kind === "worker") {
-        this.hear(event.worker);
+        this.noteWorkerAlive(event.worker);
         if (this.ports.state.worker(event.worker)?.state === "down")
           this.ports.dispatcher.forgetWorker(event.worker);
       }
@@ -242,7 +246,8 @@ export class LeaderDuties {
     const worker = tx.worker(message.worker);
     const { dispatcher } = this.ports;
     // The answer to its registration may be on its way.
-    if (worker?.bootId === message.bootId && message.token < worker.token) this.hear(worker.id);
+    if (worker?.bootId === message.bootId && message.token < worker.token)
+      this.noteWorkerAlive(worker.id);
     if (message.token === 0) return;
     if (worker === undefined) {
       if (message.token <= tx.meta().seq)
@@ -261,8 +266,8 @@ export class LeaderDuties {
       return;
     }
     if (this.dismissIfOutdated(worker)) return;
-    this.hear(worker.id);
-    this.noteUnrecorded(worker, message);
+    this.noteWorkerAlive(worker.id);
+    this.completeRegistration(worker, message);
     if (worker.state === "draining") dispatcher.tell(worker.id, { kind: "drain" });
     // A worker of 0.6.0 does not report this, and would not understand the message.
     const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
@@ -271,14 +276,14 @@ export class LeaderDuties {
     dispatcher.compare(message, (tx.meta().seq + 1) * limits.FENCE_STRIDE);
   }
 
-  private hear(worker: string): void {
+  private noteWorkerAlive(worker: string): void {
     if (this.watch.hear(worker, this.ports.clock.monotonicMs())) this.assigner.applied(true);
   }
 
   /** Its steps go to other workers, and it can't register again. */
   private dismissIfOutdated({ id, token, state }: WorkerRecord): boolean {
     if (state === "down" || !this.ports.isOutdated(id)) return false;
-    this.send({ type: "WorkerLost", worker: id, token, reason: "left" });
+    this.proposeOwnCommand({ type: "WorkerLost", worker: id, token, reason: "left" });
     return true;
   }
 
@@ -286,11 +291,11 @@ export class LeaderDuties {
    * Registers what the worker could not register at an earlier feature level: its team's version,
    * and whether it checks messages.
    */
-  private noteUnrecorded(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
+  private completeRegistration(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
     const { id: worker, bootId, digest, pid, threads, http } = record;
     const checks = checksMessages !== undefined && !canRunGuardrails(record);
     if (version === undefined || (record.version !== undefined && !checks)) return;
-    this.send({
+    this.proposeOwnCommand({
       type: "RegisterWorker",
       worker,
       bootId,
@@ -309,7 +314,7 @@ export class LeaderDuties {
    */
   giveUp(task: string, bytes: number): void {
     const message = `input, facts, transcript and recorded effects of a step have ${bytes} bytes together, too many to send to a worker`;
-    this.send({
+    this.proposeOwnCommand({
       type: "EndTask",
       task,
       status: "failed",
@@ -331,8 +336,8 @@ export class LeaderDuties {
   private pass(): void {
     const { clock, messenger } = this.ports;
     const nowMs = clock.monotonicMs();
-    const stalled = nowMs - this.lastTurnMs > STALL_MS;
-    this.lastTurnMs = nowMs;
+    const stalled = nowMs - this.lastPassMs > STALL_MS;
+    this.lastPassMs = nowMs;
     if (stalled || !messenger.connected || !this.connected) this.watch.restartCount(nowMs);
     this.connected = messenger.connected;
     const at = Math.max(this.ports.state.meta().at, clock.wallMs());
@@ -341,34 +346,39 @@ export class LeaderDuties {
     this.runTimers(at);
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
-    this.configure();
+    this.proposeSettings();
     // A leader that is cut off keeps its role for seconds. What it appends meanwhile may be
     // committed when the network is back.
     if (!this.ports.hasHeardQuorum(STALL_MS)) this.watch.restartCount(nowMs);
     const tx = this.ports.state;
     for (const worker of this.watch.findLost(tx.workers(), nowMs)) {
-      this.send({ type: "WorkerLost", worker: worker.id, token: worker.token, reason: "silent" });
+      this.proposeOwnCommand({
+        type: "WorkerLost",
+        worker: worker.id,
+        token: worker.token,
+        reason: "silent",
+      });
     }
-    this.tick(tx);
+    this.proposeTickIfDue(tx);
   }
 
   /**
    * Proposes an empty entry if something is due or the cluster is idle. It advances log time, so
    * that expired records are removed and the last changes get a checkpoint.
    */
-  private tick(tx: StateReader): void {
+  private proposeTickIfDue(tx: StateReader): void {
     if (this.continueBatchedWork()) return;
     const { at: before } = tx.meta();
     const at = Math.max(before, this.ports.clock.wallMs());
     // Each tick removes only some records. So while more are due, the next tick comes soon.
-    const isTime = at - this.lastTickAt >= (this.isBehind ? CATCH_UP_MS : limits.TICK_MS);
+    const isTime = at - this.lastTickAt >= (this.isCleanupBehind ? CATCH_UP_MS : limits.TICK_MS);
     const isDue = isTime && isAnythingDue({ tx }, at);
-    if (isTime) this.isBehind = isDue;
+    if (isTime) this.isCleanupBehind = isDue;
     const isQuiet =
       at - Math.max(before, this.lastTickAt) >= limits.CHECKPOINT_MS && this.ports.unsaved();
     if (!isDue && !isQuiet) return;
     this.lastTickAt = at;
-    this.send({ type: "Tick" });
+    this.proposeOwnCommand({ type: "Tick" });
   }
 
   /**
@@ -402,7 +412,7 @@ export class LeaderDuties {
   private runTimers(at: number): void {
     const { index } = this.ports;
     this.schedules.pass(at);
-    // Spaces that had spent their money go on.
+    // In a new month, the tasks of tenants that had spent their budget may run again.
     if (getMonthStart(at) !== this.month) this.assigner.applied(true);
     this.month = getMonthStart(at);
     for (const item of this.timers.takeDue(at)) {
@@ -414,7 +424,7 @@ export class LeaderDuties {
       // The task stays due until these entries are applied. If a proposal is lost, a later pass
       // makes another.
       if (due.length > 0) this.timers.add({ at: at + 1000, task: task.id });
-      for (const command of due) this.send(command);
+      for (const command of due) this.proposeOwnCommand(command);
       if (due.some(({ type }) => type !== "EffectResolved")) continue;
       this.assigner.changed(task.id);
       this.assigner.schedule();
@@ -425,7 +435,7 @@ export class LeaderDuties {
    * Proposes a command of the leader itself. If it is lost, its cause is still in the state and is
    * found again.
    */
-  private send(command: Command): void {
+  private proposeOwnCommand(command: Command): void {
     this.ports.propose(command).catch((error: unknown) =>
       this.ports.warn("a command of this leader was not committed", {
         type: command.type,

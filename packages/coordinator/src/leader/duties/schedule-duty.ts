@@ -1,6 +1,7 @@
 /**
- * Starts the tasks of schedules, at the leader. Everything is read from the state, so a new leader
- * can continue.
+ * Starts the tasks of cron schedules, at the leader. A slot is one time at which a schedule fires,
+ * such as today at 07:00. When it has come, this proposes `StartSlot` until the state shows the
+ * next slot. Everything is read from the state, so a new leader can continue.
  */
 import { idIn, isToken, nameIn, type StartSlot, spaceOf } from "@triad/protocol";
 import { keys } from "../../rules/state/records/keys.ts";
@@ -33,7 +34,7 @@ export class ScheduleDuty {
   begin(): void {
     this.due.clear();
     for (const record of this.ports.state.list(keys.schedules).values())
-      this.note(record as ScheduleRecord);
+      this.trackSchedule(record as ScheduleRecord);
   }
 
   end(): void {
@@ -44,11 +45,11 @@ export class ScheduleDuty {
     writes.forEach((record, key) => {
       if (!key.startsWith(keys.schedules)) return;
       this.due.delete(key.slice(keys.schedules.length));
-      if (record !== undefined) this.note(record as ScheduleRecord);
+      if (record !== undefined) this.trackSchedule(record as ScheduleRecord);
     });
   }
 
-  private note({ id, nextAt }: ScheduleRecord): void {
+  private trackSchedule({ id, nextAt }: ScheduleRecord): void {
     if (nextAt !== null) this.due.set(id, nextAt);
   }
 
@@ -58,11 +59,11 @@ export class ScheduleDuty {
       this.due.set(id, at + AGAIN_MS);
       const schedule = this.ports.state.schedule(id);
       if (schedule !== undefined && schedule.nextAt !== null && schedule.nextAt <= at)
-        this.start(schedule, schedule.nextAt, at);
+        this.proposeSlot(schedule, schedule.nextAt, at);
     }
   }
 
-  private start(
+  private proposeSlot(
     { id, cron, zone, order, requestDigest }: ScheduleRecord,
     from: number,
     at: number,

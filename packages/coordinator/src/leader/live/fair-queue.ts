@@ -27,8 +27,8 @@ export function getParty({
 }
 
 /**
- * The places that each party has now. Whoever has the fewest comes first, so slow steps earn no
- * larger share than quick ones.
+ * How many places (concurrency slots) each party occupies now. Whoever has the fewest comes first,
+ * so slow steps earn no larger share than quick ones.
  */
 export interface PlaceCounts {
   /** Infinity: the space may not have another place. */
@@ -39,12 +39,12 @@ export interface PlaceCounts {
 const EQUAL: PlaceCounts = { ofSpace: () => 0, ofUser: () => 0 };
 
 /**
- * So that a choice takes the same time with any number of parties. The others move up in the
+ * Only so many parties are compared, to bound the time of a choice. The others move up in the
  * rotation.
  */
 const COMPARED_MAX = 16;
 
-/** Of the first few, the earliest one that has the least. Those with Infinity are passed over. */
+/** Returns the name with the fewest places among the first few. Those with Infinity are skipped. */
 function findLeastServed(
   names: Iterable<string>,
   held: (name: string) => number,

@@ -5,6 +5,9 @@
  * So the load has three parts: assignments in the state, picks (assignments that this leader has
  * proposed but not yet applied), and tasks that wait for capacity. The argument `extra` adds the
  * picks of the entry that is being planned.
+ *
+ * A space is a tenant, and a party is a space with one of its users. A place is capacity for one
+ * step.
  */
 
 import { type Assignment, spaceOf } from "@triad/protocol";
@@ -29,8 +32,8 @@ export class Load {
   private readonly counts = new StepCounts();
   private readonly bySpace = new Map<string, number>();
   /**
-   * The state still has the step before a pick, although it has ended. These are the worker of that
-   * step, and the number of such steps by worker.
+   * A pick for step 2 means that step 1 has ended, but the state shows it as running until the
+   * entry is applied. These maps have the worker of each such step, and their number by worker.
    */
   private readonly workersBefore = new Map<Assignment, string>();
   private readonly endedByWorker = new Map<string, number>();
@@ -143,8 +146,9 @@ export class Load {
   }
 
   /**
-   * Whether a step that was never in the queue must leave a place to those that are. A task that
-   * has the place already gives it up only to a party that has at least two places less.
+   * Whether a new step must queue behind the tasks that already wait for the agent.
+   * @param hasPlace its task continues with the same agent. It then yields only to a party that
+   *   runs at least two steps fewer
    */
   mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
     const next = this.waiting.findNextParty(agent, this.running(tx, []));

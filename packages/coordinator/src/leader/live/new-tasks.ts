@@ -1,6 +1,9 @@
 /**
- * Decides whether the leader takes on more work. Tasks that have begun go first, because their
- * calls are paid for. This is the leader's memory, and no part of the state.
+ * Backpressure and load shedding for new tasks. Under overload, tasks that have begun go first,
+ * because their model calls are already paid for. This is in the leader's memory, and no part of
+ * the state.
+ *
+ * A space is a tenant, a pool is a named group of workers, and a place is capacity for one step.
  *
  * - N1: While commands of running work wait for too long, no task begins. New ones wait in the
  *   queue for places, which costs no commands.
@@ -11,8 +14,8 @@ import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 
-/** N1 */
-const BEHIND_MS = 250;
+/** If commands of running work wait longer than this, the leader is overloaded (N1). */
+const COMMAND_WAIT_MS_MAX = 250;
 
 /** For tasks that wait for the leader, and for those of a team without pools. */
 const ANY_POOL = "";
@@ -21,7 +24,7 @@ export interface NewTaskPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** How long commands of running work have lately waited. */
   readonly queueMs: () => number;
-  /** N2. Absent: tasks wait however long it takes. */
+  /** The operator's limit for waiting (N2). If absent, tasks wait however long it takes. */
   readonly waitMsMax?: number | undefined;
 }
 
@@ -42,16 +45,16 @@ export class NewTasks {
     this.ports = ports;
   }
 
-  /** True once after the last time that a task was held back, as soon as it may begin. */
+  /** Whether held-back tasks may begin now. Returns true only once for each overload. */
   hasCaughtUp(): boolean {
-    if (!this.hasHeldBack || this.ports.queueMs() > BEHIND_MS) return false;
+    if (!this.hasHeldBack || this.ports.queueMs() > COMMAND_WAIT_MS_MAX) return false;
     this.hasHeldBack = false;
     return true;
   }
 
-  /** Follows N1. */
+  /** Whether the task must not begin yet, because the leader is overloaded (N1). */
   holdsBack(task: TaskRecord): boolean {
-    const isHeld = isNew(task) && this.ports.queueMs() > BEHIND_MS;
+    const isHeld = isNew(task) && this.ports.queueMs() > COMMAND_WAIT_MS_MAX;
     this.hasHeldBack ||= isHeld;
     return isHeld;
   }
@@ -98,7 +101,7 @@ export class NewTasks {
   }
 
   /**
-   * Follows N2. A task for a later time does not wait now.
+   * Returns a refusal if the queue is too slow (N2). A task with a later start time is not refused.
    * @param findPool the pool that would get the new task
    */
   checkWaitLimit(

@@ -100,7 +100,7 @@ export class OutageLines {
     this.lineNames.set(task, name);
   }
 
-  /** Follows L2. */
+  /** The service has answered a call, so a few more of its waiting tasks may start (L2). */
   noteAnswer(service: string): void {
     for (const line of this.lines.values())
       if (line.latest.services.includes(service))
@@ -122,7 +122,7 @@ export class OutageLines {
     line.earned = Math.max(0, line.earned - 1);
   }
 
-  /** True once after a task was held back, as soon as one of its line may start. */
+  /** Whether a line that has held a task back allows a start now. Reports each such change once. */
   hasOpened(at: number): boolean {
     const opened = [...this.lines.values()].filter(
       (line) => line.hasHeldBack && refillAllowance(line, at) >= 1,

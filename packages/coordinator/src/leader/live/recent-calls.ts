@@ -1,6 +1,7 @@
 /**
- * Counts the calls of each tool and model in the last ten minutes. Every coordinator counts the
- * same log, in memory. Errors are read from their tasks, so they are deleted with those.
+ * Shows operators which tools and models are failing, such as "refund: 8 of 10 calls failed". It
+ * counts the calls of the last ten minutes. Every coordinator counts the same log, in memory. Error
+ * texts are read from their tasks, so that deleting a task deletes them too.
  */
 import type { CallFailuresView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";

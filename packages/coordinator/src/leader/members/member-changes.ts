@@ -2,15 +2,19 @@
  * Changes the cluster's members, at the leader. Checks each request, proposes the change, and
  * completes changes that an earlier leader began.
  *
- * C1: One change at a time. A new coordinator joins, catches up and becomes a voter, and the one
- * that it replaces leaves, before the next change starts.
- * C2: A voter is removed only if a majority of the remaining voters is up, unless `force` is set.
- * The last voter is never removed.
- * C3: A leader that is to leave transfers its leadership first.
- * C4: A change in progress is recorded in the state, so that a new leader can complete it.
- * C5: A change is confirmed only after a later entry is committed too. A majority then has on disk
- * that the change is committed. The removed coordinator may be switched off, and the others can
- * elect a leader without it.
+ * A member is a coordinator in the Raft group. For example, to replace c1 with c4, c4 joins as a
+ * learner, which gets the log but has no vote. Then c4 is promoted to voter, and c1 leaves. Each of
+ * these moves is one entry of the log.
+ *
+ * - C1: One change at a time. A new coordinator joins, catches up and becomes a voter, and the one
+ *   that it replaces leaves, before the next change starts.
+ * - C2: A voter is removed only if a majority of the remaining voters is up, unless `force` is set.
+ *   The last voter is never removed.
+ * - C3: A leader that is to leave transfers its leadership first.
+ * - C4: A change in progress is recorded in the state, so that a new leader can complete it.
+ * - C5: A change is confirmed only after a later entry is committed too. A majority then has on
+ *   disk that the change is committed. The removed coordinator may be switched off, and the others
+ *   can elect a leader without it.
  */
 
 import {
@@ -70,7 +74,7 @@ export class MemberChanges {
   private cancelPass: (() => void) | undefined;
   private finishing = false;
   /** The last change confirmed according to C5, and its term. */
-  private settled = { change: 0, term: 0 };
+  private confirmed = { change: 0, term: 0 };
 
   constructor(ports: MemberChangesPorts) {
     this.ports = ports;
@@ -78,7 +82,7 @@ export class MemberChanges {
 
   start(): void {
     this.cancelPass = schedulePass(this.ports.clock, PASS_MS, () => {
-      void this.finish();
+      void this.finishReplacement();
       this.start();
     }).cancel;
   }
@@ -104,8 +108,8 @@ export class MemberChanges {
         await this.handOver();
         return { kind: "notLeader", leader: replica.leader };
       }
-      const isMade = move === undefined || (await this.make(move));
-      return isMade && (await this.settle())
+      const isMade = move === undefined || (await this.commitMove(move));
+      return isMade && (await this.confirmChange())
         ? this.buildReply()
         : { kind: "notLeader", leader: replica.leader };
     } catch (error) {
@@ -123,15 +127,15 @@ export class MemberChanges {
       case "list":
         return undefined;
       case "join":
-        return this.join(question);
+        return this.planJoin(question);
       case "vote":
         return this.planPromotion(question.node, question.outputsLeft);
       case "remove":
-        return this.remove(question.id, question.force);
+        return this.planRemoval(question.id, question.force);
     }
   }
 
-  private join({
+  private planJoin({
     id,
     node,
     http,
@@ -175,7 +179,7 @@ export class MemberChanges {
       : undefined;
   }
 
-  private remove(id: string, force: boolean): MemberMove | "handOver" {
+  private planRemoval(id: string, force: boolean): MemberMove | "handOver" {
     const { members } = this.ports.directory.applied;
     const leaving = members.find((member) => member.id === id);
     if (leaving === undefined) throw createNotFoundError(id);
@@ -199,7 +203,7 @@ export class MemberChanges {
       : { kind: "leave", raftId: leaving.raftId }; // C3
   }
 
-  /** Checks C1. */
+  /** Throws if another coordinator is still joining or leaving (C1). */
   private assertNothingUnderWay(): void {
     const joining = this.ports.directory.applied.members.find(({ role }) => role === "learner");
     if (joining !== undefined) {
@@ -226,15 +230,15 @@ export class MemberChanges {
   }
 
   /** Completes a change in progress (C4). */
-  private async finish(): Promise<void> {
+  private async finishReplacement(): Promise<void> {
     const leaving =
       this.ports.replica.leads && !this.finishing ? this.findReplacedMember() : undefined;
     if (leaving === undefined) return;
     this.finishing = true;
     try {
-      const move = this.remove(leaving.id, false);
+      const move = this.planRemoval(leaving.id, false);
       if (move === "handOver") await this.handOver();
-      else await this.make(move);
+      else await this.commitMove(move);
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       // Not possible yet. The next pass tries again.
@@ -255,7 +259,7 @@ export class MemberChanges {
   /**
    * Returns false if this coordinator no longer leads. Only the next leader then knows the outcome.
    */
-  private async make(move: MemberMove): Promise<boolean> {
+  private async commitMove(move: MemberMove): Promise<boolean> {
     const { driver, directory, replica, log } = this.ports;
     const { change, record } = planMemberChange(directory.applied, move);
     const outcome: ProposeOutcome = driver.proposeChange(change);
@@ -270,12 +274,15 @@ export class MemberChanges {
     return true;
   }
 
-  /** Waits for C5. Returns false if this coordinator no longer leads. */
-  private async settle(): Promise<boolean> {
+  /**
+   * Commits one more entry after the last change (C5). Returns false if this coordinator no longer
+   * leads.
+   */
+  private async confirmChange(): Promise<boolean> {
     const { replica, directory } = this.ports;
     const { change } = directory.applied;
     const { term } = replica.softState;
-    if (change === 0 || (this.settled.change === change && this.settled.term === term))
+    if (change === 0 || (this.confirmed.change === change && this.confirmed.term === term))
       return replica.leads;
     try {
       await replica.propose({ type: "Tick" });
@@ -283,7 +290,7 @@ export class MemberChanges {
       if (error instanceof ProposalError) return false;
       throw error;
     }
-    this.settled = { change, term };
+    this.confirmed = { change, term };
     return replica.leads;
   }
 

@@ -1,6 +1,7 @@
 /**
- * Sends requests about the members to the leader, from any coordinator. Every one of them may be
- * repeated.
+ * Lets any coordinator list or change the cluster's members, as in `triad coordinators remove c2`.
+ * Only the leader can answer, so this forwards the request, and repeats it if the leader changes or
+ * is silent. Each request is safe to repeat.
  */
 import {
   type Attempt,

@@ -46,7 +46,7 @@ const ASK_MS = 1_000;
 export class OwnMembership {
   private readonly ports: OwnMembershipPorts;
   /** The last coordinator that claimed to lead, with its term. */
-  private claimed = { id: "", term: 0, atMs: 0 };
+  private claimedLeader = { id: "", term: 0, atMs: 0 };
   private cancelPass: (() => void) | undefined;
   private stopped = false;
 
@@ -73,30 +73,30 @@ export class OwnMembership {
    * know as a member.
    */
   hear({ id, role, term }: CoordinatorStatus): void {
-    if (role === "leader" && id !== this.ports.self && term >= this.claimed.term)
-      this.claimed = { id, term, atMs: this.ports.clock.monotonicMs() };
+    if (role === "leader" && id !== this.ports.self && term >= this.claimedLeader.term)
+      this.claimedLeader = { id, term, atMs: this.ports.clock.monotonicMs() };
   }
 
   private async pass(): Promise<void> {
     const { directory, removed } = this.ports;
-    const answered = this.missesLeader() && (await this.lookUp());
+    const answered = this.missesLeader() && (await this.fetchMembers());
     if (directory.hasLeft) {
       if (!answered) return; // Follows O2.
       this.stop();
       removed();
-    } else if (directory.own?.role === "learner") await this.askForVote();
-    else await this.tellAddress();
+    } else if (directory.own?.role === "learner") await this.requestPromotion();
+    else await this.reportAddress();
   }
 
   /** Reports this coordinator's address to the leader if the state has another one. */
-  private async tellAddress(): Promise<void> {
+  private async reportAddress(): Promise<void> {
     const { directory, replica, self: id, node, http } = this.ports;
     const { own } = directory;
     if (own === undefined || own.http === http || http === "" || !replica.caughtUp) return;
-    await this.try({ ask: "join", id, node, http });
+    await this.tryAskLeader({ ask: "join", id, node, http });
   }
 
-  private async try(question: MembersQuestion): Promise<void> {
+  private async tryAskLeader(question: MembersQuestion): Promise<void> {
     try {
       await this.ports.ask(question);
     } catch (error) {
@@ -110,22 +110,27 @@ export class OwnMembership {
    */
   private missesLeader(): boolean {
     const { leader, term } = this.ports.replica.softState;
-    const isFresh = this.ports.clock.monotonicMs() - this.claimed.atMs < 2 * ASK_MS;
-    const isStrange =
-      leader === 0 || term < this.claimed.term || !this.ports.directory.isMember(this.claimed.id);
-    return this.claimed.id !== "" && isFresh && (isStrange || this.ports.directory.hasLeft);
+    const isFresh = this.ports.clock.monotonicMs() - this.claimedLeader.atMs < 2 * ASK_MS;
+    const isUnknownLeader =
+      leader === 0 ||
+      term < this.claimedLeader.term ||
+      !this.ports.directory.isMember(this.claimedLeader.id);
+    return (
+      this.claimedLeader.id !== "" && isFresh && (isUnknownLeader || this.ports.directory.hasLeft)
+    );
   }
 
-  private async lookUp(): Promise<boolean> {
-    const answer = await this.ports.askAt(this.claimed.id, { ask: "list" }, ASK_MS);
+  private async fetchMembers(): Promise<boolean> {
+    const answer = await this.ports.askAt(this.claimedLeader.id, { ask: "list" }, ASK_MS);
     if (answer?.kind !== "membersAre") return false;
     this.ports.directory.learn(answer);
     return true;
   }
 
-  /** Follows O1. */
-  private async askForVote(): Promise<void> {
+  /** Asks the leader to make this learner a voter, once it has caught up (O1). */
+  private async requestPromotion(): Promise<void> {
     const { replica, node, outputs } = this.ports;
-    if (replica.caughtUp) await this.try({ ask: "vote", node, outputsLeft: await outputs() });
+    if (replica.caughtUp)
+      await this.tryAskLeader({ ask: "vote", node, outputsLeft: await outputs() });
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Decides when workers may call a model whose endpoint has limits, or anything else that has limits
- * by a key. Only the leader does this, from memory. A new leader knows everything again once every
- * worker has reported.
+ * Enforces rate limits across all workers. If a model allows 10 calls at once, no worker can keep
+ * that limit alone. So each reports its calls to the leader, and this replies which of them may
+ * begin. It works for anything else that has limits by a key, too. `ModelPlaces` does the counting.
  *
- * A reply is held back until one of the worker's calls may begin, at most HOLD_MS, so that free
- * capacity is used at once.
+ * Requests are long polls: the reply is held until one of the worker's calls may begin, at most
+ * HOLD_MS. All is in memory. A new leader knows it again once every worker has reported.
  */
 import { type GateReply, type GateRequest, limits, type ModelLineView } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
@@ -22,7 +22,7 @@ interface Gate {
   readonly places: ModelPlaces;
   /** Worker → its last request, while none of its calls may begin. */
   readonly held: Map<string, PendingRequest>;
-  wake: (() => void) | undefined;
+  cancelTimer: (() => void) | undefined;
 }
 
 export class ModelGate {
@@ -63,11 +63,11 @@ export class ModelGate {
     this.term = term;
     const { worker, model, waiting } = request;
     const nowMs = this.clock.monotonicMs();
-    this.sweep(nowMs);
+    this.dropUnusedGates(nowMs);
     const gate = this.gates.get(model) ?? {
       places: new ModelPlaces(nowMs),
       held: new Map(),
-      wake: undefined,
+      cancelTimer: undefined,
     };
     this.gates.set(model, gate);
     gate.places.hear(request, nowMs);
@@ -84,8 +84,8 @@ export class ModelGate {
     });
   }
 
-  /** Not at each request, because there may be a key for each user. */
-  private sweep(nowMs: number): void {
+  /** Scans only now and then, because there may be a gate for each user. */
+  private dropUnusedGates(nowMs: number): void {
     if (nowMs - this.sweptAtMs < HOLD_MS) return;
     this.sweptAtMs = nowMs;
     for (const [name, { places }] of this.gates)
@@ -94,7 +94,7 @@ export class ModelGate {
 
   private close(): void {
     for (const gate of this.gates.values()) {
-      gate.wake?.();
+      gate.cancelTimer?.();
       for (const worker of [...gate.held.keys()]) this.answer(gate, worker);
     }
     this.gates.clear();
@@ -107,11 +107,11 @@ export class ModelGate {
     const nowMs = this.clock.monotonicMs();
     for (const worker of [...gate.held.keys()])
       if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
-    gate.wake?.();
-    gate.wake = undefined;
+    gate.cancelTimer?.();
+    gate.cancelTimer = undefined;
     const nextMs = gate.places.computeWaitMs(nowMs);
     if (gate.held.size > 0 && nextMs <= HOLD_MS)
-      gate.wake = this.clock.schedule(nextMs, () => this.admitWaitingCalls(gate));
+      gate.cancelTimer = this.clock.schedule(nextMs, () => this.admitWaitingCalls(gate));
   }
 
   private answer(gate: Gate, worker: string): void {

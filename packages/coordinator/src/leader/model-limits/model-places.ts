@@ -69,10 +69,10 @@ export interface ModelLoad {
 
 export class ModelPlaces {
   private readonly workers = new Map<string, WorkerCalls>();
-  /** Its items are `worker number`. */
+  /** The waiting calls. An item is a worker's id and its number for the call, such as "w1 17". */
   private readonly order = new FairQueue();
   /** Workers that have reported before (T3). */
-  private readonly met = new Set<string>();
+  private readonly knownWorkers = new Set<string>();
   private readonly perMinute: TokenBucket;
   private readonly tokens: TokenBucket;
   private limits: ModelLimits = {};
@@ -116,7 +116,7 @@ export class ModelPlaces {
     this.limits = limits;
     this.heardAtMs = nowMs;
     this.refill(nowMs);
-    this.forgetSilent(nowMs);
+    this.dropSilentWorkers(nowMs);
     const known: WorkerCalls = this.workers.get(worker) ?? {
       calls: new Set(),
       begun: new Set(),
@@ -124,10 +124,10 @@ export class ModelPlaces {
       runningTokens: 0,
       heardAtMs: nowMs,
     };
-    const under = new Set(calls);
+    const running = new Set(calls);
     const waits = new Set(waiting);
     for (const call of known.calls)
-      if (!under.has(call) && !waits.has(call)) this.endedSincePause++;
+      if (!running.has(call) && !waits.has(call)) this.endedSincePause++;
     // A call that began but neither runs nor waits any more was given up.
     for (const call of known.begun) if (!waits.has(call)) known.begun.delete(call);
     for (const call of known.waiting.keys())
@@ -138,14 +138,14 @@ export class ModelPlaces {
           space: String(spaces?.[i] ?? 0),
           user: String(users?.[i] ?? 0),
         });
-    known.calls = under;
+    known.calls = running;
     known.waiting = new Map(waiting.map((call, i) => [call, request.estimates?.[i] ?? 0]));
     known.runningTokens = request.runningTokens ?? 0;
     known.heardAtMs = nowMs;
-    if (under.size + waits.size === 0) this.workers.delete(worker);
+    if (running.size + waits.size === 0) this.workers.delete(worker);
     else this.workers.set(worker, known);
-    const isNew = !this.met.has(worker);
-    this.met.add(worker);
+    const isNew = !this.knownWorkers.has(worker);
+    this.knownWorkers.add(worker);
     this.perMinute.left -= isNew ? lately.calls : 0;
     this.tokens.left -= isNew ? lately.tokens : tokens;
     if (pauseMs > 0) this.noteRefusal(pauseMs, nowMs);
@@ -157,7 +157,7 @@ export class ModelPlaces {
    */
   begin(worker: string, nowMs: number): readonly number[] {
     this.refill(nowMs);
-    this.learn(nowMs);
+    this.adaptConcurrency(nowMs);
     let reserved = this.reservedTokens;
     for (let free = this.countFreePlaces(nowMs); free > 0; free--) {
       const next = this.order.next();
@@ -194,7 +194,7 @@ export class ModelPlaces {
     return sum;
   }
 
-  /** Follows T4. */
+  /** The estimated tokens of all calls that have begun and not ended (T4). */
   private get reservedTokens(): number {
     let sum = 0;
     for (const { runningTokens, begun, waiting } of this.workers.values()) {
@@ -240,7 +240,7 @@ export class ModelPlaces {
   }
 
   /** After a pause, sets the limit to the number of calls that the endpoint accepted during it. */
-  private learn(nowMs: number): void {
+  private adaptConcurrency(nowMs: number): void {
     if (this.learned === undefined || nowMs < this.pausedUntilMs) return;
     if (this.triedMoreAtMs === 0) {
       this.learned = Math.max(1, Math.min(this.learned - 1, this.underWay + this.endedSincePause));
@@ -254,8 +254,8 @@ export class ModelPlaces {
     }
   }
 
-  /** Follows T2. */
-  private forgetSilent(nowMs: number): void {
+  /** Frees the places of workers that have stopped reporting (T2). */
+  private dropSilentWorkers(nowMs: number): void {
     for (const [name, { waiting, heardAtMs }] of this.workers) {
       if (nowMs - heardAtMs < SILENT_MS) continue;
       for (const call of waiting.keys()) this.order.delete(`${name} ${call}`);

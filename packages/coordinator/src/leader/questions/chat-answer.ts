@@ -1,6 +1,7 @@
 /**
- * Finds the question that a new message of a conversation answers, if an agent asked to be answered
- * in the chat.
+ * Decides whether a new message answers an agent's open question. If an agent has asked "For how
+ * many people?" in the chat, then "four" resumes that task instead of opening a new one. A question
+ * is stored as an effect: a record in the journal of the step that asked.
  */
 
 import { type ChatAnswer, kindOf, type OpenTask, TriadError } from "@triad/protocol";
@@ -24,7 +25,7 @@ const TASKS_LOOKED_AT = 8;
  */
 export function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
   const { opened = 0 } = tx.conversation(command.conversation) ?? {};
-  if (opened === 0 || !isPlain(command)) return undefined;
+  if (opened === 0 || !isPlainMessage(command)) return undefined;
   for (let place = opened; place > Math.max(0, opened - TASKS_LOOKED_AT); place--) {
     const record = tx.get(keys.conversationTask(command.conversation, place)) as
       | ConversationTaskRecord
@@ -33,9 +34,11 @@ export function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | u
     const question = task === undefined ? undefined : findChatQuestion(tx, task);
     if (question === undefined) continue;
     const { effect, ...asker } = question;
-    // An answer enters the transcript as it is. Only a task's message is checked before that.
+    // Typed text must not become the result of a browser tool, because it would skip the input
+    // guardrails.
     if (kindOf(effect) === "browser" && hasInputGuardrails(tx)) continue;
-    // With `byUser`, the sender could not follow another person's task.
+    // Another person's question is skipped if only its user may answer, or if the sender may see
+    // only their own tasks (`byUser`).
     if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined)
       continue;
     try {
@@ -71,7 +74,7 @@ function findChatQuestion(
 }
 
 /** Whether the message is only a text, without any other request. */
-function isPlain({
+function isPlainMessage({
   to,
   startAt,
   startInMs,

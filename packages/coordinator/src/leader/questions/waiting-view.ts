@@ -1,4 +1,8 @@
-/** Builds the view of what a task waits for a person to decide. */
+/**
+ * Turns a step's recorded question (an effect) into what the API shows to the person who must
+ * answer: the text, the allowed answers and the deadline. For the approval of a tool call, such as
+ * a refund, it adds a warning if the same call has already run.
+ */
 import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
