@@ -1,7 +1,8 @@
 /**
- * The rules of a feature level: how a log entry changes the state, and when a checkpoint is due.
- * The rules here belong to the newest level and may still change. Those of released levels are
- * frozen in `released/`.
+ * The interface of the state machine's rules: how a log entry changes the state, and when a
+ * checkpoint is due. Old entries must always give the same result, so each feature level (version
+ * of the rules) has its own implementation. This is the newest. Those of releases are frozen in
+ * `released/`.
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import { type ApplyResult, applyCommand, applyEntry } from "./apply.ts";
@@ -25,8 +26,8 @@ export interface Rules {
     sha256: Sha256,
   ) => ApplyResult;
   /**
-   * Used by the leader before it routes and appends. Skips everything that neither its answer nor
-   * its routing reads.
+   * A dry run on a copy of the state, by which the leader sees a command's result before it appends
+   * it. Skips everything that neither its answer nor its routing reads.
    */
   readonly rehearse: (
     state: StateSource,

@@ -1,4 +1,7 @@
-/** Record types for keys, spaces and the audit log. The other record types are in records.ts. */
+/**
+ * Record types for API keys, spaces (tenants) with their limits, and the audit log of who did what.
+ * "From level 4 on" names the feature level that added a field; older records lack it.
+ */
 import type { Right, SpaceLimits } from "@triad/protocol";
 
 export interface AccessKeyRecord {

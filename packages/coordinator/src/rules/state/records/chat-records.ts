@@ -1,4 +1,7 @@
-/** Record types of stored chats. From level 4 on. */
+/**
+ * Record types of stored chats, which users can list, reopen and edit. Each user message is a task.
+ * Editing B in the chat A, B, C starts a second branch after A. From feature level 4 on.
+ */
 import type { ChatReply } from "@triad/protocol";
 
 export interface ChatBranch {
@@ -10,11 +13,12 @@ export interface ChatBranch {
 /** A chat is a tree of tasks. Each edit begins a branch, which is a conversation. */
 export interface ChatRecord {
   readonly key: string;
+  /** Names the list of its owner's chats. */
   readonly list: string;
   readonly id: string;
   readonly user?: string;
   readonly title: string;
-  /** Absent while the title has the first words. `pending`: a model writes one. */
+  /** Absent while the title is just the chat's first words. `pending`: a model is writing one. */
   readonly titledBy?: "pending" | "model" | "person";
   readonly archived: boolean;
   /** JSON. */
@@ -30,6 +34,7 @@ export interface ChatRecord {
   readonly branches: readonly ChatBranch[];
   /** Its tasks that have not ended. */
   readonly open: number;
+  /** When retention checks it next. */
   readonly dueAt: number;
 }
 
@@ -40,7 +45,10 @@ export interface ListedChat {
 
 /** What the page has shown of a task, beside the task's own parts. */
 export interface ChatMessageRecord {
-  /** Both are absent if the task did not come from the page of a stored chat. */
+  /**
+   * The id of the page's message. `form` is that message as JSON, without its texts and the bytes
+   * of its files. Both are absent if the task did not come from the page of a stored chat.
+   */
   readonly message?: string;
   readonly form?: string;
   readonly notice?: string;

@@ -1,5 +1,11 @@
 /**
- * Record types for effects, the calls that a step makes. The other record types are in records.ts.
+ * Record types of a step's journal, which makes the step durable. An effect is something that a
+ * replay must not repeat: a call of a tool, a model or a subagent, a question, or a sleep. A refund
+ * is recorded as `intended` before the call, and as `done` with its outcome afterwards. If the
+ * worker dies in between, the effect is in doubt.
+ *
+ * A start is one run of the step's code, and a fence (fencing token) identifies its assignment to a
+ * worker. "From level 2 on" names the feature level that added a field; older records lack it.
  */
 import type {
   AnswerRules,
@@ -20,7 +26,7 @@ export interface EffectRecord {
   readonly onDoubt: OnDoubt;
   /** The question to a person, if this effect is a question and not a call. */
   readonly question: string | null;
-  /** How often the effect was called under a new key, not counting the first call. */
+  /** How often the call was repeated under a new idempotency key. */
   readonly round: number;
   /** The fence and the attempt that last wrote this record. */
   readonly fence: number;
@@ -53,7 +59,10 @@ export interface EffectRecord {
   /** Log time. */
   readonly startedAt?: number;
   readonly endedAt?: number;
-  /** See result-order.ts of the protocol. From level 2 on, like the fields below. */
+  /**
+   * The position of its result in the order in which replays deliver them (result-order.ts of the
+   * protocol). From level 2 on, like the fields below.
+   */
   readonly seq?: number;
   readonly after?: number;
   /** The call can be undone, and whether it was. */
@@ -80,7 +89,10 @@ export interface EffectRecord {
   readonly approves?: NonNullable<EffectIntended["approves"]>;
   /** For the model of a round: what it was sent (sent-texts.ts). */
   readonly request?: readonly [selection: string, ...digests: string[]];
-  /** From level 5 on, like the fields below. See tasks/equal-calls.ts. */
+  /**
+   * Identifies calls with the same tool and input (tasks/equal-calls.ts). From level 5 on, like the
+   * fields below.
+   */
   readonly equality?: NonNullable<EffectIntended["equality"]>;
   readonly inTool?: NonNullable<EffectIntended["inTool"]>;
   readonly signal?: NonNullable<EffectIntended["signal"]>;
@@ -179,14 +191,20 @@ export interface JournalRecord {
   readonly fanOut?: FanOutTotals;
 }
 
-/** What lets a command handle one of a thousand calls without reading the others. */
+/**
+ * Totals for a step that calls subagents, so that a command can handle one of a thousand calls
+ * without reading the others.
+ */
 export interface FanOutTotals {
   /** The parts of the journal's `count` and `bytes` that belong to calls. Undos are not counted. */
   readonly count: number;
   readonly bytes: number;
-  /** No result that others have written has a higher `seq`. */
+  /** The highest `seq` of the results that came from people, timers and called tasks. */
   readonly lastSeq: number;
-  /** Only these effects can have a result that the step has not got. Set once the step is kept. */
+  /**
+   * Only these effects can have a result that the step has not got. Set once a worker keeps the
+   * suspended step in memory.
+   */
   readonly news?: readonly number[];
   /** In ascending order. Only these effects can be open questions or sleeps. */
   readonly asked: readonly number[];

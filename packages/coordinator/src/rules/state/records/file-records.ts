@@ -1,18 +1,24 @@
-/** Record types of files. From level 3 on. */
+/**
+ * Record types for uploaded and generated files. The state has only their metadata. The bytes are
+ * an object in the file store, which is first an upload, then a file, and garbage once nothing uses
+ * it. From feature level 3 on.
+ */
 
 export interface FileRecord {
   /**
-   * Its name in the store. That is random, so removing it never meets a new upload of the same
-   * bytes.
+   * Its name in the store. That is random, so deleting it can't hit a new upload of the same bytes.
    */
   readonly object: string;
   readonly type: string;
   readonly bytes: number;
-  /** The conversations that have it. */
+  /** The number of conversations that refer to it. */
   readonly uses: number;
   /** The latest upload waits for a task until this time. Absent once a task has taken it. */
   readonly until?: number;
-  /** Uploads of several senders wait. From level 5 on. */
+  /**
+   * Several senders have uploaded it, so deleting one sender's uploads must not remove it. From
+   * level 5 on.
+   */
   readonly isShared?: true;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Record types for the request of a task, and for its check. The other record types are in
- * records.ts.
+ * Record types for the request that opened a task, and for its check: the step in which input
+ * guardrails pass, rewrite or refuse the message. Observations are earlier messages that the
+ * request brings along. "From level 5 on" names the feature level that added a field.
  */
 import type {
   EarlierMessage,
@@ -26,7 +27,10 @@ export interface InputRecord {
   readonly bytes: number;
   /** From level 5 on. */
   readonly replyTo?: string;
-  /** From level 5 on. See copied-events.ts. */
+  /**
+   * The step of another task whose history this one begins with (copied-events.ts). From level 5
+   * on.
+   */
   readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
@@ -50,12 +54,12 @@ export const getAgentInput = (record: InputRecord | undefined): string =>
   record?.input ??
   "";
 
-/** See runtime-context.ts. */
+/** The task's encrypted `runtimeContext`, such as a user's access token (runtime-context.ts). */
 export interface SealedRecord {
   readonly sealed: string;
 }
 
-/** See message-check.ts. */
+/** How far the task's message has come through the input guardrails (message-check.ts). */
 export interface CheckRecord {
   /**
    * `open`: the message has not passed, or it was refused. `passed`: it waits for its turn.

@@ -1,6 +1,11 @@
 /**
- * The keys of all records of the state. They are defined in one place, so that each prefix belongs
- * to one kind. Numbers are padded, so that key order is numeric order.
+ * The state is one sorted key-value map, and this builds all its keys, such as `task/t1` or
+ * `fact/c1/orderId`. They are defined in one place, so that each prefix belongs to one kind. A
+ * plural name usually gives the prefix under which records are listed. Numbers are padded, so that
+ * key order is numeric order.
+ *
+ * Keys are stored, so some keep an old word: `deed` for the audit log, `tally` for usage, and
+ * `notice` for webhook messages.
  */
 import type { SignalWaiterRecord } from "./signal-records.ts";
 
@@ -23,8 +28,8 @@ interface CachedKey<A, B> {
 }
 
 /**
- * Keeps the last two keys of each id, for records that a step reads several times. V8 looks up a
- * key that is put together again in its table of all strings, which takes longer than the read.
+ * Caches the last two keys of each id, for records that a step reads several times. V8 must intern
+ * each newly built string, which takes longer than the read itself.
  */
 function cacheKeys<A, B>(
   keyOf: (id: string, a: A, b: B) => string,
@@ -153,7 +158,7 @@ export const keys = {
   /** An unfinished task that only waits. See resting.ts. */
   rest: (task: string): string => `rest/${task}`,
   rests: "rest/",
-  /** Also for the space "". */
+  /** The counts of a space's open tasks. Tasks without a space count under "". */
   share: cacheKeys((space) => `share/${space}`) as ById,
   /** Marks the other unfinished tasks, so that a restart finds them without reading all tasks. */
   open: (task: string): string => `open/${task}`,
@@ -227,7 +232,7 @@ export const keys = {
   equalCalls: (name: string, digest: string): string => `equal/${name} ${digest}/`,
   /** The conversations in which a called agent has acted for a user. */
   actingTasks: (name: string, agent: string): string => `acted/${name} ${agent}/`,
-  /** The id of a conversation follows. */
+  /** What a conversation's model was last told of earlier calls. Append the conversation's id. */
   toldCalls: "told/",
   /** Leads from a conversation to its record in one of these lists. */
   listing: (conversation: string, list: string): string =>
@@ -249,8 +254,9 @@ export const keys = {
   chatMessage: (task: string): string => `chatmsg/${task}`,
   chunk: (hash: string): string => `chunk/${hash}`,
   chunks: "chunk/",
-  /** The instructions or the tools of requests, and how many effects refer to them. */
+  /** The encrypted `runtimeContext` of an unfinished task. */
   runtimeContext: (task: string): string => `sealed/${task}`,
+  /** The instructions or the tools of model requests, and how many effects refer to them. */
   sentText: (digest: string): string => `sent/${digest}`,
   sentUses: (digest: string): string => `sentuses/${digest}`,
   conversationTask: (conversation: string, n: number): string =>

@@ -1,11 +1,12 @@
 /**
- * The cluster's members: one record of the state. The entry of each change contains the whole new
- * record. Without a record, the members are those given when the coordinators were started.
+ * Stores which coordinators form the Raft group, and turns a move (join, promotion to voter, new
+ * address, leave) into a configuration change of Raft. The entry of each change contains the whole
+ * new list. Before the first change, the members are those given at start-up.
  *
- * M1: A Raft id is used only once. The record contains the next one.
- * M2: Each change moves only one member, so that the old and new majorities always overlap.
- * M3: The record in an entry is checked before it is appended and again when it is read, because an
- * unreadable entry would stop every coordinator.
+ * - M1: A Raft id is used only once. The record contains the next one.
+ * - M2: Each change moves only one member, so that the old and new majorities always overlap.
+ * - M3: The record in an entry is checked before it is appended and again when it is read, because
+ *   an unreadable entry would stop every coordinator.
  */
 import {
   type Canonical,
@@ -24,7 +25,7 @@ import { keys } from "./keys.ts";
 export interface MembersRecord {
   /** The number of changes so far. */
   readonly change: number;
-  /** See M1. */
+  /** The Raft id of the next coordinator that joins (M1). */
   readonly nextRaftId: number;
   /** In ascending order of their Raft ids. */
   readonly members: readonly ClusterMember[];
@@ -128,7 +129,10 @@ function readMembersRecord({ type, data }: Entry): MembersRecord | undefined {
   return context === undefined ? undefined : decodeMembers(context);
 }
 
-/** Follows M3. @throws TriadError TRIAD_FRAME_INVALID */
+/**
+ * Decodes and validates the record of an entry (M3).
+ * @throws TriadError TRIAD_FRAME_INVALID
+ */
 export function decodeMembers(bytes: Uint8Array): MembersRecord {
   let value: unknown;
   try {

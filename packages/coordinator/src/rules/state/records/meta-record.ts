@@ -1,6 +1,10 @@
 /**
  * The state's global counters, and flags for work that is left over. Every command rewrites this
  * one record, so it can tell from here whether anything is due, without searching.
+ *
+ * Work that is too large for one command, such as cancelling thousands of tasks, sets a flag here.
+ * The leader then proposes ticks (empty commands), each of which does a part. Log time is the
+ * timestamp of the latest entry. "From level 4 on" names the feature level that added a field.
  */
 import type { EndStatus } from "@triad/protocol";
 

@@ -1,4 +1,8 @@
-/** What the state knows about the services that steps call. From level 5 on. */
+/**
+ * Record types for outages. If a service, such as a model or an MCP server, is unavailable, a step
+ * waits and retries instead of failing. It waits only for a service that has answered before, so
+ * that a mistyped address still fails. From feature level 5 on.
+ */
 import type { Outage } from "@triad/protocol";
 
 /** The services that have ever answered, oldest first. */
@@ -7,7 +11,7 @@ export interface ServicesRecord {
 }
 
 /**
- * A step's wait for a service. It lasts over many starts, until a call of the step has a result.
+ * A step's wait for a service. It lasts over many retries, until a call of the step has a result.
  */
 export interface OutageWait
   extends Pick<
@@ -15,8 +19,8 @@ export interface OutageWait
     "kind" | "services" | "reason" | "brokenModel" | "suspicions" | "needsOperator"
   > {
   readonly since: number;
-  /** The log time of the last try. */
+  /** When the step tries for the last time, and then gives up. */
   readonly until: number;
-  /** The starts that have found the service away. */
+  /** How often the step has found the service unavailable. */
   readonly tries: number;
 }

@@ -1,4 +1,8 @@
-/** Record types for the outbox. The other record types are in records.ts. */
+/**
+ * Record types for webhooks, which use a transactional outbox. The command that ends a task also
+ * stores a numbered message, and the leader delivers it later. Each receiving address has a cursor
+ * into these messages. Each space (tenant) has its own outbox, and may have its own address.
+ */
 
 interface TaskMessage {
   readonly task: string;
@@ -6,7 +10,7 @@ interface TaskMessage {
   readonly event: number;
 }
 
-/** From level 3 on. */
+/** Reports that a variant of an agent's prompt was stopped. From feature level 3 on. */
 interface VariantMessage {
   readonly stopped: { readonly agent: string; readonly variant: string; readonly reason: string };
   readonly at: number;
@@ -36,7 +40,10 @@ export interface WebhookRecord {
   readonly old?: { readonly secret: string; readonly until: number };
 }
 
-/** A task that waited or had failed, and may have gone on since. From level 3 on. */
+/**
+ * A snapshot of a waiting or failed task, because it may continue before its message is delivered.
+ * From level 3 on.
+ */
 export interface ToldRecord<Task> {
   readonly task: Task;
   /** Its open questions. */

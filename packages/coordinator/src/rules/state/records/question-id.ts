@@ -4,8 +4,8 @@
 import type { EffectRecord } from "./effect-records.ts";
 
 /**
- * Differs for each time that a step asks at the same place: after a failed attempt, or after a call
- * that was repeated and is in doubt again.
+ * A step may ask again under the same effect number: after a failed attempt (a new `startedAt`), or
+ * after a repeated call whose outcome is unknown again (a new `round`). The id then differs.
  */
 export const formatQuestionId = ({ startedAt = 0, round }: EffectRecord): string =>
   `${startedAt}-${round}`;

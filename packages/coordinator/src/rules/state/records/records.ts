@@ -1,6 +1,13 @@
 /**
  * The record types of the state. Every record is an immutable value in canonical form (null for
  * missing values), so that its bytes and its hash are the same on every coordinator.
+ *
+ * A conversation has tasks, one for each request. A task runs in steps. A step has one member, or
+ * one for each agent of an ensemble. A start is any run of a member's code, while a new attempt
+ * follows only a failure. Each assignment to a worker has a fence (fencing token).
+ *
+ * Log time is the leader's timestamp on a log entry. "From level 3 on" names the feature level that
+ * added a field; older records lack it.
  */
 
 import type {
@@ -184,6 +191,7 @@ export interface Member {
   readonly forgiven?: number;
   /** Not assigned before this log time. 0: immediately. */
   readonly retryAt: number;
+  /** It runs on a thread of its own, because its last thread died with several steps. */
   readonly alone: boolean;
   /** The fence of the assignment, or 0 while it waits. */
   readonly fence: number;
@@ -197,7 +205,7 @@ export interface Member {
   readonly awaits?: true;
   /** From level 1 on: it sleeps until this log time. */
   readonly sleepsUntil?: number;
-  /** From level 5 on, like the next field. See outages.ts. */
+  /** Its wait for an unavailable service (outages.ts). From level 5 on, like the next field. */
   readonly outage?: OutageWait;
   readonly endedWaits?: readonly EndedWait[];
   /** From level 3 on: the last event of the conversation at its first start. See pinned-view.ts. */
@@ -318,7 +326,7 @@ export interface TaskRecord extends Labels {
    * below.
    */
   readonly steers?: true;
-  /** See expected-message.ts. */
+  /** Its step is delayed until an announced message arrives (expected-message.ts). */
   readonly expectsMessage?: true;
   /** See OpenTask. */
   readonly hasPage?: true;
@@ -326,6 +334,7 @@ export interface TaskRecord extends Labels {
   /** What its open step had streamed when somebody was about to stop it (stopped-answer.ts). */
   readonly shown?: { readonly step: number; readonly by: string; readonly text: string };
   readonly rounds?: RoundsRecord;
+  /** Set while it only waits for a person, a signal or a time. */
   readonly rests?: Rest;
   /** It has the records of step-index.ts. From level 4 on, like the next two. */
   readonly isIndexed?: true;
@@ -343,7 +352,10 @@ export interface TaskRecord extends Labels {
   readonly refusal?: Refusal;
   /** It computes this score of another task, whose last event is `sees`. See scoring.ts. */
   readonly scores?: { readonly task: string; readonly name: string; readonly sees: number };
-  /** See U4 in user-facts.ts. From level 4 on, like `steered`. */
+  /**
+   * Another user has answered one of its questions, so it may change no user facts. From level 4
+   * on, like `steered`.
+   */
   readonly hasOthersAnswer?: true;
   /** The tasks whose work it has taken over, oldest first. Its answer is theirs too. */
   readonly steered?: readonly string[];

@@ -1,6 +1,7 @@
 /**
- * Record types for tasks that only wait, and for what the tasks of a space take of the cluster.
- * From level 3 on.
+ * Record types for resting tasks: those that only wait for a person, a signal or a time. There may
+ * be millions, such as approvals that stay open for weeks, so coordinators keep only a summary of
+ * each in memory. From feature level 3 on.
  */
 
 /** An open question without its texts. */
@@ -30,7 +31,7 @@ export interface Rest {
    * sleep or a question.
    */
   readonly dueAt: number | null;
-  /** Its own. With these, the list of all questions needs no other record. */
+  /** Its own questions, without those of called tasks. The inbox is listed from these alone. */
   readonly questions: readonly ListedQuestion[];
 }
 
@@ -39,11 +40,12 @@ export interface RestRecord extends Rest {
   readonly openedAt: number;
 }
 
+/** How much of the cluster's capacity one space (tenant) uses. */
 export interface ShareRecord {
   /** Unfinished tasks, also those that agents have called. */
   readonly open: number;
   readonly resting: number;
-  /** The inputs of those that don't rest. */
+  /** The size of the inputs of the tasks that are not resting. */
   readonly bytes: number;
   /** Resting tasks that were opened from outside, and wait for a person. */
   readonly forPeople: number;

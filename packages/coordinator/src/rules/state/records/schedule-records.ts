@@ -1,4 +1,7 @@
-/** The record type of a schedule. The other record types are in records.ts. */
+/**
+ * The record of a cron schedule, which opens a task from the template `order` at each slot. A slot
+ * is one time at which it fires: "0 8 * * 1-5" has one at 08:00 on each weekday.
+ */
 import type { TaskError, TaskOrder } from "@triad/protocol";
 
 export interface ScheduleRecord {

@@ -1,6 +1,10 @@
 /**
- * Record types for ratings, scores and variants. They exist from level 3 on, and only where there
- * is something to keep.
+ * Record types for comparing the versions of a team, and the variants of an agent's prompt. A
+ * rating comes from a person, and a score from the team's own code or model.
+ *
+ * Both are stored with their task (`OutcomeRecord`), averaged over its conversation
+ * (`ConversationMean`), and added to the statistics (`Evidence`) of the version and the variant. A
+ * variant's record is an `Arm`, as in a multi-armed bandit. From feature level 3 on.
  */
 import type { Evidence } from "../../variants/evidence.ts";
 
@@ -59,8 +63,8 @@ export interface ConversationMean {
   readonly sum: number;
   readonly count: number;
   /**
-   * Its number in the subject's evidence. 0: it does not count, because its customer has had their
-   * say.
+   * Its number in the subject's evidence. 0: it does not count, because its customer has reached
+   * the daily limit of ratings.
    */
   readonly serial: number;
 }
@@ -78,7 +82,7 @@ export interface Arm {
   /** The number of the command with which it began. */
   readonly since: number;
   readonly evidence: Evidence;
-  /** P. */
+  /** How much the agent believes that this variant improves the score. */
   readonly gain: number;
   /** The conversations that drew it, and the sums of their committed steps. */
   readonly conversations: number;

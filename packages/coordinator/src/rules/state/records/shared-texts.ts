@@ -1,7 +1,8 @@
 /**
- * Stores what a model and its tools have said once. When a round is committed, its event has the
- * texts of its effects again. So each effect keeps only their places in that event, and the state's
- * reader puts them back. From level 4 on.
+ * Avoids storing a long text twice. A tool's result is first recorded in the step's journal, as an
+ * effect. When the step is committed, the conversation's event has the same text. So the effect
+ * then keeps only an offset and a length in that event, such as [120, 4000], and readers restore
+ * the text. From feature level 4 on.
  */
 import type { TranscriptEvent } from "@triad/protocol";
 import type { EffectRecord, SharingRecord, TextPieces } from "./effect-records.ts";

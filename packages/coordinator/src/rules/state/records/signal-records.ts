@@ -1,7 +1,11 @@
-/** Record types for signals. From level 5 on. The other record types are in records.ts. */
+/**
+ * Record types for signals: named events from outside for which a step can wait, such as
+ * "paid:order-7" from a payment provider. A signal is kept for a while, because it may arrive
+ * before the step waits. Each space (tenant) has its own names. From feature level 5 on.
+ */
 
 export interface SignalRecord {
-  /** Stands for its name in its space. */
+  /** Its space and the hash of its name. */
   readonly id: string;
   /** The number of the command that brought it. */
   readonly seq: number;
@@ -24,19 +28,19 @@ export interface SignalNameRecord {
   readonly kept: readonly KeptSignal[];
 }
 
-/** What a space keeps. */
+/** The number and size of a space's stored signals, for its limits. */
 export interface SignalTotalsRecord {
   readonly signals: number;
   readonly bytes: number;
 }
 
-/** Leads from a name to an effect that waits for it. */
+/** An index entry under a signal's name: the address of a wait in a step's journal. */
 export interface SignalWaiterRecord {
   readonly task: string;
   readonly step: number;
   readonly member: number;
   readonly n: number;
-  /** See SignalWait. */
+  /** Only a signal with a higher `seq` ends the wait. */
   readonly after: number;
 }
 

@@ -1,4 +1,8 @@
-/** Committed steps, and the pages in which they are stored. */
+/**
+ * Record types for committed steps: who ran each, what it produced, and what it cost. Readers get a
+ * `StepRecord`. To save space, it is stored as a `StepRow` without field names, several to a page.
+ * "From level 1 on" names the feature level that added a field.
+ */
 import type {
   Body,
   FactsDelta,
@@ -11,6 +15,7 @@ import type {
   ViewReport,
 } from "@triad/protocol";
 
+/** One agent's part in a step of an ensemble, in which several agents answer the same request. */
 export interface StepMember {
   readonly member: number;
   readonly agent: string;
@@ -33,8 +38,8 @@ export interface StepRecord {
   readonly attempt: number;
   readonly start: number;
   /**
-   * The fences whose results it contains. A repeated result with one of them is a duplicate, not an
-   * error.
+   * The fencing tokens of the assignments whose results it contains. A repeated result with one of
+   * them is a duplicate, not an error.
    */
   readonly fences: readonly number[];
   readonly outcome: "handoff" | "finish" | "continue";
@@ -87,7 +92,7 @@ export interface StepPage {
   readonly rows: readonly StepRow[];
 }
 
-/** The committed rounds of a task's models. */
+/** Totals over a task's committed rounds. A round is one model call with its tool calls. */
 export interface RoundsRecord {
   readonly count: number;
   /** What they have taken since the present agent got the task. The router learns the sum. */

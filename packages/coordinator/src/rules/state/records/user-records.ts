@@ -1,4 +1,9 @@
-/** Record types of what a team remembers about its users. From level 3 on. */
+/**
+ * Record types for the data of a user. Their long-term memory has facts, such as `user:language`,
+ * and exchanges (a message with its answer). Most other records here are indexes, by which quotas
+ * and deletions find a user's data. `person` is the key of a user within a tenant. From feature
+ * level 3 on.
+ */
 import type { Exchange, FactsDelta, Json } from "@triad/protocol";
 
 export interface UserFact {
@@ -27,7 +32,7 @@ export interface UserRecord {
   /** When something was added last, and how long things are kept. */
   readonly lastAt: number;
   readonly keepMs: number;
-  /** When the oldest thing must go. */
+  /** When the oldest exchange expires, or the facts if there is none. */
   readonly dueAt?: number;
 }
 
@@ -55,7 +60,9 @@ export type KnownRecord =
       ])[];
     };
 
-/** A task that keeps replaced facts of this person. */
+/**
+ * A task that keeps old values of this person's facts for an undo. A deletion must erase these too.
+ */
 export interface HolderRecord {
   readonly task: string;
   readonly person: string;

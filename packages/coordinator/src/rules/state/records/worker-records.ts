@@ -1,9 +1,15 @@
-/** The record type of a worker. The other record types are in records.ts. */
+/**
+ * The record of a worker: a process that has registered to run steps. "From level 1 on" names the
+ * feature level that added a field; older records lack it.
+ */
 
 export interface WorkerRecord {
   readonly id: string;
+  /** Differs for each start of the process. */
   readonly bootId: string;
+  /** Identifies this registration. Assignments under an earlier token are void. */
   readonly token: number;
+  /** The hash of its team's declarations. */
   readonly digest: string;
   readonly pid: number;
   readonly threads: number;
@@ -12,11 +18,12 @@ export interface WorkerRecord {
   /** The version of the team that it runs. From level 1 on. */
   readonly version?: string;
   /**
-   * Whether its team has guardrails for messages. Absent if it knows no checks. From level 4 on.
+   * Whether its team has input guardrails. Absent if its release does not report that. From level 4
+   * on.
    */
   readonly checksMessages?: boolean;
-  /** As in RegisterWorker. From level 5 on. */
+  /** The pools (groups of agents) that it serves. From level 5 on. */
   readonly pools?: readonly string[];
-  /** Log time since when it is down, and whether it went without a word. From level 2 on. */
+  /** Since when it is down. `isLost`: it fell silent instead of signing off. From level 2 on. */
   readonly down?: { readonly at: number; readonly isLost: boolean };
 }

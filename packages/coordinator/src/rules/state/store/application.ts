@@ -1,7 +1,9 @@
 /**
- * The context in which one command is applied: the transaction, log time, the command's number, and
- * the resulting events. Events inform the leader and listeners; they are not needed to rebuild the
- * state.
+ * The context of applying one command, which every rule gets as `app`. It has the transaction, the
+ * command's time and number, and lists of follow-up work for the end of the command.
+ *
+ * It also collects events, such as "routed", on which the leader sends a step to its worker. These
+ * only inform listeners, and are not needed to rebuild the state.
  */
 import {
   type Assignment,
@@ -30,7 +32,10 @@ export type StateEvent =
       readonly attempt: number;
       readonly start: number;
     }
-  /** `task` is only set if the step now waits for others. */
+  /**
+   * An assignment was revoked, so its worker must stop. `task` is only set if the step now waits
+   * for others.
+   */
   | {
       readonly kind: "voided";
       readonly task?: string;
@@ -146,7 +151,10 @@ export class Application {
     this.sha256 = sha256;
   }
 
-  /** The next fence of this command. Fences are unique over all tasks and members. */
+  /**
+   * Returns the fence (fencing token) for a new assignment of a step. No two assignments have the
+   * same.
+   */
   nextFence(): number {
     return this.seq * limits.FENCE_STRIDE + this.assigned++;
   }

@@ -1,6 +1,7 @@
 /**
- * The audit log: one record for each command that a person or a program sent on purpose, without
- * any text. New tasks are not among them.
+ * Writes the audit log: who did what, and to what, such as "owner, RemoveKey, ci". It has a record
+ * for each successful command that names its sender. It has no texts of users, and no new tasks.
+ * There is one list for the cluster, and one for each space (tenant).
  */
 import { type Command, type CommandResult, limits, spaceOf } from "@triad/protocol";
 import type { AuditRangeRecord, AuditRecord } from "../records/access-records.ts";

@@ -1,10 +1,11 @@
 /**
- * Counts how many records refer to each stored chunk. A record retains its text's chunks when it is
- * first written, and releases them when it is removed. A chunk without references has no record,
- * and coordinators remove their copies (docs/internals/state.md, Large outputs).
+ * Reference counting for large texts. A body is a text such as a step's output. A short one is
+ * stored inline, and a long one as chunks that are named by their hashes. A record retains its
+ * chunks when it is first written, and releases them when it is removed. Coordinators delete a
+ * chunk without references (docs/internals/state.md, Large outputs).
  *
- * Steps, partial answers and transcript events count as references. A task's own output does not:
- * it is the same text as that of its last step, and is removed with it.
+ * Steps, partial answers, results of calls and transcript events count as references. A task's own
+ * output does not: it is the same text as that of its last step, and is removed with it.
  */
 import type { Body, StoredBody } from "@triad/protocol";
 import { keys } from "../records/keys.ts";

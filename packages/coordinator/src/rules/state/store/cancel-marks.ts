@@ -1,6 +1,7 @@
 /**
- * Marks the called tasks that are cancelled, but that no command has ended yet. Such a task, and
- * all that it has called, can neither start nor record anything. From level 5 on.
+ * A cancelled task may have thousands of subagent tasks, too many to end in one command. The rest
+ * get a cheap mark, and later commands end them (cancel-calls.ts). Until then, a marked task and
+ * all that it has called can neither start nor record anything. From feature level 5 on.
  */
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -15,7 +16,7 @@ export function markCancelled(tx: Transaction, task: string): void {
   if (tx.meta().hasCancelMarks !== true) tx.put(keys.meta, { ...tx.meta(), hasCancelMarks: true });
 }
 
-/** Returns whether the task had one. */
+/** Returns whether the task was marked. */
 export function removeCancelMark(tx: Transaction, task: string): boolean {
   if (!hasCancelMark(tx, task)) return false;
   tx.remove(keys.cancelMark(task));

@@ -37,7 +37,7 @@ export interface SinceCheckpoint {
   readonly isRemoving?: boolean | undefined;
 }
 
-/** Follows H1. */
+/** Decides from the log alone, so that all coordinators agree (H1). */
 export function isCheckpointDue({ commands, ms, records, isRemoving }: SinceCheckpoint): boolean {
   const recordsMax =
     isRemoving === true ? limits.CHECKPOINT_RECORDS_REMOVING : limits.CHECKPOINT_RECORDS;

@@ -5,6 +5,10 @@
  *
  * This file reads the journal, and removes it with its task. Until then, people can see in it what
  * the step did. effects.ts and steps.ts write it.
+ *
+ * Each run of the step's code is a start, and each agent in the step (a member) has its own
+ * journal. Results have a sequence number, `seq`, so that every replay gets them in the same order.
+ * One that arrives from outside after a start has begun is undelivered until the next start.
  */
 
 import {
@@ -125,7 +129,10 @@ export function readUndeliveredResults(
   return candidates.filter((effect) => isUndelivered(effect, start));
 }
 
-/** For a start whose worker has kept the one before: the new results, and what is still asked. */
+/**
+ * For a worker that still has the suspended step in memory: only the new results and the open
+ * questions.
+ */
 export function readJournalChanges(
   tx: StateReader,
   place: JournalAddress,
@@ -164,8 +171,8 @@ export function readKnownEffects(
   const openEffects: OpenEffect[] = [];
   const { count, undos } = readJournal(tx, { task, step, member: member.member });
   for (const effect of tx.effects(task, step, member.member)) {
-    // No start needs these. But workers of the previous release number their effects by what they
-    // are sent.
+    // The records of a finished undo are needed only by workers of the previous release, which
+    // number their effects by what they are sent.
     if (effect.undoes === "over" && count > limits.EFFECTS_MAX) continue;
     if (effect.outcome !== null && !isUndelivered(effect, member)) effects.push(effect);
     else {
@@ -208,8 +215,8 @@ function toEntryFields(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
 }
 
 /**
- * A result that is news belongs to a call that is open for this start. Questions of level 1 are
- * asked again by every start.
+ * Whether the step must wait for this subagent call or question instead of making it again. That
+ * includes one with an undelivered result. Questions of level 1 are asked again by every start.
  */
 function isUnderWay(
   tx: StateReader,

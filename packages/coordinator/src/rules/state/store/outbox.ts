@@ -1,12 +1,12 @@
 /**
- * The outboxes of the webhooks, one for each space. Their messages say what tasks wait for, and how
- * they end. The leader sends them (protocols/webhooks). They are numbered, and each address has the
- * number of the next one that it still needs. Nothing is kept while there is no address. Tasks that
- * agents called are not among them: their questions are told to the task that was opened from
- * outside.
+ * A transactional outbox for webhooks. The command in which a task ends or asks a question also
+ * stores a numbered message, so no crash can lose it. The leader sends it later
+ * (protocols/webhooks). Each address has a cursor, and a message is removed when all cursors have
+ * passed it. Commands call these messages notices.
  *
- * The outbox of the space "" also lists the cluster's addresses, which get the messages of all
- * spaces, and those about stopped variants.
+ * Each space (tenant) has an outbox. That of the space "" also lists the cluster's addresses, which
+ * get the messages of all spaces, and those about stopped variants. Subagent tasks send none: their
+ * questions are reported by their outermost caller.
  */
 import {
   type CommandResult,
@@ -38,7 +38,7 @@ const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set([
 ]);
 const EMPTY: OutboxRecord = { first: 1, next: 1, addresses: {} };
 
-/** For all events of the command. */
+/** Adds a message for each event of this command that webhooks report. */
 export function fillOutbox({ tx, events, at }: Application): void {
   for (const event of events) {
     if (event.kind === "variantStopped")
@@ -55,7 +55,8 @@ export function fillOutbox({ tx, events, at }: Application): void {
       !addToOutbox(tx, { task: task.id, event: n })
     )
       continue;
-    // After the other events, a task stays as it is.
+    // A waiting or failed task may change before the message is sent, so a snapshot of it is
+    // stored.
     if (name !== "waiting" && name !== "failed") continue;
     const open = task.step === null ? [] : listStepQuestions(tx, task.id, task.step);
     tx.put(keys.told(task.id, n), {
@@ -100,7 +101,7 @@ export function setNoticeAddresses(
   putOutbox(tx, "", replaceAddresses(tx.outbox() ?? EMPTY, addresses));
   if (addresses.length === 0) tx.remove(keys.outboxOf(""));
   for (const key of tx.list(keys.spaceOutboxes).keys())
-    followAddresses(tx, key.slice(keys.spaceOutboxes.length));
+    syncAddresses(tx, key.slice(keys.spaceOutboxes.length));
   return ok;
 }
 
@@ -120,12 +121,12 @@ export function setSpaceWebhook(
   else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
   // So that the list of spaces has it.
   tx.put(keys.space(space), readSpace(tx, space, app.at));
-  followAddresses(tx, space);
+  syncAddresses(tx, space);
   app.emit({ kind: "webhook", space });
   return ok;
 }
 
-function followAddresses(tx: Transaction, space: string): void {
+function syncAddresses(tx: Transaction, space: string): void {
   const outbox = tx.outbox(space);
   if (outbox !== undefined)
     putOutbox(tx, space, replaceAddresses(outbox, listAddresses(tx, space)));
@@ -162,7 +163,7 @@ function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
   tx.put(keys.outboxOf(space), { ...outbox, first });
 }
 
-/** No copy of a task outlives the task. */
+/** Call this when a task is removed, so that no snapshot outlives it. */
 export function removeTaskSnapshots(tx: Transaction, task: string): void {
   const { first, next } = tx.outbox(spaceOf(task)) ?? EMPTY;
   if (first < next) for (const key of tx.list(keys.allTold(task)).keys()) tx.remove(key);

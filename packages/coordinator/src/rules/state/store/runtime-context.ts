@@ -1,6 +1,7 @@
 /**
- * Keeps the encrypted `runtimeContext` of a task until the task ends. Only dispatches read it. From
- * level 4 on.
+ * Stores a task's `runtimeContext`: values that a request passes to the agents' code, such as the
+ * user's access token. It arrives encrypted (sealed), is read only to be sent to workers, and is
+ * removed when the task ends. From feature level 4 on.
  */
 import type { CommandResult, EffectResolved, OpenTask, RetryTask } from "@triad/protocol";
 import type { SealedRecord } from "../records/input-records.ts";
@@ -10,8 +11,8 @@ import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /**
- * An answer or a retry replaces the context of its task. A message may have answered the question
- * of an earlier one. What another user sends replaces nothing, or the task would act with their
+ * Stores the context of a successful command. An answer or a retry replaces the earlier one, for
+ * example with a fresh token. What another user sends is ignored, or the task would act with their
  * token.
  */
 export function applyRuntimeContext(
@@ -27,7 +28,10 @@ export function applyRuntimeContext(
   return result;
 }
 
-/** The first caller keeps it, so that all tasks that work for it have the new one. */
+/**
+ * Stores it at the outermost running caller with the same user, so that all its subagents get the
+ * new one.
+ */
 function replaceContext(app: Application, task: TaskRecord, sealed: string): void {
   const caller = task.parent && app.tx.task(task.parent.task);
   if (caller === undefined || caller.phase === "ended" || caller.user !== task.user) {

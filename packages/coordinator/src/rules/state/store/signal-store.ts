@@ -1,6 +1,10 @@
 /**
- * Keeps the signals of each name, and lists the effects that wait for it. Both are found by the
- * name alone, however many tasks wait for other names.
+ * Stores signals, and indexes the steps that wait for them. A signal is a named event from outside,
+ * such as "paid:order-7". It is kept until it expires, because it may arrive before a step waits
+ * for it. A waiter is the address of such a wait (an effect) in a step's journal.
+ *
+ * Both are found by the name alone, however many tasks wait for other names. Each space (tenant)
+ * has its own names and limits.
  */
 import {
   type CommandResult,

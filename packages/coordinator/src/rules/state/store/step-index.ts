@@ -1,7 +1,10 @@
 /**
- * What commands must know about all steps of a task, without reading thousands of rounds: which
- * steps have work to undo, and which facts a called task has set. A task from before level 4 gets
- * these records when they are first needed (step-search.ts). Until then, its steps are read.
+ * An index over a task's steps, in pages of 256. It says which steps have calls to undo, and which
+ * facts (named values) a subagent task has set. If only step 7 of 5,000 has booked something, an
+ * undo reads 20 pages instead of every step.
+ *
+ * A task from before feature level 4 gets its index when that is first needed (step-search.ts).
+ * Until then, its steps are read. CHECK_STEP runs the input guardrails, and is in no page.
  */
 import { CHECK_STEP, type FactsDelta } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -53,9 +56,8 @@ export function unmarkUndoable(
 }
 
 /**
- * The steps up to `last` that may have work to undo. The open step and the check of the message
- * always count.
- * @param lists of each page
+ * The steps up to `last` that may have work to undo. The open step and CHECK_STEP always count.
+ * @param lists `steps` for those still to undo, `undone` for those that were undone
  */
 export function* listUndoableSteps(
   tx: StateReader,
@@ -106,7 +108,10 @@ export function readCalledTaskFacts(tx: StateReader, { id, steps }: TaskRecord):
   return facts;
 }
 
-/** Call it once the step is stored. */
+/**
+ * Stores the facts of a subagent task's page, if this step fills it. Call it once the step is
+ * stored.
+ */
 export function indexCalledFacts(tx: Transaction, { id, parent }: TaskRecord, step: number): void {
   if (parent !== undefined && step % PAGE_STEPS === 0)
     tx.put(keys.calledFacts(id, getPageNumber(step)), { facts: readPageFacts(tx, id, step) });
