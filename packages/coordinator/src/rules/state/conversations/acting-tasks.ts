@@ -39,7 +39,10 @@ export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord)
   tx.put(keys.listing(conversation, list), { list });
 }
 
-/** The newest first. Those that run beside this one, as in a fan-out, have work of their own. */
+/**
+ * The earlier tasks of this subagent whose calls its model must be told, newest first. Those that
+ * run in parallel for the same outermost task are left out.
+ */
 export function listEarlierTasks(tx: StateReader, task: TaskRecord): readonly string[] {
   const root = findRootTask(tx, task);
   const listed = listBranches(tx, root.conversation).flatMap((branch) =>

@@ -1,9 +1,10 @@
 /**
- * The files of a task's answer. Like facts, they count only once their step is committed. So a
- * failed attempt and the loser of an ensemble add none.
+ * Collects the files that are attached to a task's answer, such as a report that a tool has
+ * written. They count only once their step is committed, so a failed attempt and the loser of a
+ * vote add none. An undo or a retry removes them again. Effects are the recorded calls of a step.
  *
- * A file replaces one with its name from an earlier step. The files of one step all stay: two tools
- * or two called agents may have chosen one name.
+ * A report.pdf of step 3 replaces the report.pdf of step 1. The files of one step all stay, because
+ * two tools or subagents may have chosen the same name.
  */
 import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
@@ -15,7 +16,7 @@ export const TOO_MANY_FILES: TaskError = {
   message: `an answer may have ${limits.FILES_MAX} files; store further ones with \`attach: false\``,
 };
 
-const isSame = (a: FileView, b: FileView): boolean => a.id === b.id && a.name === b.name;
+const isSameFile = (a: FileView, b: FileView): boolean => a.id === b.id && a.name === b.name;
 
 const listEffectFiles = ({ outcome }: EffectRecord): readonly FileView[] =>
   outcome?.kind === "returned" ? (outcome.files ?? []) : [];
@@ -24,13 +25,13 @@ const listEffectFiles = ({ outcome }: EffectRecord): readonly FileView[] =>
 export function buildFilesField(all: readonly FileView[]): {
   readonly files?: readonly FileView[];
 } {
-  const files = all.filter((file, at) => all.findIndex((other) => isSame(other, file)) === at);
+  const files = all.filter((file, at) => all.findIndex((other) => isSameFile(other, file)) === at);
   return files.length === 0 ? {} : { files };
 }
 
 /**
- * A worker of feature level 3 names none. It may have got the recorded result of a newer worker, or
- * of a called agent.
+ * The files of a finished step. A worker of feature level 3 does not report them, so they are then
+ * read from the step's recorded results.
  */
 export function listStepFiles(
   tx: StateReader,
@@ -70,7 +71,7 @@ export const losesFiles = (effect: EffectRecord): boolean =>
 
 export function dropEffectFiles(task: TaskRecord, effects: readonly EffectRecord[]): TaskRecord {
   const lost = effects.flatMap(listEffectFiles);
-  return dropFiles(task, (file) => lost.some((other) => isSame(other, file)));
+  return dropFiles(task, (file) => lost.some((other) => isSameFile(other, file)));
 }
 
 /** Without the files of the steps from `first` on. */

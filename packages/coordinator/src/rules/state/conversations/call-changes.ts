@@ -47,7 +47,8 @@ export function appendChanges(
   const newest = changes.at(-1)?.task;
   if (newest === undefined) return conversation;
 
-  // Of a called agent, its caller learns only names and states. Other users may join a chat.
+  // Some calls are shown only by name and state: those of subagents, and those that used a user's
+  // memory, because other users may join the chat.
   const detailed = changes
     .flatMap(({ calls }) => calls)
     .filter((call) => call.callers.length === 0)
@@ -68,7 +69,8 @@ export function appendChanges(
       return formatList(heading, summary === "" ? lines : [...lines, summary]);
     }).join("\n");
 
-  // The note must outlast a message that a guardrail refuses, so it is not that message's event.
+  // The note is attributed to the earlier task, so that it stays if a guardrail refuses the current
+  // message.
   const author = current.parent === undefined ? newest : current;
   const { step = 1 } = changes.at(-1)?.calls.findLast((call) => call.task.id === author.id) ?? {};
   return appendNote(app, conversation, {
@@ -96,7 +98,10 @@ function describeForPeople(tx: StateReader, call: FoundCall): string {
   return `${formatCall(findAgent(tx, call) || "an agent", call)}. This was undone.`;
 }
 
-/** In words that are no example of a call, because some models would imitate that. */
+/**
+ * Uses prose instead of call syntax, because some models would imitate that syntax in their
+ * answers.
+ */
 function describeForModel(tx: StateReader, call: FoundCall): string {
   if (call.state === "undone") {
     const { toolName, input } = toToolCall(tx, call);

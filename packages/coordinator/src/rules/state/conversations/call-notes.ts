@@ -1,7 +1,10 @@
 /**
- * Tool calls usually enter the conversation when their round is committed. A step that waits or was
- * stopped has committed none, but its calls may have happened. This writes them as tool calls with
- * results, so that the next model knows of them. told-calls.ts decides when.
+ * Writes the tool calls of an unfinished step into its conversation. Calls usually get there when
+ * their step is committed. But suppose a step has booked a room, and now waits for an approval. The
+ * model that answers the user's next message must know of the booking, or it would book again.
+ *
+ * So this appends a note with the calls and their results: as tool messages for models, and as text
+ * for people. told-calls.ts decides when.
  */
 import {
   ASK,
@@ -26,7 +29,10 @@ import { findTaskPerson } from "./user-memory.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
-/** For all results of a note. With the inputs, it fits an event in any script. */
+/**
+ * The total length of a note's results. With the inputs, that fits an event even in multi-byte
+ * characters.
+ */
 const RESULTS_LENGTH_MAX = 20_000;
 
 const WAITS = "The work on the message above waits, and goes on by itself.";
@@ -40,7 +46,11 @@ export const tellsItsCalls = (tx: StateReader, task: TaskRecord, agent: string):
   tx.agent(agent)?.manifest.instructed !== undefined &&
   (task.strategy.kind === "single" || reportsAllCalls(tx, task));
 
-/** The step's own calls of tools and agents. The members of an ensemble may read a great deal. */
+/**
+ * Whether the note includes this call: one of a tool or subagent that the step made itself, and
+ * that is not being undone. Read-only calls of an ensemble are left out, because there may be very
+ * many.
+ */
 export const isToldAsCall = (call: FoundCall): boolean =>
   call.callers.length === 0 &&
   (call.input !== undefined || isAgentCall(call)) &&

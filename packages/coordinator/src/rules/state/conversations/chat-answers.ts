@@ -12,14 +12,14 @@ import { applyEffectResolved } from "../tasks/effects.ts";
 import { openTask } from "../tasks/task-lifecycle.ts";
 import { checkRequestFiles, takeFiles } from "./files.ts";
 
-/** As many as a dispatch can hold with their questions. */
+/** Each answer takes two events, and all must fit the message that sends a step to its worker. */
 const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
 
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
   if (answers === undefined) return openTask(app, command);
-  const seen = findDuplicate(app, command) ?? checkRequestFiles(app.tx, command);
-  if (seen !== undefined) return seen;
+  const earlyResult = findDuplicate(app, command) ?? checkRequestFiles(app.tx, command);
+  if (earlyResult !== undefined) return earlyResult;
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
   const by = command.user === undefined ? {} : { by: command.user };
@@ -34,8 +34,8 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   // Somebody else answered first, so this is an ordinary message.
   if (result.outcome !== "ok") return openTask(app, command);
   const key = command.key ?? command.task;
-  const follow = findAskingTask(app, command.conversation, answers.task);
-  app.tx.put(keys.idempotency(key), { task: follow, requestDigest, at: app.at });
+  const followedTask = findAskingTask(app, command.conversation, answers.task);
+  app.tx.put(keys.idempotency(key), { task: followedTask, requestDigest, at: app.at });
   scheduleKeyRemoval(app, key, app.at);
   const conversation = app.tx.conversation(command.conversation);
   if (conversation !== undefined) {
@@ -57,7 +57,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
         ...takeFiles(app, command),
       }),
     );
-    const asker = app.tx.task(follow);
+    const asker = app.tx.task(followedTask);
     if (asker !== undefined)
       app.putTask({
         ...asker,
@@ -66,9 +66,9 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   }
   return {
     ...ok,
-    task: follow,
+    task: followedTask,
     conversation: command.conversation,
-    status: app.tx.task(follow)?.status ?? "running",
+    status: app.tx.task(followedTask)?.status ?? "running",
   };
 }
 

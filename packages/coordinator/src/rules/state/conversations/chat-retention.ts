@@ -2,6 +2,10 @@
  * Decides how long a stored chat is kept, and removes it afterwards. Users come back to old chats,
  * so their tasks must outlive the usual retention of tasks. "Due" means ready for removal.
  *
+ * Each message of a chat is a task, and each branch (an edited version) is a conversation.
+ * Retention removes tasks in the order of `endedAt`, so a task is made due by backdating that
+ * field.
+ *
  * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its
  *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.
  * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next
@@ -23,12 +27,15 @@ import { dropChat, findTaskChat, putChat, readChat } from "./chat-store.ts";
 import { forgetExchanges } from "./user-memory.ts";
 
 /**
- * As the end of a task, it makes the task due. Those that were deleted on request have 0
+ * An `endedAt` so early that the task is due at once. Tasks that were deleted on request have 0
  * (forget.ts).
  */
 export const EXPIRED = 1;
 
-/** While two versions share the tasks, the longer one counts. */
+/**
+ * How long a chat is kept, or how long its tasks may wait for the user. During a canary rollout,
+ * the longer setting of the two versions counts.
+ */
 function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
   const { share = 1, before } = tx.rollout() ?? {};
   const versions = share < 1 ? [undefined, before] : [undefined];
@@ -43,18 +50,21 @@ function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
   );
 }
 
-/** A wait for the user has an end, also if its chat has none. */
+/**
+ * The time at which a retention that begins at `at` ends. A wait for the user ends even if chats
+ * are kept for ever.
+ */
 export const addRetention = (tx: StateReader, at: number, of: "chat" | "wait" = "wait"): number =>
   Math.min(at + readChatRetention(tx, of), Number.MAX_SAFE_INTEGER);
 
-/** Follows R2. */
+/** When to check the chat next. A shortened retention applies only after a grace period (R2). */
 export function computeChatExpiry({ tx, at }: Application, { dueAt }: ChatRecord): number {
-  // A chat that stays is looked at only for its waits.
+  // The chat is kept for ever, so it is checked only for tasks that have waited too long.
   if (readChatRetention(tx, "chat") > readChatRetention(tx, "wait")) return addRetention(tx, at);
   return Math.max(addRetention(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
 }
 
-/** Follows R1. */
+/** Whether the task must stay because its chat still exists (R1). */
 export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
   (task.endedAt ?? 0) > EXPIRED && findTaskChat(tx, findRootTask(tx, task)) !== undefined;
 
@@ -70,14 +80,15 @@ export function expireChat(app: Application, key: string): void {
     app.overdueChats.push(key);
     return;
   }
-  // The memory outlives the chat, and could no longer tell which version was shown.
+  // The user's memory outlives the chat. Messages that were edited away must leave it now, while
+  // the chat still tells which they are.
   for (const { conversation } of chat.branches.length > 1 ? chat.branches : [])
     forgetExchanges(app, conversation, (exchange) => isEditedAway(app.tx, exchange));
   dropChat(app, chat);
   for (const { conversation } of chat.branches) expireOldestTask(app, conversation);
 }
 
-/** Follows R3. */
+/** Makes the oldest task of a branch due. Its removal calls this again (R3). */
 export function expireOldestTask(app: Application, conversation: string): void {
   const [first] = app.tx.first(keys.conversationTasks(conversation), 1).values();
   if (first !== undefined) expireTask(app, (first as ConversationTaskRecord).task);

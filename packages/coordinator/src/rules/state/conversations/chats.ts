@@ -3,6 +3,9 @@
  * each branch a conversation. This adds tasks to the tree, and keeps the chat's position in its
  * user's list.
  *
+ * For example, editing B in the chat A, B, C starts a branch with B2 after A. B2 becomes the head:
+ * the last message of the branch that is shown.
+ *
  * - C1: Every task of a branch is a message of the chat, whoever has opened it.
  * - C2: A branch copies no events and no files. It reads those of the conversations that it comes
  *   from, which stay as long as the chat (chat-retention.ts).
@@ -38,7 +41,10 @@ import { inheritWatchedTasks } from "./told-calls.ts";
 
 const NO_CHAT = refuseCommand("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 
-/** Returns why the task can't stand at the place that its sender has found. */
+/**
+ * Returns why the message can't be added where its sender wants it: the chat has changed since the
+ * sender read it, is being removed, or has reached a limit.
+ */
 export function checkChatPlace(
   tx: StateReader,
   { conversation, sender }: OpenTask,
@@ -53,12 +59,12 @@ export function checkChatPlace(
   if (place === undefined) return undefined;
   const chat = readChat(tx, place.key);
   const source = tx.conversation(tx.task(place.after?.task ?? "")?.conversation ?? "");
-  const isElsewhere = [own, source].some(
+  const isOfOtherChat = [own, source].some(
     (one) => one !== undefined && findConversationChat(tx, one)?.key !== place.key,
   );
   if (
     chat?.head !== place.head ||
-    isElsewhere ||
+    isOfOtherChat ||
     (place.after !== undefined && source === undefined)
   )
     return refuseCommand("TRIAD_TASK_CONFLICT", "The chat has changed meanwhile.");
@@ -68,10 +74,10 @@ export function checkChatPlace(
       `A chat may have ${limits.CHAT_BRANCHES_MAX} branches. Write a new message, or begin a new chat.`,
     );
   const { id = "", factChanges = 0 } = source ?? {};
-  const tooFar = tx.get(
+  const changeBeyondLimit = tx.get(
     keys.factChange(id, Math.max(0, factChanges - limits.CHAT_FACT_CHANGES_MAX)),
   ) as FactChange | undefined;
-  if (tooFar !== undefined && tooFar.after >= (place.after?.events ?? 0))
+  if (changeBeyondLimit !== undefined && changeBeyondLimit.after >= (place.after?.events ?? 0))
     return refuseCommand(
       "TRIAD_CHAT_LIMIT",
       `The facts have changed more than ${limits.CHAT_FACT_CHANGES_MAX} times since this message.`,
@@ -178,6 +184,7 @@ export function countInChat(app: Application, task: TaskRecord, change: 1 | -1):
   putChat(app, { ...chat, open: chat.open + change, ...times });
 }
 
+/** Turns an existing conversation into a stored chat with one branch. */
 export function adoptChat(app: Application, command: AdoptChat): CommandResult {
   const { tx } = app;
   if (readChat(tx, command.key) !== undefined) return { outcome: "duplicate" };

@@ -1,7 +1,11 @@
 /**
- * A step sees the facts of its first start. While it waits, another task may change them. So before
- * a commit, the two changes are merged. Where they can't be, the step's value wins, and the log and
- * the conversation are told.
+ * Merges concurrent changes of facts, the named JSON values of a conversation or a user. A step
+ * keeps seeing the facts as they were when it first ran. While it waits for a person, another task
+ * may change them. For example, both add an item to `cart`.
+ *
+ * So a three-way merge precedes the step's commit: `base` is what the step saw, `earlier` the other
+ * task's value, and `later` its own. On a conflict, the step's value wins, and the loss is
+ * reported.
  */
 import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@triad/protocol";
 import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";

@@ -1,6 +1,10 @@
 /**
  * Decides which task of a conversation may run. Tasks run one after the other. A task that waits
  * for a person lets others run, and later continues before those in the queue.
+ *
+ * A step has a member for each of its agents. A `parked` member is suspended and has no worker.
+ * With `awaits`, it waits for subagent tasks; otherwise for a person, a signal or a time. A
+ * `waiting` member only needs a worker.
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
@@ -27,7 +31,10 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   });
 }
 
-/** Saves reading all calls of a wide step, each time that it waits. */
+/**
+ * A shortcut for a step with many subagent calls: if the newest still runs, the others need not be
+ * read.
+ */
 function isNewestCallRunning(tx: StateReader, { task, step, member }: JournalAddress): boolean {
   const { count = 0 } = tx.journal(task, step, member) ?? {};
   const { call, outcome } = tx.effect(task, step, member, count) ?? {};

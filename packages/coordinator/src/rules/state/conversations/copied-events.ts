@@ -1,6 +1,8 @@
 /**
- * Begins a conversation with copies of another one's events. With `fromStep`, a task gets all that
- * a step of another task saw. The copies keep their numbers, so its model gets the same messages.
+ * Begins a conversation with copies of another one's events. For example, a request with
+ * `fromStep: { task, step: 3 }` tries step 3 of an earlier task again, without changing the
+ * original. The new task gets all events that this step saw. The copies keep their numbers, so its
+ * model gets the same messages.
  */
 import {
   type CommandResult,
@@ -70,11 +72,12 @@ export function readSeenEvents(
     code: "TRIAD_TASK_NOT_FOUND",
     message: `fromStep: there is no step ${step} of task ${task}`,
   };
-  // A task whose deletion has begun has ended at 0.
+  // An `endedAt` of 0 marks a task that is being deleted.
   if (source === undefined || source.endedAt === 0) return missing;
   if (step > source.steps && step !== (source.step ?? source.failedStep)?.n) return missing;
 
   const journal = tx.journal(task, step, 0);
+  // The number of the last event that the step saw, if that was recorded.
   const pinned = journal?.redone ?? journal?.sees;
   const events: TranscriptEvent[] = [];
   let bytes = 0;
@@ -108,7 +111,10 @@ export function checkFromStep(
   return seen !== undefined && "code" in seen ? refuseCommand(seen.code, seen.message) : undefined;
 }
 
-/** The new conversation gets the files of the events, and a deletion of their authors finds it. */
+/**
+ * Gives the new conversation the files of the copied events. Also lists it under their authors, so
+ * that deleting a user's data finds the copies.
+ */
 export function inheritFilesAndAuthors(
   app: Application,
   task: TaskRecord,

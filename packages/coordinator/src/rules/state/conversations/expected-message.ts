@@ -9,7 +9,7 @@ import type { Application } from "../store/application.ts";
 import { isUnchecked } from "../store/guardrail-state.ts";
 import { applyEffectResolved } from "../tasks/effects.ts";
 
-/** The message may be refused, or its sender may die. */
+/** The wait has a limit, because the message may be refused or never be sent. */
 const WAIT_MS = 10_000;
 
 export function resolveBeforeMessage(app: Application, command: EffectResolved): CommandResult {
@@ -22,7 +22,10 @@ export function resolveBeforeMessage(app: Application, command: EffectResolved):
   return result;
 }
 
-/** Call this when a task has opened, and when its check has ended. */
+/**
+ * Resumes the step that waits for this message. Call it when a task has opened, and when its input
+ * guardrails have ended.
+ */
 export function noteMessage(app: Application, id: string): void {
   const { tx } = app;
   const message = tx.task(id);
@@ -36,6 +39,7 @@ export function noteMessage(app: Application, id: string): void {
 
 function delayStep(app: Application, task: TaskRecord, retryAt: number): void {
   if (task.step === null) return;
+  // A step that resumes after an answer has the reason "lost", like any other replay.
   const members = task.step.members.map((member) =>
     member.state === "waiting" && member.because === "lost" ? { ...member, retryAt } : member,
   );

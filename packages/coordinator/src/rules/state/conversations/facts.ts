@@ -22,7 +22,7 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
- * Each change with a multiple of this number also has the sum of so many, so that a look far back
+ * Every 256th change also stores a span: the last 256 changes merged into one. So going far back
  * reads few records.
  */
 const SPAN_CHANGES = 256;
@@ -138,8 +138,8 @@ function joinChanges(
 }
 
 /**
- * The changes since event `seq` and before event `end`, newest first. Many come as one where they
- * can.
+ * The changes since event `seq` and before event `end`, newest first. A span stands for its changes
+ * if all are in that range.
  */
 export function* readChangesSince(
   tx: StateReader,

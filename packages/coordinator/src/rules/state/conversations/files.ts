@@ -1,7 +1,11 @@
 /**
- * Tracks stored files, their quotas, and the conversations that refer to them. A file is removed
- * with the last of these. Its object then becomes garbage, which a coordinator deletes from the
- * file store (log/files/file-keeper.ts).
+ * Tracks stored files by reference counting, and enforces the quotas of users and spaces (tenants).
+ * The bytes are in a file store, as an object with a random name. Equal bytes in a space are one
+ * file.
+ *
+ * `beginUpload` announces an object, and `addFile` makes it a file, which expires unless a
+ * conversation uses it (`holdFiles`). When the last such conversation is removed, the object is
+ * marked as garbage. A coordinator then deletes it from the store (log/files/file-keeper.ts).
  */
 import {
   type AddFile,
@@ -148,17 +152,17 @@ export function addFile(
     (made && checkCreatingTask(tx, maker, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
-  const isKept = known !== undefined && known.object !== replaces;
+  const keepsOldObject = known !== undefined && known.object !== replaces;
   if (known === undefined) addStoredBytes(app, spaceOf(file.id), file.bytes);
-  else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
-  const { isShared: wasShared, ...record }: FileRecord = isKept
+  else tx.put(keys.garbage(keepsOldObject ? object : known.object), { at: app.at, file: file.id });
+  const { isShared: wasShared, ...record }: FileRecord = keepsOldObject
     ? known
     : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   cancelExpiry(app, "file", file.id, record.until);
   scheduleExpiry(app, "file", file.id, until);
-  const isOwnAgain = wasShared !== true && user !== undefined && hasUploaded(tx, user, file.id);
-  const isShared = record.until !== undefined && !isOwnAgain;
+  const isSameUploader = wasShared !== true && user !== undefined && hasUploaded(tx, user, file.id);
+  const isShared = record.until !== undefined && !isSameUploader;
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
   if (user !== undefined) noteUploader(app, user, file, until);
   // A called agent makes its files for its callers too.
@@ -269,7 +273,7 @@ export function releaseFiles(
     const { until, ...rest } = file;
     const goesNow = isForgotten && file.uses === 1;
     if (goesNow) cancelExpiry(app, "file", id, until);
-    keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
+    storeOrRemoveFile(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
   }
   return held.length;
 }
@@ -292,10 +296,10 @@ export function expireFile(app: Application, id: string): void {
   const file = readFileRecord(app.tx, id);
   if (file === undefined) return;
   const { until: _, ...rest } = file;
-  keepIfUsed(app, id, rest);
+  storeOrRemoveFile(app, id, rest);
 }
 
-function keepIfUsed(app: Application, id: string, file: FileRecord): void {
+function storeOrRemoveFile(app: Application, id: string, file: FileRecord): void {
   if (file.uses > 0 || file.until !== undefined) {
     app.tx.put(keys.file(id), file);
     return;

@@ -6,7 +6,7 @@
 import type { MessageCheck, StepFinished } from "@triad/protocol";
 import type { InputRecord } from "../records/records.ts";
 
-/** The earlier messages of a request, as its check gets them. */
+/** The earlier messages of a request, as the guardrails get them. */
 export function listEarlierMessages({
   observations,
   history = [],
@@ -24,7 +24,10 @@ export function listEarlierMessages({
   };
 }
 
-/** A refused message goes with the words of its answer. Calls stay, because they have happened. */
+/**
+ * Drops each refused message and the assistant's reply to it. Tool calls stay, because they have
+ * happened.
+ */
 export function applyImportVerdicts(
   { observations, imported }: InputRecord,
   { dropped, rewritten }: Pick<StepFinished, "dropped" | "rewritten">,

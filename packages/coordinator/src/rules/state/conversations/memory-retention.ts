@@ -1,6 +1,7 @@
 /**
- * How long the memory of users is kept. All versions of a team share that memory, so none may
- * shorten it for the others.
+ * Decides how long a team remembers its users. All versions of the team share that memory, so a
+ * deployment with a wrong setting must not erase it. For example, if a new version shortens the
+ * retention from a year to a day, a rollback must still find the whole year.
  *
  * - R1: The retention of the version that has, or last had, all tasks always applies. So a canary
  *   removes nothing.
@@ -15,7 +16,10 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { readTeamSettings } from "../store/version-choice.ts";
 
-/** The retention of R1. Undefined if that version has no memory. */
+/**
+ * The retention of the stable version, not of a canary (R1). Undefined if that version has no
+ * memory.
+ */
 export function readProvenRetention(tx: StateReader): number | undefined {
   const { share = 1, before } = tx.rollout() ?? {};
   return readTeamSettings(tx, share < 1 ? before : undefined).userRetentionMs;
@@ -35,7 +39,10 @@ export function computeMinimumRetention(app: Application): number {
   );
 }
 
-/** Follows R2. Call it before the versions or their shares change. */
+/**
+ * Keeps the present retention in force for a grace period (R2). Call it before the versions or
+ * their shares change.
+ */
 export function holdRetention(app: Application): void {
   const keepMs = readProvenRetention(app.tx);
   if (keepMs === undefined) return;

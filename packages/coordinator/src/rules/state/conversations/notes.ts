@@ -1,6 +1,7 @@
 /**
- * Notes are what the cluster itself tells a conversation. A note has two forms. People and
- * hand-written steps read its text. The model of an agent with instructions gets its messages.
+ * Appends a note to a conversation: a message from Triad itself, such as "these calls are undone".
+ * A note has two forms. People and agents with their own step code read its `text`. The model of an
+ * agent with instructions gets its `messages`.
  */
 import {
   CLUSTER_VOICE,

@@ -1,11 +1,12 @@
 /**
- * What a step sees of its conversation: the facts and events of its first start, in every replay
- * and in its undo. Other tasks go on while it waits for a person. Without this, it would ask about
- * one order and refund another.
+ * Gives a step a snapshot of its conversation. A step's code may run several times: after a crash,
+ * after a person's answer, or to undo its work. Each run is called a start. Other tasks may change
+ * the conversation in between, so without a snapshot the step could ask about one order and refund
+ * another.
  *
- * The step's own questions in the chat, and their answers, are added. A step whose first effect was
- * recorded by an earlier release sees the newest facts and events, because its records were made
- * with them.
+ * So the view is pinned to the events and facts (named values) of the first start. `sees` is the
+ * number of its last event. Only the task's own questions in the chat, and their answers, are
+ * added. A step that recorded its first call (effect) before pinning existed sees the newest state.
  */
 import { effectKind, type Facts } from "@triad/protocol";
 import type { ConversationRecord, EffectRecord, Member, TaskRecord } from "../records/records.ts";
@@ -19,7 +20,8 @@ export interface PinnedView {
   readonly conversation: ConversationRecord;
   readonly isPinned: boolean;
   /**
-   * Its facts are not those that follow from its events, because it is made again after an undo.
+   * The step is retried after an undo. It sees newer events, but of the newer facts only those that
+   * its task's earlier steps have set.
    */
   readonly isMixed: boolean;
   /** The number of the last event that it sees. */
@@ -30,7 +32,8 @@ export interface PinnedView {
 }
 
 /**
- * The view of a member of the task's open step. A score sees the conversation of the scored task.
+ * The view of one agent (member) of the task's open step. A task that computes a score sees the
+ * conversation of the scored task.
  */
 export function getPinnedView(tx: StateReader, task: TaskRecord, member: number): PinnedView {
   const scored = task.scores === undefined ? undefined : tx.task(task.scores.task);
@@ -39,7 +42,7 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
   if (conversation === undefined || task.step === null || own === undefined)
     throw new Error(`task ${task.id} has no open step`);
   const { n } = task.step;
-  // The journal outlives the member, so it has the number once there is an effect.
+  // Once the step has recorded a call, the pin is in its journal, where an undo still finds it.
   const journal = own.start <= 1 ? undefined : tx.journal(task.id, n, member);
   const pin =
     task.scores?.sees ?? (journal === undefined || journal.count === 0 ? own.sees : journal.sees);
@@ -51,15 +54,15 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
     const setters = [...readChangesSince(tx, conversation, first, sees)].flatMap(
       (change) => change.setters,
     );
-    const isOwn = new Set(
+    const ownNames = new Set(
       setters.flatMap(([name, by, step]) => (by === task.id && step < n ? [name] : [])),
     );
-    const then = Object.entries(readFactsAt(tx, conversation, first)).filter(
-      ([name]) => !isOwn.has(name),
+    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, first)).filter(
+      ([name]) => !ownNames.has(name),
     );
     return Object.fromEntries([
-      ...then,
-      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => isOwn.has(name)),
+      ...pinnedFacts,
+      ...Object.entries(readFactsAt(tx, conversation, sees)).filter(([name]) => ownNames.has(name)),
     ]);
   };
   return {
@@ -72,6 +75,7 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
   };
 }
 
+/** Whether each step of this agent is one round of a tool loop: a model call and its tool calls. */
 export const isInRounds = (tx: StateReader, { strategy }: TaskRecord, agent: string): boolean =>
   strategy.kind === "single" && tx.agent(agent)?.manifest.instructed === "rounds";
 
@@ -85,9 +89,9 @@ function findLastModelCall(
 }
 
 /**
- * The last event that a member sees in the start that begins now. A round is pinned only once its
- * model has answered. Other tasks may have paid since it failed, and a model that is asked anew
- * must know that.
+ * Returns the last event that the start which begins now will see. A round is pinned only once its
+ * model has answered. A model that is asked anew must know what other tasks have done meanwhile,
+ * such as a payment.
  */
 export function pinStart(
   app: Application,

@@ -1,7 +1,10 @@
 /**
- * A task keeps the facts of its user that it has replaced, so that an undo can bring them back.
- * What was deleted on request must not come back. So the task is listed under the user, and under
- * the conversations that those facts came from, and a deletion removes them from its notes.
+ * Erases the old values of user facts that tasks keep for an undo. If a task changes `user:city`
+ * from Rome to Oslo, it keeps "Rome" in a numbered note (`KnownRecord`). When the user's data is
+ * deleted, that copy must go too, or an undo would bring it back.
+ *
+ * A task with such a note is a holder. It is indexed under the user, and under the conversation
+ * that had set the old value, so that a deletion of either finds it.
  */
 
 import { keys } from "../records/keys.ts";
@@ -16,7 +19,9 @@ export type FactSource = { readonly person: string } | { readonly conversation: 
 const toSourceKey = (source: FactSource): string =>
   "person" in source ? `user/${source.person}` : `conversation/${source.conversation}`;
 
-/** Lists the task as a holder of what this note has, or ends that. */
+/**
+ * Adds the task to the index for each old value in this note, or removes it if `holds` is false.
+ */
 export function setHolder(
   { tx }: Application,
   task: string,
@@ -38,14 +43,14 @@ export function setHolder(
 export const hasHolders = (tx: StateReader, source: FactSource): boolean =>
   tx.first(keys.holders(toSourceKey(source)), 1).size > 0;
 
-/** The task is removed. */
+/** Call this when the task is removed. */
 export function removeHolder({ tx }: Application, task: string, person: string): void {
   tx.remove(keys.holder(toSourceKey({ person }), task));
 }
 
 /**
- * Goes through the notes of the holders until the budget ends. Returns whether it has reached the
- * last one.
+ * Erases the source's values from its holders' notes, as far as one command's budget allows.
+ * Returns whether all are done.
  */
 export function forgetReplaced(app: Application, source: FactSource, budget: WorkBudget): boolean {
   const { tx } = app;

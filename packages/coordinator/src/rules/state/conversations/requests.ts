@@ -1,15 +1,19 @@
 /**
- * Requests of clients that name no idempotency key. Most libraries repeat a request after a lost
- * connection, and some don't say so. The log remembers the tasks of each request, so that a
- * repetition gets the same task at every coordinator, while equal requests of several people get a
- * task each.
+ * Deduplicates requests that have no idempotency key. Most client libraries retry after a lost
+ * connection, and that must not open a second task. But two people who both send "Hi" need a task
+ * each.
+ *
+ * So tasks are remembered by the digest of their request. An equal request gets the earlier task
+ * only if it says that it is a retry (`repeats`), or if the earlier client has disconnected before
+ * its answer was complete (`isLeft`). `insteadOf` records that, so that a repeated command gets the
+ * same task.
  */
 import type { CommandResult, NoteRequest, OpenTask, RequestSender } from "@triad/protocol";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { openOrAnswer } from "./chat-answers.ts";
 import { addRequestTask, putRequestTasks } from "./known-requests.ts";
 
-const LEFT_ANSWER_MS = 10 * 60_000;
+const ANSWER_REUSE_MS = 10 * 60_000;
 
 export function openRequested(app: Application, command: OpenTask): CommandResult {
   const { sender, task: id } = command;
@@ -20,7 +24,7 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
       ? tasks.at(-1)
       : tasks.find(
           ({ task, isLeft, insteadOf }) =>
-            (isLeft === true && isFresh(app, task)) || insteadOf === id,
+            (isLeft === true && isReusable(app, task)) || insteadOf === id,
         );
   const earlier = found === undefined ? undefined : app.tx.task(found.task);
   if (found !== undefined && earlier !== undefined) {
@@ -32,7 +36,7 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
     );
     return { ...ok, task: earlier.id, conversation: earlier.conversation, status: earlier.status };
   }
-  if (!isNext(app, command, sender))
+  if (!followsNewestTask(app, command, sender))
     return refuseCommand(
       "TRIAD_TASK_CONFLICT",
       `task ${sender.follows} is not the newest of its conversation`,
@@ -44,15 +48,17 @@ export function openRequested(app: Application, command: OpenTask): CommandResul
   return result;
 }
 
-/** Who asks the same again after a cancellation, or long after the answer, wants a new one. */
-function isFresh({ tx, at }: Application, id: string): boolean {
+/** The same request after a cancellation, or long after the answer, is meant as a new one. */
+function isReusable({ tx, at }: Application, id: string): boolean {
   const task = tx.task(id);
   return (
-    task !== undefined && task.status !== "cancelled" && at - (task.endedAt ?? at) <= LEFT_ANSWER_MS
+    task !== undefined &&
+    task.status !== "cancelled" &&
+    at - (task.endedAt ?? at) <= ANSWER_REUSE_MS
   );
 }
 
-function isNext(
+function followsNewestTask(
   { tx }: Application,
   { conversation }: OpenTask,
   { follows }: RequestSender,

@@ -1,6 +1,7 @@
 /**
- * Keeps the text that a user saw before Stop. Live text is not in the log, so whoever stops a task
- * first asks its worker for it. From level 4 on.
+ * Keeps the partial answer that a user saw before pressing Stop, so that the chat and the next
+ * model still have it. Streamed text is not in the log. So whoever stops a task first fetches the
+ * text from its worker, and records it with `NoteShown`. From feature level 4 on.
  */
 import type {
   CommandResult,

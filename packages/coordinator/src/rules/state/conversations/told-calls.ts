@@ -1,8 +1,15 @@
 /**
- * Keeps a conversation's history true. A round tells its own calls. But a task may wait while
- * others run, be undone, or belong to another version of the chat. The conversation watches such
- * tasks, and remembers what it was last told of each call. Before a step starts, one new note says
- * the difference. Stored events never change, so the provider's cache stays valid.
+ * Keeps a model informed of tool calls that its history lacks or shows wrongly. For example, the
+ * history says that a room was booked, but the task then failed and the booking was undone. Calls
+ * are also missing if their task still waits, or belongs to a message that the user has edited.
+ *
+ * So a conversation watches such tasks. For each call, `told` has the state that the conversation
+ * last heard of. Before a step starts, one new note reports the differences. Stored events never
+ * change, so the provider's prompt cache stays valid.
+ *
+ * A task is settled once it has ended and all its calls are reported. Editing a chat starts a
+ * branch, whose source is the conversation that it comes from. A rehearsal (the leader's dry run of
+ * a command) skips all this.
  */
 
 import type { ToldCallsRecord, WatchedTask } from "../records/effect-records.ts";
@@ -25,7 +32,7 @@ import { appendCalls, isToldAsCall, tellsItsCalls } from "./call-notes.ts";
 
 /** So many ended tasks are remembered, for a retry or for a new branch of the chat. */
 const SETTLED_KEPT = 256;
-/** For all watched tasks at one start. The others are read first at the next start. */
+/** The most records to read before one step. Tasks that are left over come first the next time. */
 const ALL_READS_MAX = 4 * READS_MAX;
 
 const readWatched = (tx: StateReader, conversation: string): readonly WatchedTask[] =>
@@ -89,8 +96,8 @@ export function inheritWatchedTasks(
 }
 
 /**
- * A task from before the branch may still wait, and later resume in its own conversation. It must
- * then know what this task has paid meanwhile.
+ * Makes the sources of this branch watch the task. A task that still waits there may resume, and
+ * must then know of this one's calls.
  */
 export function announceToSources(app: Application, { id, conversation }: TaskRecord): void {
   if (app.rehearsal) return;
@@ -110,8 +117,9 @@ function toToldState({ state, hasBegun }: FoundCall): string {
 }
 
 /**
- * Tells the calls of the task's open step, as calls with their results. No round does that if the
- * step waits, has stopped, was written by hand, or is that of an ensemble.
+ * Writes the calls of the task's open step into the conversation. A committed round of a tool loop
+ * has its calls there already. This is for steps that wait or were stopped, for custom step code,
+ * and for ensembles.
  */
 export function tellOpenStep(
   app: Application,
@@ -158,7 +166,8 @@ export function tellChanges(
   let reads = 0;
   for (const watched of app.rehearsal ? [] : readWatched(tx, before.id)) {
     const isCurrent = watched.task === current.id;
-    // An end tells only of its own task. Nobody reads of the others before the next start.
+    // When a task ends, only its own calls are reported. Those of others can wait for the next
+    // step.
     const isDue = isCurrent || (current.phase !== "ended" && reads < ALL_READS_MAX);
     if (!isDue || (watched.settled?.isFinal && !isCurrent)) {
       skipped.push(watched);
@@ -182,7 +191,7 @@ export function tellChanges(
   )
     writeWatched(app, before.id, [
       ...skipped,
-      ...compared.flatMap((one) => keepWatching(one, conversation)),
+      ...compared.flatMap((one) => updateWatchEntry(one, conversation)),
     ]);
   return conversation;
 }
@@ -208,7 +217,7 @@ function compareCalls(
     (call) =>
       (call.callers[0] ?? call).step !== startingStep && toToldState(call) !== before.told[call.id],
   );
-  const calls = changed.filter((call) => isNews(tx, before, call));
+  const calls = changed.filter((call) => needsReport(tx, before, call));
   // A call that nobody has heard of is compared again. Its caller may be undone later.
   const known = changed.filter((call) => call.id in before.told || calls.includes(call));
   const told = Object.fromEntries(known.map((call) => [call.id, toToldState(call)]));
@@ -223,7 +232,14 @@ function compareCalls(
   };
 }
 
-function isNews(tx: StateReader, { origin, told, isStale }: WatchedTask, call: FoundCall): boolean {
+/**
+ * Whether the note must name this call, whose state differs from what the conversation was told.
+ */
+function needsReport(
+  tx: StateReader,
+  { origin, told, isStale }: WatchedTask,
+  call: FoundCall,
+): boolean {
   const wasTold = call.id in told || isStale === true;
   const isOnPath = origin === "own" || origin === "source";
   if (isSuperseded(call)) return false;
@@ -235,7 +251,7 @@ function isNews(tx: StateReader, { origin, told, isStale }: WatchedTask, call: F
   const [own = call] = call.callers;
   if (!tellsItsCalls(tx, own.task, findAgent(tx, own))) return wasTold;
   const isCommitted = own.step <= own.task.steps;
-  // The effects of a hand-written step are its own business.
+  // A call without `input` was made by custom step code, so it is only corrected, never introduced.
   if (own === call) return call.input === undefined ? wasTold : !isCommitted;
   // The answer of a called agent comes with a report of its calls.
   const hasAnswered = isAgentCall(own) && (own.state === "done" || own.state === "failed");
@@ -248,7 +264,7 @@ function isFromBeforeNotes(tx: StateReader, call: FoundCall): boolean {
   return task.isIndexed !== true && tx.journal(task.id, step, member)?.sees === undefined;
 }
 
-function keepWatching(
+function updateWatchEntry(
   { watched, task, isSettled }: Comparison,
   { chat, events }: ConversationRecord,
 ): readonly WatchedTask[] {

@@ -64,7 +64,10 @@ export function removeNote(app: Application, task: string, person: string, k: nu
   app.tx.remove(keys.known(task, k));
 }
 
-/** U2, before the first start of the task's open step on this worker. */
+/**
+ * Takes a snapshot of the user's facts before a step first runs, unless the task's last one is
+ * still current (U2).
+ */
 export function pinUserFacts(app: Application, task: TaskRecord, worker: string): TaskRecord {
   if (
     task.user === undefined ||
@@ -115,8 +118,8 @@ export function listUserFactNames(
 }
 
 /**
- * A user's answer is a message of the conversation. An approval is none, and neither is the answer
- * of staff from outside, whose `by` is only a label.
+ * Records that a user has answered a question, and so has written in the conversation. Approvals
+ * don't count. Neither do answers of outside staff, whose `by` is only a label.
  */
 export function noteAnswerer(
   app: Application,
@@ -208,7 +211,8 @@ export function setFacts(
 }
 
 /**
- * Reads a piece of the task's notes, newest first.
+ * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
+ * command's budget ends. The next command passes the result as `sofar`.
  * @param isUndone whether the step's change of this name is taken back
  */
 export function walkNotes(
@@ -232,7 +236,10 @@ export function walkNotes(
   return { left, earlier: [...earlier.values()], lasting: [...lasting] };
 }
 
-/** U3. A fact that somebody else has set or removed since stays as it is. */
+/**
+ * Restores the earlier values (U3). A fact that somebody else has set or removed since stays as it
+ * is.
+ */
 export function undoUserFacts(app: Application, task: TaskRecord, { earlier }: NotesWalk): void {
   if (task.user === undefined) return;
   // The notes tell what was set. The version that undoes it may have no memory.

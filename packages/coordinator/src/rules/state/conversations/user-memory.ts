@@ -1,7 +1,11 @@
 /**
- * What a team with `memory` keeps of each user: facts, and messages with their answers. Both
- * outlive tasks and conversations. Each has a trace under the conversation that it came from, so
- * that removing the conversation on request removes it too.
+ * Stores the long-term memory of each user, for a team with `memory`. It has facts, such as
+ * `user:language`, and exchanges: a message with its answer. Both outlive tasks and conversations,
+ * within limits of age and size.
+ *
+ * `person` is the key of a user within a tenant. A trace is a back reference from a conversation to
+ * a fact or an exchange that came from it. By these, deleting a conversation on request also
+ * deletes what is remembered of it.
  */
 import {
   type CommandResult,
@@ -32,7 +36,7 @@ export const USER_FACTS_TOO_LARGE: {
   message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names`,
 };
 
-const NOBODY: UserRecord = {
+const EMPTY_MEMORY: UserRecord = {
   facts: {},
   version: 0,
   first: 1,
@@ -69,13 +73,13 @@ const readExchange = (tx: StateReader, person: string, n: number): Exchange | un
 const countExchangeBytes = ({ input, output }: Exchange): number =>
   utf8Length(input) + utf8Length(output);
 
-/** Those below the number `before`, newest first. */
+/** The user's exchanges with a number below `before`, newest first. */
 export function* readExchanges(
   tx: StateReader,
   person: string,
   before: number,
 ): Generator<Exchange> {
-  const { first, next } = readUser(tx, person) ?? NOBODY;
+  const { first, next } = readUser(tx, person) ?? EMPTY_MEMORY;
   for (let n = Math.min(before, next) - 1; n >= first; n--) {
     const exchange = readExchange(tx, person, n);
     if (exchange !== undefined) yield exchange;
@@ -111,7 +115,7 @@ function putTrace(
  * the rules.
  */
 function touchUser(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
-  const before = readUser(app.tx, person) ?? NOBODY;
+  const before = readUser(app.tx, person) ?? EMPTY_MEMORY;
   const own =
     task === undefined
       ? readProvenRetention(app.tx)
