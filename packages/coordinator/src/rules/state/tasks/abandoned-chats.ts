@@ -17,13 +17,13 @@ const EXPIRED = {
   code: "TRIAD_CHAT_EXPIRED",
   message: "the user has not answered within the retention of the chat",
 };
-/** A chat that other waits keep is looked at no more often than this. */
+/** The shortest time between two checks of a chat that still has open tasks. */
 const PAUSE_MS_MIN = 1_000;
 
 export function endAbandonedTasks(app: Application, key: string): void {
   const { tx } = app;
   const chat = readChat(tx, key);
-  // The command may have used the chat.
+  // This very command may have used the chat, and so renewed its retention.
   if (chat === undefined || chat.dueAt > app.at) return;
   const open = getDefaults(tx.team()).userWaitsExpire ? listOpenTasks(tx, chat) : [];
   const waits = open.map((task) => ({

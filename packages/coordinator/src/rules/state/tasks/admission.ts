@@ -1,6 +1,7 @@
 /**
- * Decides whether a request opens a task: it may be known already, not fit the team, or have to
- * wait.
+ * Admission control: the checks before a request opens a task. It may be a duplicate, which gets
+ * the earlier task. It may be invalid for this team, for example by naming an unknown agent. Or
+ * there may be no room for it now, in the cluster or in its conversation's queue.
  */
 
 import {

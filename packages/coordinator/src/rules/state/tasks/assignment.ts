@@ -2,6 +2,10 @@
  * Assigns steps to workers, and takes assignments away. Each assignment gets a fence (a fencing
  * token), which the worker sends with its reports. So a worker that has lost its step can no longer
  * change it. Fences are created only here.
+ *
+ * The leader chooses beforehand, and writes picks into the command: an agent and a worker for each
+ * member of a step. A step has one member, or one for each agent of an ensemble. Each assignment
+ * begins a new start (run) of the member's code.
  */
 
 import { type Assignment, limits, type TaskError } from "@triad/protocol";
@@ -29,7 +33,10 @@ export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   };
 }
 
-/** The token of this assignment is void, but no tick has released it yet (lost-steps.ts). */
+/**
+ * Whether the member's worker is down or has registered anew, and the step is not released yet
+ * (lost-steps.ts).
+ */
 export function hasLostWorker(tx: StateReader, member: Member): boolean {
   if (member.state !== "assigned" || tx.meta().lostStepsAfter === undefined) return false;
   const worker = tx.worker(member.worker);
@@ -70,23 +77,23 @@ export function assignPicks(
       )
     )
       continue;
-    current = assignOne(app, pinUserFacts(app, current, pick.worker), member, pick);
+    current = assignMember(app, pinUserFacts(app, current, pick.worker), member, pick);
   }
   if (current.step?.members.some((member) => member.state === "waiting"))
     app.emit({ kind: "waiting", task: current.id });
   return current;
 }
 
-function assignOne(
+function assignMember(
   app: Application,
   task: TaskRecord,
   member: Member,
   pick: Assignment,
 ): TaskRecord {
   const fence = app.nextFence();
-  const isCheck = isInGuardrailStep(task);
-  const variant = isCheck ? undefined : chooseVariant(app, task, member, pick);
-  if (!isCheck && task.undoing === undefined) updateHistory(app, task);
+  const isGuardrailStep = isInGuardrailStep(task);
+  const variant = isGuardrailStep ? undefined : chooseVariant(app, task, member, pick);
+  if (!isGuardrailStep && task.undoing === undefined) reportChangedCalls(app, task);
   const sees = pinStart(app, task, member);
   const assigned: Member = {
     ...(member.variant === undefined ? member : clearVariant(member)),
@@ -106,8 +113,9 @@ function assignOne(
     voteWeight: member.start === 0 ? (pick.voteWeight ?? 0) : member.voteWeight,
   };
   app.emit({ kind: "routed", pick, fence, attempt: assigned.attempt, start: assigned.start });
-  // A check is no step of the agent, so neither clients nor the router's learning hear of it.
-  if (isCheck && task.check !== undefined)
+  // The guardrail step is not the agent's work, so neither clients nor the router's learning hear
+  // of it.
+  if (isGuardrailStep && task.check !== undefined)
     return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
   const next = replaceMember(
     task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task,
@@ -124,8 +132,11 @@ function assignOne(
   });
 }
 
-/** The step must read the truth about the calls of other tasks. */
-function updateHistory(app: Application, task: TaskRecord): void {
+/**
+ * Tells the conversation which earlier calls have changed, for example by an undo, before the step
+ * reads it.
+ */
+function reportChangedCalls(app: Application, task: TaskRecord): void {
   const before = app.tx.conversation(task.conversation);
   const conversation = before && tellChanges(app, before, task);
   if (conversation !== undefined && conversation !== before) app.putConversation(conversation);
@@ -133,7 +144,10 @@ function updateHistory(app: Application, task: TaskRecord): void {
 
 export const clearOutage = ({ outage: _, ...member }: Member): Member => member;
 
-/** The member may wait for any service again, for the whole time. Its next start is a replay. */
+/**
+ * Forgets the member's outages, so that it may wait the full time again, and that a worker has it
+ * in memory.
+ */
 export const clearWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
   clearOutage(member);
 
@@ -172,7 +186,10 @@ export function releaseLost(app: Application, member: Member, alone: boolean): R
   };
 }
 
-/** Voids all assignments of a step except one, so that their workers are told to abort. */
+/**
+ * Tells the workers of a step's members to abort.
+ * @param except the member that is spared, or -1 for none
+ */
 export function abortOtherMembers(app: Application, step: OpenStep, except: number): void {
   for (const member of step.members) {
     if (member.state === "assigned" && member.member !== except)

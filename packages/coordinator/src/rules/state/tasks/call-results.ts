@@ -1,10 +1,14 @@
-/** The recorded result of a call, as a text for a model or for a person who approves. */
+/**
+ * Formats the recorded result of a tool call for a model, or for a person who approves a repeat.
+ * Most results are JSON already. A large one is cut to its beginning, and one in the format of the
+ * library devalue is converted: `[{"id":1},7]` becomes `{"id":7}`.
+ */
 import { type EffectOutcome, type Json, parsedJson } from "@triad/protocol";
 import type { Call } from "./call-states.ts";
 
 /** Values that JSON can't express, such as dates, are recorded in the format of this library. */
 const DEVALUE = "devalue ";
-/** A part may be used many times, and even inside itself. */
+/** Bounds the conversion, because a value may refer to the same part many times, or to itself. */
 const PARTS_MAX = 500;
 
 /** The result of a tool as JSON text. That of any other effect is hidden from models. */

@@ -1,6 +1,10 @@
 /**
- * Finds the calls of a whole task, and of the agents that it has called. Everything waits while an
- * entry is applied, so a search has a limit, and leaves out the oldest calls.
+ * Lists what a task has done: its tool calls and those of its subagents, each with its state.
+ * Models get this as a summary, such as "refund (done), mail (done, 2 times)", so that they don't
+ * repeat a call.
+ *
+ * The calls are read from the journal records (effects) of each step. A long command would block
+ * the cluster, so a search has a limit, and leaves out the oldest calls.
  */
 
 import { CHECK_STEP, isAgentsDeed, kindOf } from "@triad/protocol";
@@ -134,7 +138,7 @@ export function findAgent(tx: StateReader, { task, step, member }: FoundCall): s
 export const isAgentCall = ({ effect }: Call): boolean =>
   effect.call !== undefined && effect.inTool === undefined;
 
-/** A repeat that has taken over the key of this call stands for both. */
+/** Whether a repeat has taken over this call's idempotency key. The two then count as one call. */
 export const isSuperseded = ({ effect }: Call): boolean => effect.isSuperseded === true;
 
 /** Whether the call may have changed something outside, or still may. */
@@ -165,7 +169,9 @@ export function summarizeCalls(calls: readonly Call[], isComplete: boolean): str
   return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 
-/** What a caller learns with the answer of a called task. Empty if no call stands. */
+/**
+ * What a caller learns with a subagent's answer. Empty if none of its calls has a lasting effect.
+ */
 export function reportToCaller(tx: StateReader, called: TaskRecord): string {
   const search = new CallSearch(tx);
   const summary = summarizeCalls(search.find(called).filter(hasLastingEffect), search.isComplete);

@@ -1,9 +1,12 @@
 /**
- * The one place that knows the state of a call. The model's history, chat pages, approvals, `once`
- * and the dashboard all read it here.
+ * Derives the state of a tool call, such as waiting, done or undone, from the records (effects) in
+ * its step's journal. The model's history, chat pages, approvals, `once` and the dashboard all read
+ * it here, so they agree. For example, a refund without an outcome is `running` while a worker has
+ * its step, and `unknown` once that step has failed.
  *
- * One call may have several records in its step's journal: its approval, one record for each run
- * of a tool that asks a person, or the effects inside a tool with `effect: false`.
+ * One call may have several records: its approval, and one for each run of a tool that asks a
+ * person. A tool with `effect: false` has no record of its own, only those of the calls inside it
+ * (`inTool`). A call stands if it has happened or still may, and is not undone.
  */
 import { approvedCall, calledName, hasOnlyAsked, isAgentsDeed, kindOf } from "@triad/protocol";
 import type { CallState } from "@triad/protocol/internal";
@@ -94,10 +97,10 @@ export function readCalls(
 }
 
 export function listCalls(step: StepState): readonly Call[] {
-  return groupRecords(step.effects).map((effects) => createCall(step, effects));
+  return groupRecordsByCall(step.effects).map((effects) => createCall(step, effects));
 }
 
-function groupRecords(effects: readonly EffectRecord[]): readonly EffectRecord[][] {
+function groupRecordsByCall(effects: readonly EffectRecord[]): readonly EffectRecord[][] {
   const calls: EffectRecord[][] = [];
   // Some models use an id again, so only a call that has not ended takes further records.
   const openCalls = new Map<string, EffectRecord[]>();
@@ -155,7 +158,12 @@ function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
   const hasRun = isApproval(last) && last.outcome !== null && !isDenied(last) && step.isCommitted;
   if (inTool !== undefined || toolEnd !== undefined || hasRun) {
     const effect = { ...last, outcome: toolEnd ?? null };
-    return { ...call, effect, hasBegun: true, state: getEnclosingState(step, effects, toolEnd) };
+    return {
+      ...call,
+      effect,
+      hasBegun: true,
+      state: getStateFromInnerEffects(step, effects, toolEnd),
+    };
   }
   const state = isApproval(last) ? getApprovalState(step, last) : getEffectState(step, last);
   return { ...call, effect: last, hasBegun: !isApproval(last), state };
@@ -167,7 +175,7 @@ function getApprovalState(step: StepState, approval: EffectRecord): CallState {
 }
 
 /** A tool with `effect: false` stands as long as any effect inside it does. */
-function getEnclosingState(
+function getStateFromInnerEffects(
   step: StepState,
   effects: readonly EffectRecord[],
   end: EffectRecord["toolEnd"],

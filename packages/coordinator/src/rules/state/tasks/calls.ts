@@ -1,15 +1,20 @@
 /**
- * Tasks that a step calls. A call is an effect whose work is a separate task for another agent. The
- * entry with the intent also opens the task, and the entry that ends the task also writes the
- * effect's outcome. So no crash can separate them.
+ * Lets a step call a subagent. The call is an effect (a record in the step's journal), and its work
+ * is a separate task. The log entry that records the call also opens that task, and the entry that
+ * ends the task also records the result. So no crash can separate them.
  *
- * C1: A called task has its own conversation. It starts with the texts and facts that its caller
- * sees, and writes nothing there.
- * C2: A waiting step occupies no worker. If a worker keeps it (kept-steps.ts), it resumes at each
- * answer. Otherwise it is replayed when all calls have ended, or shortly after one has, because a
- * step that only needs the first answer must not wait for the others.
- * C3: When a step or its task ends, the calls that it did not wait for are cancelled
- * (cancel-calls.ts).
+ * For example, a planner calls a researcher (`openCall`) and is suspended (`parkStep`). When the
+ * researcher ends, `settleCalls` stores its answer, and `resumeStep` runs the planner's code again.
+ * Each such run is a start. Picks are the agents and workers that the leader has chosen for steps
+ * that open now.
+ *
+ * - C1: A called task has its own conversation. It starts with the texts and facts that its caller
+ *   sees, and writes nothing there.
+ * - C2: A waiting step occupies no worker. If a worker keeps it (kept-steps.ts), it resumes at each
+ *   answer. Otherwise it is replayed when all calls have ended, or shortly after one has, because a
+ *   step that only needs the first answer must not wait for the others.
+ * - C3: When a step or its task ends, the calls that it did not wait for are cancelled
+ *   (cancel-calls.ts).
  */
 
 import {
@@ -69,7 +74,7 @@ import { findStepToUndo } from "./undoable.ts";
  * Delay before the step is replayed after the first answer (C2), for each EFFECTS_MAX effects. A
  * start replays all of them, so a wider step starts less often.
  */
-const SOON_MS = 1_000;
+const REPLAY_DELAY_MS = 1_000;
 /** The number of latest transcript events that are examined. */
 const EVENTS_READ_MAX = 64;
 /** The same with the rounds of models between them. */
@@ -175,9 +180,9 @@ function undoCall(app: Application, place: JournalAddress, n: number, id: string
 }
 
 /**
- * The call is made again after its failure, or after its caller has ended. The called task goes on
- * where it ended. If somebody has mended it, its result counts. Returns false if it can't go on,
- * because nothing of it is left.
+ * Repeats a call that has failed, or whose caller had ended. The called task resumes where it
+ * stopped. If it has completed meanwhile, its result is used. Returns false if a new task is
+ * needed.
  */
 export function continueCall(
   app: Application,
@@ -199,7 +204,7 @@ export function continueCall(
     } else if (called.status !== "failed") return false;
   }
   const now = app.tx.task(called.id);
-  if (now?.phase === "ended" && isReadable(app, now)) {
+  if (now?.phase === "ended" && indexOrPostpone(app, now)) {
     chargeCallers(app, now.id);
     writeResult(app, place, effect, createCallResult(app, now));
   } else {
@@ -302,7 +307,8 @@ function collectCallFacts(
     ...Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name)),
   ];
   for (const [name, value] of candidates) {
-    // As a fact of a request, one from a time without memory would move to the user.
+    // Names of user facts are skipped. One that the conversation has from before the team had
+    // memory would be written to the user's memory.
     if (Object.hasOwn(own, name) || listUserFactNames(tx, caller, { [name]: value }).length > 0)
       continue;
     left -= countFactBytes(name, value);
@@ -323,7 +329,7 @@ export function applyStepWaits(app: Application, command: StepWaits): CommandRes
   return { ...ok, task: found.task.id };
 }
 
-/** Releases the step's worker and voids its fence. */
+/** Suspends the step: frees its worker, and revokes its fence (fencing token). */
 export function parkStep(
   app: Application,
   task: OwnedStep["task"],
@@ -406,14 +412,15 @@ export function resumeStep(
     ({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null),
   );
   if (news.length === 0 && !isReleased && isAwaiting) return;
-  // C2
-  const isOver =
+  // A result that is not a subagent's, or the last subagent's answer, resumes the step without
+  // delay (C2).
+  const resumesAtOnce =
     isReleased ||
     news.some(({ call }) => call === undefined) ||
     effects.every(({ call, outcome }) => call === undefined || outcome !== null);
-  const delayMs = SOON_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
-  const soon = member.state === "waiting" ? member.retryAt : app.at + delayMs;
-  const next: Member = isOver ? ready : { ...ready, awaits: true, retryAt: soon };
+  const delayMs = REPLAY_DELAY_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
+  const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
+  const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);
 }
 
@@ -449,7 +456,7 @@ function answerCaller(
     effect.outcome !== null
   )
     return;
-  if (!isReadable(app, called)) return;
+  if (!indexOrPostpone(app, called)) return;
   const journal = readJournal(app.tx, parent);
   const calls = Math.max(0, (journal.calls ?? 0) - 1);
   putJournal(app, parent, { ...journal, calls });
@@ -461,10 +468,10 @@ function answerCaller(
 }
 
 /**
- * The facts of a long task from before level 4 are collected first. Then a later tick answers its
- * caller.
+ * Returns whether the task's result can be built now. A long task from before level 4 must be
+ * indexed first, and a later command may have to answer its caller.
  */
-function isReadable(app: Application, called: TaskRecord): boolean {
+function indexOrPostpone(app: Application, called: TaskRecord): boolean {
   if (
     called.status !== "completed" ||
     called.steps < PAGE_STEPS ||

@@ -1,6 +1,9 @@
 /**
- * Cancels the calls that a step no longer waits for. There may be thousands, so a command ends only
- * one piece of them. It marks the others (cancel-marks.ts), and each tick ends the next piece.
+ * Cancels the subagent tasks that a step no longer waits for. For example, it has asked ten agents
+ * and finished with the first answer, or its own task was cancelled.
+ *
+ * There may be thousands, so a command ends only one batch. It marks the others (cancel-marks.ts),
+ * and each tick (an empty command of the leader) ends the next batch.
  */
 
 import { chargeCallers } from "../accounts/paid-calls.ts";
@@ -16,9 +19,9 @@ import { keepsCalledWork } from "./work-states.ts";
 
 const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
 /** What one command may spend on ends of called tasks, in records. */
-const PIECE_RECORDS = 600;
+const BATCH_RECORDS = 600;
 
-const hasRoom = (app: Application): boolean => app.cancelledRecords < PIECE_RECORDS;
+const hasBudgetLeft = (app: Application): boolean => app.cancelledRecords < BATCH_RECORDS;
 
 export function cancelCalls(app: Application, task: TaskRecord, step: number): void {
   const { tx } = app;
@@ -27,7 +30,7 @@ export function cancelCalls(app: Application, task: TaskRecord, step: number): v
     if ((readJournal(tx, place).calls ?? 0) === 0) continue;
     for (const { call, outcome } of tx.effects(task.id, step, member)) {
       if (call === undefined || outcome !== null) continue;
-      if (hasRoom(app)) cancelCall(app, call);
+      if (hasBudgetLeft(app)) cancelCall(app, call);
       else markCancelled(tx, call);
     }
     putJournal(app, place, { ...readJournal(tx, place), calls: 0 });
@@ -48,12 +51,12 @@ function cancelCall(app: Application, id: string): void {
   endTask(app, called, conversation, "cancelled", ending);
 }
 
-/** Ends the next piece of the marked tasks. */
+/** Ends the next batch of the marked tasks. */
 export function cancelSomeCalls(app: Application): void {
   const { tx } = app;
   if (tx.meta().hasCancelMarks !== true) return;
-  for (const key of [...tx.first(keys.cancelMarks, PIECE_RECORDS / RECORDS_OF_END).keys()])
-    if (hasRoom(app)) cancelMarkedCall(app, key.slice(keys.cancelMarks.length));
+  for (const key of [...tx.first(keys.cancelMarks, BATCH_RECORDS / RECORDS_OF_END).keys()])
+    if (hasBudgetLeft(app)) cancelMarkedCall(app, key.slice(keys.cancelMarks.length));
   if (tx.first(keys.cancelMarks, 1).size > 0) return;
   const { hasCancelMarks: _, ...meta } = tx.meta();
   tx.put(keys.meta, meta);
@@ -62,12 +65,13 @@ export function cancelSomeCalls(app: Application): void {
 /** Ends the task now, if it is marked. */
 export function cancelMarkedCall(app: Application, id: string): void {
   if (!removeCancelMark(app.tx, id)) return;
-  const known = app.over.length;
+  const overCountBefore = app.over.length;
   cancelCall(app, id);
   const called = app.tx.task(id);
   if (called?.phase !== "ended" || !isCallerRetried(app, called)) return;
-  // The caller had ended, so this end is no result for it. Its replay lets the task go on.
-  app.over.length = known;
+  // The caller was retried after it set the mark, and must not get this cancellation as a result.
+  // So the end is taken off the list of those to report. The caller's replay resumes the task.
+  app.over.length = overCountBefore;
   cancelCalls(app, called, called.steps + 1);
   chargeCallers(app, id);
 }

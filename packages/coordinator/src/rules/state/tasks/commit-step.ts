@@ -1,7 +1,11 @@
 /**
- * Commits a step: transcript, facts, learning and the next move, all in one entry. Every hand-off
- * happens here. An ensemble's step is committed by the partial answer that decides it
- * (ensemble.ts).
+ * Commits a finished step, all in one log entry. It appends the output to the conversation, merges
+ * the facts (named values), and updates the agent's statistics. Then the task finishes, is handed
+ * off to another agent, or continues with the next round of its model's tool loop (`goesOn`).
+ *
+ * A member is one agent's part in the step, and `partial` is its result. Of an ensemble,
+ * ensemble.ts passes the deciding one. Picks are the agent and worker that the leader has chosen
+ * for the next step. A rehearsal is the leader's dry run of the command.
  */
 
 import {
@@ -54,7 +58,7 @@ import { endTask } from "./task-lifecycle.ts";
 import { clearStep, reuseStepRecords } from "./undo.ts";
 import { settleUndoable } from "./undoable.ts";
 
-/** The messages that are remembered with one answer, besides its own. */
+/** A task remembers so many earlier tasks whose work it has taken over. */
 const STEERED_KEPT = 32;
 
 interface CommitOptions {
@@ -88,7 +92,7 @@ export function commitStep(
   member: Member,
   partial: PartialRecord,
   next: NextMove,
-  closing: CommitOptions,
+  options: CommitOptions,
 ): void {
   const { tx } = app;
   const team = tx.team();
@@ -106,26 +110,26 @@ export function commitStep(
   const name = member.agent;
   const wanted = selectAllowedFacts(tx, task, partial.facts);
   const { facts, conversation: before } = mergeConcurrentFacts(app, stored, task, member, wanted);
-  const own = addAnswerFiles(task, closing.refusal === undefined ? partial.files : []);
-  const set = own
-    ? setFacts(app, own, before, facts, { task: task.id, step: task.step.n, agent: name })
+  const withFiles = addAnswerFiles(task, options.refusal === undefined ? partial.files : []);
+  const set = withFiles
+    ? setFacts(app, withFiles, before, facts, { task: task.id, step: task.step.n, agent: name })
     : { error: TOO_MANY_FILES };
   if ("error" in set) {
-    endTask(app, task, before, "failed", { error: set.error, picks: closing.picks });
+    endTask(app, task, before, "failed", { error: set.error, picks: options.picks });
     return;
   }
-  const { round, goesOn, refusal } = closing;
+  const { round, goesOn, refusal } = options;
   const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
   const event = { task: task.id, step: task.step.n, by: name, ...shown, facts: set.facts };
-  let conversation = appendStepEvents(app, set.conversation, task, event, closing);
+  let conversation = appendStepEvents(app, set.conversation, task, event, options);
   const version = findVersionByWorkerId(tx, member.worker);
   const { count = 0, serviceMs = 0, costUsd = 0 } = task.rounds ?? {};
   const measure = {
     serviceMs: serviceMs + partial.serviceMs,
     costUsd: costUsd + partial.usage.costUsd,
   };
-  const isOwnEnd = goesOn === undefined && refusal !== "input";
-  if (!app.rehearsal && isOwnEnd)
+  const hasAgentFinished = goesOn === undefined && refusal !== "input";
+  if (!app.rehearsal && hasAgentFinished)
     learnCommitted(app, task, name, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
@@ -142,10 +146,10 @@ export function commitStep(
   if (refusal !== "input")
     conversation = {
       ...conversation,
-      lastAgent: closing.verdict?.chosen ?? name,
+      lastAgent: options.verdict?.chosen ?? name,
       lastWorker: member.worker,
     };
-  const agreement = closing.share ?? null;
+  const agreement = options.share ?? null;
   const record: StepRecord = {
     n: task.step.n,
     agent: name,
@@ -157,7 +161,7 @@ export function commitStep(
       .map((m) => m.fence),
     outcome: goesOn === undefined ? next.kind : "continue",
     // Answers that will be joined are stored with their members.
-    output: closing.joins === true ? "" : partial.output,
+    output: options.joins === true ? "" : partial.output,
     facts,
     requires: member.requires,
     routing: member.routing,
@@ -167,8 +171,8 @@ export function commitStep(
     view: partial.view,
     startedAt: member.assignedAt,
     finishedAt: app.at,
-    members: closing.members,
-    ...(closing.verdict === undefined ? {} : { verdict: closing.verdict }),
+    members: options.members,
+    ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
     ...(version === undefined ? {} : { version }),
   };
   // A rehearsal has no event for the output.
@@ -190,7 +194,7 @@ export function commitStep(
   });
   const paid = chargeTask(
     announced,
-    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, closing.others),
+    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
   );
   const rounds = {
     count: count + Number(round !== undefined && goesOn !== "summary"),
@@ -206,16 +210,16 @@ export function commitStep(
     ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
   };
   if (next.kind === "finish" && goesOn === undefined)
-    finishTask(app, committed, conversation, partial, closing, name);
+    finishTask(app, committed, conversation, partial, options, name);
   else if (goesOn !== undefined)
     openNextRound(
       app,
       committed,
       conversation,
       createStep(record.n + 1, task.step.requires, name, 1),
-      closing.picks,
+      options.picks,
     );
-  else if (next.kind === "handoff") handOff(app, committed, conversation, next, closing);
+  else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
 }
 
 /**
@@ -245,7 +249,7 @@ function appendStepEvents(
   { round, goesOn }: CommitOptions,
 ): ConversationRecord {
   const { step, by } = event;
-  const rounded = {
+  const roundEvent = {
     type: "round",
     task: task.id,
     step,
@@ -256,7 +260,7 @@ function appendStepEvents(
   const withRound =
     (round ?? goesOn) === undefined
       ? tellOpenStep(app, before, task, "committed")
-      : app.append(before, rounded);
+      : app.append(before, roundEvent);
   const conversation =
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
   if (
@@ -271,7 +275,7 @@ function appendStepEvents(
     if (sharedEvent !== undefined)
       shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
   }
-  return holdsMessages(rounded.text) ? { ...conversation, hasMessages: true } : conversation;
+  return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
 }
 
 function openNextRound(
@@ -281,17 +285,18 @@ function openNextRound(
   step: OpenStep,
   picks: readonly Assignment[],
 ): void {
-  if (isSteered(app, task, conversation, step.named ?? "", picks)) return;
+  if (yieldToSteeringTask(app, task, conversation, step.named ?? "", picks)) return;
   app.putConversation(conversation);
   app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
 }
 
 /**
- * A newer message takes over between two rounds. The conversation has all that the agent knows, so
- * nothing is undone.
+ * If a message with `whenBusy: "steer"` is queued, ends this task and lets that one continue its
+ * work. Returns whether it did. The conversation has all that the agent knows, so nothing is
+ * undone.
  * @param to the next agent
  */
-function isSteered(
+function yieldToSteeringTask(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
@@ -302,13 +307,13 @@ function isSteered(
     .map((id) => app.tx.task(id))
     .find((one) => one?.steers === true && one.step === null);
   if (steering === undefined) return false;
-  const isOpen =
+  const inheritsAgent =
     steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
   const { outputFiles, steered = [] } = task;
   for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, file);
   app.putTask({
     ...steering,
-    ...(isOpen ? { to } : {}),
+    ...(inheritsAgent ? { to } : {}),
     ...(outputFiles && { outputFiles }),
     steered: [...steered, task.id].slice(-STEERED_KEPT),
   });
@@ -323,19 +328,19 @@ function finishTask(
   task: TaskRecord,
   conversation: ConversationRecord,
   partial: PartialRecord,
-  closing: CommitOptions,
-  settledBy: string,
+  options: CommitOptions,
+  finalAgent: string,
 ): void {
-  const { error, refusal } = closing;
+  const { error, refusal } = options;
   if (error !== undefined) {
-    endTask(app, task, conversation, "failed", { error, picks: closing.picks });
+    endTask(app, task, conversation, "failed", { error, picks: options.picks });
     return;
   }
-  if (refusal === undefined) learnRouting(app, task, settledBy);
-  else app.emit({ kind: "refused", agent: settledBy, refusal });
+  if (refusal === undefined) learnRouting(app, task, finalAgent);
+  else app.emit({ kind: "refused", agent: finalAgent, refusal });
   const ending = {
     output: partial.output,
-    picks: closing.picks,
+    picks: options.picks,
     ...(partial.quality === null ? {} : { quality: partial.quality }),
   };
   // The files are a part of the answer that the guardrail has refused.
@@ -345,7 +350,7 @@ function finishTask(
     refusal === undefined ? task : { ...withoutFiles, refusal },
     conversation,
     "completed",
-    closing.missing.length === 0 ? ending : { ...ending, missing: closing.missing },
+    options.missing.length === 0 ? ending : { ...ending, missing: options.missing },
   );
 }
 
@@ -356,7 +361,8 @@ function handOff(
   next: Extract<NextMove, { kind: "handoff" }>,
   { picks, joins, round }: CommitOptions,
 ): void {
-  if (round !== undefined && isSteered(app, task, conversation, next.to ?? "", picks)) return;
+  if (round !== undefined && yieldToSteeringTask(app, task, conversation, next.to ?? "", picks))
+    return;
   const error = checkHandoff(app, task, next, joins === true);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });

@@ -1,6 +1,7 @@
 /**
- * Lets a called agent remember its work. Its new conversation begins with copies of the events of
- * its earlier calls.
+ * Lets a subagent remember its earlier calls. Each call has a new conversation, so a writer that is
+ * asked to "make it shorter" would not know its own draft. So the new conversation begins with
+ * copies of the events of its earlier calls.
  *
  * - E1: The calls are found through the events that the caller sees. So those of another branch
  *   don't count.
@@ -26,7 +27,10 @@ import type { StateReader } from "../store/state-reader.ts";
 import { readCalledTaskFacts } from "../store/step-index.ts";
 import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 
-/** A step with more effects is a fan-out, whose calls have nothing to do with each other. */
+/**
+ * A step with more recorded calls (effects) is taken for a fan-out of unrelated jobs, and is
+ * skipped.
+ */
 const STEP_EFFECTS_MAX = 32;
 const EFFECTS_READ_MAX = 1_024;
 
@@ -52,7 +56,7 @@ export function findEarlierCalls(
     if (count === 0 || count > STEP_EFFECTS_MAX) continue;
     for (const { call } of tx.effects(task, step, member).toReversed()) {
       const called = call === undefined ? undefined : tx.task(call);
-      // Follows E2.
+      // Only calls for the same user count (E2).
       if (called?.to === agent && called.phase === "ended" && called.user === caller.user)
         calls.set(called.id, called);
     }
@@ -62,7 +66,7 @@ export function findEarlierCalls(
   return [...calls.values()].slice(0, limits.RECALLED_CALLS_MAX);
 }
 
-/** Follows E1. The newest first. */
+/** The steps in the caller's view of its conversation, newest first (E1). */
 function* listEarlierSteps(
   tx: StateReader,
   caller: TaskRecord,
@@ -133,8 +137,9 @@ function* listOwnEvents(tx: StateReader, calls: readonly TaskRecord[]): Generato
 }
 
 /**
- * Removes what holds only at a round's own place. Summaries and omissions name events by number.
- * Signed thoughts depend on all that came before them, and are not sent without `model`.
+ * Removes what would be invalid in another conversation. Summaries and omissions name events by
+ * number. A model's signed reasoning depends on all that came before it; dropping `model` keeps it
+ * from being sent.
  */
 function detachEvent(event: TranscriptEvent): readonly CopiedEvent[] {
   if (event.type !== "round") return [event];

@@ -1,13 +1,19 @@
 /**
- * The journal of a step's effects (docs/internals/state.md, Effects). Before a step makes an
- * external call, the call is recorded in the log, and its result afterwards. The journal is kept
- * across attempts, starts and workers, and removed with its task.
+ * Writes a step's journal, the basis of durable execution (docs/internals/state.md, Effects). An
+ * effect is a call of a tool, a model or a subagent, a question, or a sleep. Before a refund, the
+ * worker sends `EffectIntended`, and afterwards `EffectDone` with the result. If the step runs
+ * again, it gets that result instead of a second refund. `EffectResolved` brings a person's answer
+ * or a timeout.
  *
- * J1: One (step, member, n) never has two outcomes.
- * J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
- * nothing.
- * J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is called
- * again only as the rule recorded with it allows.
+ * Effect `n` belongs to a member: one agent's part in the step. Each start (run) of its code has a
+ * new fence (fencing token). Raising an effect's `round` gives the call a new idempotency key. To
+ * park a step is to suspend it and free its worker.
+ *
+ * - J1: One (step, member, n) never has two outcomes.
+ * - J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
+ *   nothing.
+ * - J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is
+ *   called again only as the rule recorded with it allows.
  */
 
 import {
@@ -96,13 +102,14 @@ function recordIntent(
   command: EffectIntended,
 ): CommandResult {
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
-  // A call that is made again may find work that its task still has.
+  // A subagent call that is repeated after an undo may still have work to undo.
   const isAgain = before?.call !== undefined && before.undone === true;
   if (command.undo === true || isAgain) markUndoable(app.tx, task.id, command.step);
   if (before === undefined) return addEffect(app, task, member, command);
-  // Others have written the result since this start began. The next replay gets it.
+  // A person, a timer or a subagent has supplied the result since this start began. The next replay
+  // gets it.
   if (isUndelivered(before, member) && before.again !== true)
-    return waitForNext(app, task, member, before, command);
+    return waitForNextStart(app, task, member, before, command);
   if (
     before.call !== undefined &&
     command.call !== undefined &&
@@ -112,8 +119,8 @@ function recordIntent(
   }
   // A failed effect is known not to have happened, so a later attempt may do something else at this
   // place.
-  const free = before.state === "failed" && before.fence !== member.fence;
-  if (!free && (before.name !== command.name || before.inputDigest !== command.inputDigest))
+  const mayDiffer = before.state === "failed" && before.fence !== member.fence;
+  if (!mayDiffer && (before.name !== command.name || before.inputDigest !== command.inputDigest))
     return refuseMismatch(before, command);
   if (before.fence === member.fence)
     return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
@@ -191,7 +198,7 @@ function addEffect(
   );
 }
 
-function waitForNext(
+function waitForNextStart(
   app: Application,
   task: OwnedStep["task"],
   member: Member,
@@ -204,8 +211,8 @@ function waitForNext(
 }
 
 /**
- * A called task continues whoever called it. If it failed, or was cancelled with its caller, it
- * goes on where it ended. So nothing is paid twice.
+ * A replay reaches a subagent call again. A task that still runs is left alone. One that failed, or
+ * was cancelled with its caller, resumes where it stopped. So nothing is paid twice.
  */
 function callAgain(
   app: Application,
@@ -408,7 +415,8 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   }
   const { outcome, at } = command;
   if (isAsleep && isUndelivered(before, found.member) && command.seq !== undefined) {
-    // The sleep also ended here. What counts is when the code got.
+    // Both the leader and the worker have ended this sleep. The worker's order and time count,
+    // because the step's code saw those.
     putEffect(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
     return { ...ok, task: command.task };
   }
@@ -457,7 +465,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   return { ...ok, task: command.task };
 }
 
-/** A step that gets further has not killed its workers. */
+/** A step that makes progress is no longer suspected of crashing its workers (suspects.ts). */
 function noteProgress(app: Application, owned: OwnedStep): OwnedStep {
   if (owned.member.deaths === undefined) return owned;
   const member = clearDeaths(owned.member);

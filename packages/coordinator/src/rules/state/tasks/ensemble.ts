@@ -1,12 +1,17 @@
 /**
- * Turns the answers of an ensemble into one: by a vote, or by another agent that joins them in a
- * separate step.
+ * In an ensemble, several agents (its members) answer the same request. This turns their answers
+ * into one: by a vote, or by another agent that joins them in a separate step. For example, if two
+ * of three members say "42", a majority vote can end without the third.
  *
- * E1: The result does not depend on the speed of the members. Therefore the facts of all members
- * that gave the winning answer count, and all members are awaited. The exception: if members
- * without facts are enough to decide, the vote ends with them, and the facts of others never count.
- * E2: The entry that commits the answers also opens the step that joins them. That step is routed,
- * retried and continued like any other.
+ * Until then, each answer is stored as a `partial`, with the facts (named values) that it wants to
+ * set. Picks are the agents and workers that the leader has chosen for steps that open now.
+ *
+ * - E1: The result does not depend on the speed of the members. Therefore the facts of all members
+ *   that gave the winning answer count, and all members are awaited. The exception: if members
+ *   without facts are enough to decide, the vote ends with them, and the facts of others never
+ *   count.
+ * - E2: The entry that commits the answers also opens the step that joins them. That step is
+ *   routed, retried and continued like any other.
  */
 
 import {
@@ -42,7 +47,7 @@ import type { Application } from "../store/application.ts";
 import { toComparableText, toEventText } from "../store/bodies.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
-import { assignPicks, abortOtherMembers } from "./assignment.ts";
+import { abortOtherMembers, assignPicks } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { endTask, freeConversation } from "./task-lifecycle.ts";
 
@@ -69,14 +74,15 @@ export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean
 }
 
 /**
- * Checks whether the members' results so far decide the step. `closing` decides with the results at
- * hand. Stores the task in both cases. Returns whether the step was decided.
+ * Commits or fails the step if the members' results so far decide it, and returns whether they did.
+ * Otherwise it stores the task, except at a deadline, where the caller ends it.
+ * @param isAtDeadline decide with the results at hand
  */
 export function settleEnsemble(
   app: Application,
   task: TaskRecord,
   picks: readonly Assignment[],
-  closing: boolean,
+  isAtDeadline: boolean,
 ): boolean {
   const { step, strategy } = task;
   if (step === null || strategy.kind !== "ensemble")
@@ -91,11 +97,11 @@ export function settleEnsemble(
   const { by } = strategy;
   const outcome =
     by === undefined
-      ? settleVote(app, open, strategy, answers, picks, closing)
-      : settleJoin(app, open, by, answers, picks, closing);
+      ? settleVote(app, open, strategy, answers, picks, isAtDeadline)
+      : settleJoin(app, open, by, answers, picks, isAtDeadline);
   if (outcome === "decided") return true;
   // At a deadline without a quorum, the caller ends the task as expired.
-  if (closing) return false;
+  if (isAtDeadline) return false;
   if (outcome === "impossible") {
     failEnsemble(app, task, step, picks);
     return true;
@@ -114,14 +120,14 @@ function settleVote(
   strategy: Ensemble,
   answers: readonly MemberOutput[],
   picks: readonly Assignment[],
-  closing: boolean,
+  isAtDeadline: boolean,
 ): VoteState {
   const { step } = task;
   const { aggregate: kind, agents, quorum = agents, moreThan, awaitAll } = strategy;
   const isVote = aggregationOf(kind).kind === "vote";
   const ranked = rankMembers(step);
   const votes = ranked.map((member, rank) => toVote(member, rank, answers));
-  const vote = aggregate(kind, votes, { quorum, moreThan }, closing);
+  const vote = aggregate(kind, votes, { quorum, moreThan }, isAtDeadline);
   if (!vote.decided) return vote.impossible ? "impossible" : "open";
   const winner = answers.find(({ member }) => member === ranked[vote.winner]);
   if (winner === undefined) throw new Error(`task ${task.id}: the winner of a vote has no answer`);
@@ -130,23 +136,23 @@ function settleVote(
     ? [winner]
     : answers.filter((answer) => getComparedText(answer) === text);
   const withFacts = agreeing.filter(({ partial }) => Object.keys(partial.facts).length > 0);
-  let counting = withFacts;
-  if (isVote && (withFacts.length > 0 || awaitAll === true) && !closing) {
-    // Follows E1.
+  let factSources = withFacts;
+  if (isVote && (withFacts.length > 0 || awaitAll === true) && !isAtDeadline) {
+    // The vote may end early only if it is decided without the members that set facts (E1).
     const others = votes.map((one) =>
       withFacts.some(({ member }) => member === ranked[one.member])
         ? ({ ...one, state: "open" } as const)
         : one,
     );
     if (awaitAll !== true && aggregate(kind, others, { quorum, moreThan }, false).decided)
-      counting = [];
+      factSources = [];
     else if (votes.some(({ state }) => state === "open")) return "open";
   }
   const { facts, contradictions } = joinFacts(
-    counting.map(({ agent, partial }) => ({ agent, facts: partial.facts })),
+    factSources.map(({ agent, partial }) => ({ agent, facts: partial.facts })),
   );
   const missing = vote.missing.flatMap((rank) => ranked[rank]?.member ?? []).sort((a, b) => a - b);
-  commitVote(app, task, { winner, agreeing, answers, vote, facts, missing }, picks, closing, {
+  commitVote(app, task, { winner, agreeing, answers, vote, facts, missing }, picks, isAtDeadline, {
     aggregate: kind,
     ...(!isVote ? {} : { votes: vote.votes, of: step.members.length, majority: vote.majority }),
     ...(contradictions.length === 0 ? {} : { contradictions }),
@@ -168,7 +174,7 @@ function commitVote(
   task: OpenTask,
   voted: VoteResult,
   picks: readonly Assignment[],
-  closing: boolean,
+  isAtDeadline: boolean,
   verdict: Verdict,
 ): void {
   const { winner, agreeing, answers, vote, facts, missing } = voted;
@@ -185,10 +191,10 @@ function commitVote(
       agreeing.includes(answer) && vote.enough ? "agreed" : "differed",
     );
   });
-  const others = learnOthers(app, task, answers, winner);
+  const others = learnFromOtherMembers(app, task, answers, winner);
   abortOtherMembers(app, task.step, winner.member.member);
   removePartials(app, task.id);
-  const closed = { picks, members, others, verdict, missing: closing ? missing : [] };
+  const commitOptions = { picks, members, others, verdict, missing: isAtDeadline ? missing : [] };
   const next: NextMove = { kind: "finish" };
   if (!vote.enough) {
     const error = createNoMajorityError(task, voted);
@@ -199,7 +205,7 @@ function commitVote(
       { ...winner.partial, output: "", facts: {}, files: [] },
       next,
       {
-        ...closed,
+        ...commitOptions,
         error,
         share: vote.share,
       },
@@ -212,7 +218,7 @@ function commitVote(
   const text = typeof output === "string" && isVote ? plainText(output) : output;
   const share = isVote ? { share: vote.share } : {};
   commitStep(app, task, winner.member, { ...winner.partial, output: text, facts }, next, {
-    ...closed,
+    ...commitOptions,
     ...share,
   });
 }
@@ -255,8 +261,8 @@ const getComparedText = ({ partial }: MemberOutput): string =>
   plainText(toComparableText(partial.output));
 
 /**
- * Follows E2. Once all members have answered, or some have failed but a quorum remains, commits
- * their answers and opens the step that joins them.
+ * Once all members have answered, or some have failed but a quorum remains, commits their answers
+ * and opens the step that joins them (E2).
  */
 function settleJoin(
   app: Application,
@@ -264,12 +270,12 @@ function settleJoin(
   by: Joiner,
   answers: readonly MemberOutput[],
   picks: readonly Assignment[],
-  closing: boolean,
+  isAtDeadline: boolean,
 ): VoteState {
   const { step, strategy } = task;
   const { aggregate: kind, agents, quorum = agents } = strategy as Ensemble;
   // At a deadline, no time is left to join them.
-  if (closing || step.members.some(({ state }) => state !== "finished" && state !== "failed"))
+  if (isAtDeadline || step.members.some(({ state }) => state !== "finished" && state !== "failed"))
     return "open";
   const last = answers.at(-1);
   if (last === undefined || answers.length < quorum) return "impossible";
@@ -296,7 +302,7 @@ function settleJoin(
   const all =
     kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
   const { facts, contradictions } = joinFacts(all);
-  const others = learnOthers(app, task, answers, last);
+  const others = learnFromOtherMembers(app, task, answers, last);
   removePartials(app, task.id);
   const verdict: Verdict = {
     aggregate: kind,
@@ -333,7 +339,7 @@ function failEnsemble(
  * Members that answered but did not win have also done their step, so it counts for `done`, latency
  * and cost. Returns their usage.
  */
-function learnOthers(
+function learnFromOtherMembers(
   app: Application,
   task: TaskRecord,
   answers: readonly MemberOutput[],

@@ -3,6 +3,10 @@
  * has timed out. These rules keep it from happening twice unnoticed. call-lists.ts finds such equal
  * calls.
  *
+ * An effect is the journal record of a call, and `digest` is the hash of its tool and input. A call
+ * stands if it has happened or still may, and is not undone. `root` is the outermost caller of a
+ * task.
+ *
  * - Q1: An approval shows the equal calls that stand, in all branches of its chat. That includes
  *   those that run while it is open.
  * - Q2: The repeat of a call with an unknown outcome takes over its idempotency key and its undo.
@@ -56,7 +60,7 @@ interface EqualCall extends PlacedEffect {
 
 const getApprovalList = (digest: string): string => `asked ${digest}`;
 
-/** Those that stand, the oldest first. */
+/** The calls with this digest that stand, the oldest first. */
 function readEqualCalls(
   tx: StateReader,
   root: TaskRecord,
@@ -84,7 +88,7 @@ function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): rea
 }
 
 /** A repeat may take over the key of such a call. */
-const isUnanswered = ({ state, effect }: EqualCall): boolean =>
+const hasUnknownOutcome = ({ state, effect }: EqualCall): boolean =>
   state === "unknown" && effect.state !== "asked";
 
 interface Lookup {
@@ -95,7 +99,10 @@ interface Lookup {
   readonly isFree?: true;
 }
 
-/** Follows Q3: what the other steps of the task know of this call. */
+/**
+ * For a tool with `once`: whether another step of the task has made this call, or is making it
+ * (Q3).
+ */
 export function lookUpEqualCall(
   tx: StateReader,
   task: TaskRecord,
@@ -107,7 +114,7 @@ export function lookUpEqualCall(
     ?.effect.outcome;
   if (outcome != null) return { outcome };
   const [first] = calls;
-  if (first === undefined || isSameStep(first.place, place) || isUnanswered(first))
+  if (first === undefined || isSameStep(first.place, place) || hasUnknownOutcome(first))
     return { isFree: true };
   const isCalling = first.state === "running" && first.effect.state === "intended";
   const isUndoing = first.task.undoing !== undefined && !waitsForPeople(tx, first.task);
@@ -150,7 +157,10 @@ function indexCall(app: Application, begun: PlacedEffect, digest: string): reado
   return others;
 }
 
-/** Follows Q2 and Q3. */
+/**
+ * Decides whether a call that begins keeps its own idempotency key, takes over that of an equal
+ * call (Q2), or is a duplicate (Q3).
+ */
 function chooseKey(
   app: Application,
   begun: PlacedEffect,
@@ -158,24 +168,25 @@ function chooseKey(
 ): EffectRecord {
   const { place, effect } = begun;
   const isOtherStep = (call: EqualCall): boolean => !isSameStep(call.place, place);
-  const isUnderWay = (call: EqualCall): boolean => isOtherStep(call) && !isUnanswered(call);
+  const isUnderWay = (call: EqualCall): boolean => isOtherStep(call) && !hasUnknownOutcome(call);
   if (effect.equality?.rule === "once" && others.some(isUnderWay)) return supersede(effect);
 
   // A call that was made before keeps its key. A repeat may have taken that over meanwhile.
   if (effect.doubt || effect.round > 0) {
     const repeat = others.find(
-      (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
+      (call) =>
+        !hasAsked(call.effect) && getIdempotencyKey(app, call) === getIdempotencyKey(app, begun),
     );
     if (repeat === undefined) return effect;
-    return isUnanswered(repeat) ? takeOverKey(app, effect, repeat) : supersede(effect);
+    return hasUnknownOutcome(repeat) ? takeOverKey(app, effect, repeat) : supersede(effect);
   }
   // After a question, a tool goes on with its first key.
   const asking = others.find(
     (call) =>
       !isOtherStep(call) && hasAsked(call.effect) && call.effect.toolCall === effect.toolCall,
   );
-  if (asking !== undefined) return { ...effect, key: getKey(app, asking) };
-  const unanswered = others.findLast(isUnanswered);
+  if (asking !== undefined) return { ...effect, key: getIdempotencyKey(app, asking) };
+  const unanswered = others.findLast(hasUnknownOutcome);
   return unanswered === undefined ? effect : takeOverKey(app, effect, unanswered);
 }
 
@@ -186,16 +197,19 @@ const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord => ({
 
 function takeOverKey(app: Application, repeat: EffectRecord, unanswered: EqualCall): EffectRecord {
   putEffect(app, { ...unanswered, effect: supersede(unanswered.effect) });
-  return { ...repeat, key: getKey(app, unanswered), doubt: true };
+  return { ...repeat, key: getIdempotencyKey(app, unanswered), doubt: true };
 }
 
-const getKey = (app: Application, { place, effect }: PlacedEffect): string =>
+const getIdempotencyKey = (app: Application, { place, effect }: PlacedEffect): string =>
   getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
 
 const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
   round === 0 ? key : undefined;
 
-/** What the worker must know before it makes a recorded call. Follows Q2 and Q3. */
+/**
+ * Tells the worker, before it calls, to use an inherited key (Q2) or that the call is a duplicate
+ * (Q3).
+ */
 export function checkEqualCalls(
   tx: StateReader,
   task: TaskRecord,
@@ -208,14 +222,17 @@ export function checkEqualCalls(
   if (rule === "once") {
     const [first] = readCallsOfTask(tx, task, digest);
     // An intent of level 5 was not marked as superseded.
-    const isSecond = first !== undefined && !isSameStep(first.place, place) && !isUnanswered(first);
+    const isSecond =
+      first !== undefined && !isSameStep(first.place, place) && !hasUnknownOutcome(first);
     if (effect.isSuperseded || isSecond) return { isDuplicate: true };
   }
   const key = getInheritedKey(effect);
   return key === undefined ? undefined : { key };
 }
 
-/** Follows Q1. */
+/**
+ * Lists a new approval, and returns it with the equal calls that its reader must be warned of (Q1).
+ */
 function indexApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
   const root = findRootTask(app.tx, asked.task);
   const open = readOpenApprovals(app.tx, root, digest).filter((one) => !isSameEffect(one, asked));
@@ -237,7 +254,7 @@ function readOpenApprovals(
   );
 }
 
-/** Follows Q1, after a call has ended or was undone. */
+/** Updates the warnings of open approvals after an equal call has ended or was undone (Q1). */
 export function updateOpenApprovals(app: Application, task: TaskRecord, ended: EffectRecord): void {
   const { tx } = app;
   const digest = (ended.inTool ?? ended.equality)?.digest;

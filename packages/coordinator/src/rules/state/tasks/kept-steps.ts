@@ -1,7 +1,11 @@
 /**
- * A worker may keep a step in memory while it waits for called agents. Its next start then needs
- * only the new results, so a thousand calls don't cost a thousand replays. The log is the same with
- * and without that: a worker that has lost the step asks for all results, and replays it.
+ * A step that waits for subagents is usually replayed from its beginning to get their answers. With
+ * a thousand calls, that is slow. So a worker may keep the suspended step in memory, and then needs
+ * only the new results. This records which worker has it. It is only a cache: a worker that has
+ * lost the step asks for all results, and replays it.
+ *
+ * A member is one agent's part in the step. `start` counts its assignments, and `workerToken`
+ * identifies the worker's registration. `news` lists the results that it has not got yet.
  */
 
 import type { Member } from "../records/records.ts";

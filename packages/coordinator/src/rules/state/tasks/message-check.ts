@@ -1,6 +1,10 @@
 /**
- * Ends the check of a user's message. With guardrails, a task begins with this check
- * (task-lifecycle.ts).
+ * Applies the verdict of the input guardrails. They run in an extra step before a task's first: the
+ * check of its message. A message that passes, perhaps rewritten, waits for its turn in the
+ * conversation. A refused one completes its task with the guardrail's text, and no agent sees it.
+ *
+ * A message steers if it takes over the running task's work, and interrupts if it cancels that
+ * task.
  *
  * - K1: Until a message has passed, it changes nothing. It adds no event, sets no fact, and neither
  *   steers nor interrupts.
@@ -63,7 +67,8 @@ export function finishCheck(
 }
 
 /**
- * The refused messages of a history go, and with them their files and the answers that they got.
+ * Drops the refused messages of a history that the client has sent, with their files and the
+ * replies to them.
  */
 function dropRefusedMessages(input: InputRecord, refused: readonly number[]): InputRecord {
   const { files = [], ...rest } = input;
@@ -81,8 +86,8 @@ function dropRefusedMessages(input: InputRecord, refused: readonly number[]): In
 }
 
 /**
- * While earlier tasks are cancelled, this one still counts as being checked. So no later one starts
- * in between.
+ * Queues a message that has passed. If it interrupts, the earlier tasks are cancelled before it is
+ * marked as passed, so that no later task starts in between.
  */
 function admitMessage(
   app: Application,

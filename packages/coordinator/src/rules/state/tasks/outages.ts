@@ -1,9 +1,11 @@
 /**
- * Lets a step wait for a service that is unavailable, instead of using up its attempts. It has no
- * worker meanwhile. Its task stays `running`, so the conversation stays busy and the deadline
- * holds.
+ * Lets a step wait for an unavailable service, such as a model's provider, instead of using up its
+ * attempts. The step gives up its worker, and is retried with backoff. Its task stays `running`, so
+ * the conversation stays busy and the deadline holds.
  *
- * If the step may not wait, it starts again at once and is told so. Its code then gets the failure.
+ * It does not wait if the service has never answered (been `reached`), if another agent can take
+ * over, or if its time is up. Unless that agent takes over at once, the step then runs again, and
+ * its code gets the failure.
  */
 import {
   type EffectDone,
@@ -21,9 +23,15 @@ import { assignPicks, clearOutage, replaceMember } from "./assignment.ts";
 import { failOverAtOnce, findReplacement } from "./failover.ts";
 import type { OwnedStep } from "./steps.ts";
 
-/** The last one repeats. It bounds how long a task still waits after the service's return. */
+/**
+ * The pauses between tries. The last one repeats, and bounds how long a task still waits after the
+ * service is back.
+ */
 const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
-/** While the service answers others, a longer pause would only put off the verdict on a request. */
+/**
+ * A strike is a failure of this request while the service answers a test request. After enough
+ * strikes the request itself is blamed, so a longer pause would only delay that.
+ */
 const STRIKE_PAUSE_MS = 2_000;
 
 export function waitForService(

@@ -18,7 +18,10 @@ import { type JournalAddress, listStepQuestions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
-/** Call this for each task that a command has written. */
+/**
+ * Moves the task between the open and the resting ones, and updates the counts. Call this for each
+ * task that a command has written.
+ */
 export function updateRestingState(tx: Transaction, id: string): void {
   const task = tx.task(id);
   if (task === undefined || task.scores !== undefined) return;
@@ -47,7 +50,8 @@ export function updateRestingState(tx: Transaction, id: string): void {
   });
   addToShare(tx, spaceOf(id), { resting, bytes, forPeople: parent === undefined ? forPeople : 0 });
   if (parent === undefined) return;
-  // Follows R2. A task that wakes changes nothing for a caller that is awake.
+  // Its caller may now rest or wake too (R2). A task that wakes changes nothing for a caller that
+  // is awake.
   const hasWoken = rests === undefined && task.phase !== "ended";
   if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateRestingState(tx, parent.task);
 }
@@ -91,7 +95,10 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   };
 }
 
-/** A shortcut for a fan-out, whose newest calls are the last to end or to rest. */
+/**
+ * Whether a subagent of the step is still working. Searches from the newest call, which is the most
+ * likely to be.
+ */
 function hasBusyCall(tx: StateReader, { task, step, member }: JournalAddress): boolean {
   const { count = 0, calls = 0 } = tx.journal(task, step, member) ?? {};
   for (let n = count; calls > 0 && n > 0; n--) {
@@ -101,7 +108,7 @@ function hasBusyCall(tx: StateReader, { task, step, member }: JournalAddress): b
   return false;
 }
 
-/** For the inbox, which is the staff's. So it lacks those that only the user may answer. */
+/** The task's questions for the staff's inbox, without those that only the user may answer. */
 export function listInboxQuestions(
   tx: StateReader,
   { id, step, openedAt, deadlineAt }: TaskRecord,

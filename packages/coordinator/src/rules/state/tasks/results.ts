@@ -1,10 +1,12 @@
 /**
- * Writes the results that do not come from the step's worker: answers of people, signals, ends of
- * sleeps, and results of called tasks. They can come at any time. The step's code gets them in its
- * next start (result-order.ts of the protocol).
+ * Writes into a step's journal the results that do not come from its worker: answers of people,
+ * signals, ends of sleeps, and results of subagents. They can come at any time, so each gets a
+ * sequence number (`seq`), and the step's next run receives them in that order. An effect is the
+ * journal's record of one such call or wait.
  *
- * A dispatch carries the results of all earlier starts. A text for which it has no room is stored
- * as a chunk, in the state itself. Workers read it like any other chunk.
+ * All results must fit the message that sends the step to a worker. If there is no room for a long
+ * text, it is stored apart as a chunk, and the result refers to it. `fanOut` has separate totals
+ * for the subagent calls.
  */
 import {
   bodyHead,
@@ -23,7 +25,10 @@ import type { Application } from "../store/application.ts";
 import { computeNextSeq, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-/** The result as one text, or as a short text and one that may be stored apart. */
+/**
+ * A result in two forms. `whole` is used if it fits. Otherwise `value` stays inline, and `apart`
+ * becomes a chunk.
+ */
 export interface EffectResult {
   readonly whole: string;
   readonly value: string;
@@ -52,7 +57,7 @@ export function writeResult(
 ): void {
   const { task, step, member } = place;
   const journal = readJournal(app.tx, place);
-  const outcome = "kind" in result ? result : fitOutcome(app, effect, result, journal);
+  const outcome = "kind" in result ? result : storeInlineOrAsChunk(app, effect, result, journal);
   const start = app.tx.task(task)?.step?.members[member]?.start ?? 0;
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
@@ -113,11 +118,11 @@ export function addOutcomeBytes(
   return { ...sum, fanOut: { ...fanOut, bytes: fanOut.bytes + bytes } };
 }
 
-/** The results of calls have a limit of their own, so that they take no other result's room. */
+/** The size of the results without those of subagents, which have a limit of their own. */
 export const countOwnBytes = ({ bytes, fanOut }: JournalRecord): number =>
   bytes - (fanOut?.bytes ?? 0);
 
-function fitOutcome(
+function storeInlineOrAsChunk(
   app: Application,
   { name, n, call }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
@@ -131,13 +136,13 @@ function fitOutcome(
   const fileBytes = countJsonBytes(marks.files);
   const left = free - fileBytes;
   const count = hasOwnLimit ? journal.count : journal.count - (fanOut?.count ?? 0);
-  const toCome = Math.max(0, limits.EFFECTS_MAX - count) + (journal.calls ?? 0);
-  const room = Math.min(
+  const resultsToCome = Math.max(0, limits.EFFECTS_MAX - count) + (journal.calls ?? 0);
+  const inlineBytesMax = Math.min(
     limits.INLINE_BODY_BYTES_MAX,
-    limits.EFFECTS_BYTES_MAX - journal.bytes - fileBytes - toCome * REFERENCE_BYTES,
+    limits.EFFECTS_BYTES_MAX - journal.bytes - fileBytes - resultsToCome * REFERENCE_BYTES,
   );
   if (
-    utf8Length(whole) <= Math.max(REFERENCE_BYTES, room) &&
+    utf8Length(whole) <= Math.max(REFERENCE_BYTES, inlineBytesMax) &&
     (marks.files === undefined || left >= 0)
   )
     return { kind: "returned", value: whole, ...marks };

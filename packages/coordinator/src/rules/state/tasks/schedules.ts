@@ -1,13 +1,14 @@
 /**
- * Schedules: tasks that start repeatedly, at the times of a pattern. The leader computes the times
- * and includes them in its commands. Here they are only compared.
+ * Adds and removes cron schedules, and opens their tasks. A slot is one time at which a schedule
+ * fires, such as Monday at 08:00. The leader computes the slots and includes them in its commands.
+ * Here they are only compared, so that all coordinators agree whatever their time zone data.
  *
- * S1: A slot is started by the one command that names the schedule's next slot, and that command
- * also advances the schedule. So each slot starts once, whoever leads and however often the command
- * is proposed.
- * S2: A slot that opened no task is counted as missed, with the reason.
- * S3: A schedule that takes another's place also takes its slot, if that has come and is not
- * started yet. What the leader had computed for the other no longer counts.
+ * - S1: A slot is started by the one command that names the schedule's next slot, and that command
+ *   also advances the schedule. So each slot starts once, whoever leads and however often the
+ *   command is proposed.
+ * - S2: A slot that opened no task is counted as missed, with the reason.
+ * - S3: A schedule that takes another's place also takes its slot, if that has come and is not
+ *   started yet. What the leader had computed for the other no longer counts.
  */
 import {
   type AddSchedule,
@@ -86,7 +87,9 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
   }
   const error = openScheduledTask(app, schedule, command);
   const passed =
-    command.passed === undefined ? undefined : { at: command.passed.last, error: NOBODY_LED };
+    command.passed === undefined
+      ? undefined
+      : { at: command.passed.last, error: MISSED_WHILE_DOWN };
   const missed = error === undefined ? passed : { at: slot, error };
   app.tx.put(keys.schedule(schedule.id), {
     ...schedule,
@@ -98,7 +101,7 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
   return { ...ok, ...(error === undefined ? { task } : {}) };
 }
 
-const NOBODY_LED: TaskError = {
+const MISSED_WHILE_DOWN: TaskError = {
   code: "TRIAD_NO_LEADER",
   message: "the cluster was not up at that time, and a later slot had come when it was",
 };

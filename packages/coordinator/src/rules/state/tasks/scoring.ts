@@ -1,7 +1,8 @@
 /**
- * Computes the scores of a task after it has ended. Each score is a task of the scoring agent, so
- * it has attempts, a time limit and recorded model calls like any other, and one that fails takes
- * no other with it.
+ * Evaluates a task after it has ended, for example by a model that grades its answer. Each of the
+ * team's scores is computed by a task of the built-in scoring agent. So it has attempts, a time
+ * limit and recorded model calls like any other, and fails on its own. A task with the field
+ * `scores` is such a scoring task. Chat titles are written in the same way.
  *
  * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a
  *   conversation of its own, so nothing waits for it.
@@ -38,13 +39,14 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   if (task?.phase !== "ended" || task.parent !== undefined) return;
   if (task.scores !== undefined) {
     if (task.scores.name === TITLE_TASK) noteTitle(app, task, task.scores.task);
-    else noteScore(app, task, task.scores);
+    else recordScore(app, task, task.scores);
     return;
   }
   beginTitle(app, task, () =>
-    hasRoom(app, task) ? beginScore(app, task, TITLE_TASK, sees).task : undefined,
+    hasRoom(app, task) ? openScoringTask(app, task, TITLE_TASK, sees).task : undefined,
   );
-  // All tasks of a conversation are scored or none, and a smaller share is a part of a larger one.
+  // `share` is the sampling rate. The hash is of the conversation, so all its tasks are scored or
+  // none.
   const declared =
     task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
   const due = declared.filter(({ share }) => hashToFraction(`score ${task.conversation}`) < share);
@@ -52,14 +54,19 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   if (due.length === 0 && outcome === undefined) return;
   putOutcome(app, task, {
     ...(outcome ?? NO_OUTCOME),
-    scores: due.map(({ name }) => beginScore(app, task, name, sees)),
+    scores: due.map(({ name }) => openScoringTask(app, task, name, sees)),
   });
 }
 
 const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
   hasShare(readShare(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
 
-function beginScore(app: Application, scored: TaskRecord, name: string, sees: number): ScoreResult {
+function openScoringTask(
+  app: Application,
+  scored: TaskRecord,
+  name: string,
+  sees: number,
+): ScoreResult {
   if (!hasRoom(app, scored)) {
     const own = readShare(app.tx, spaceOf(scored.id)).scorings;
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
@@ -87,7 +94,7 @@ function beginScore(app: Application, scored: TaskRecord, name: string, sees: nu
 }
 
 /** The step's `quality` is the score, and its output the reason. */
-function noteScore(
+function recordScore(
   app: Application,
   { id, quality, output, error, status }: TaskRecord,
   of: NonNullable<TaskRecord["scores"]>,

@@ -1,6 +1,10 @@
 /**
- * Takes a signal, and gives it to the steps that wait for its name. Everything waits while an entry
- * is applied, so one command resumes only some of them, and ticks resume the others.
+ * Delivers a signal: a named event from outside, such as "paid:order-7". It is stored, and the
+ * steps that wait for its name are resumed.
+ *
+ * Thousands may wait, and a long command would block the cluster. So one command resumes only a
+ * batch. The signal is then pending, and each tick (an empty command of the leader) resumes the
+ * next batch.
  */
 import type { CommandResult, SendSignal } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -36,7 +40,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
   return ok;
 }
 
-/** For each tick. */
+/** Resumes the next batch of a pending signal's waiters. Called for each tick. */
 export function continuePendingSignal(app: Application): void {
   const { tx } = app;
   if (tx.meta().hasPendingSignals !== true || app.rehearsal) return;

@@ -1,10 +1,11 @@
 /**
- * With `once`, several called agents may rely on one call: one has made it, and the others have
- * reused its result. Exactly one of their records has the `undo`. If that record's task fails, the
- * undo moves to a task that still relies on the call. So the call is undone once, and only when
- * nobody needs it.
+ * Decides who undoes a call that several subagents share. With a tool's `once` option, agent A
+ * books a room, and agent B's equal call reuses the result. If A then fails, the booking must stay,
+ * because B relies on it. So the duty to undo moves from A's record (the owner) to B's (the heir).
+ * The call is undone once, and only when nobody needs it.
  *
- * The record of a reuse is the lookup that the worker makes before each such call.
+ * B's record is its lookup: the journal entry (effect) with which a worker asks for an earlier
+ * result before each such call.
  */
 
 import { kindOf } from "@triad/protocol";
@@ -44,7 +45,7 @@ export function noteLookup(app: Application, lookup: PlacedEffect, digest: strin
   writeList(app, root, getListName(digest), [...others, lookup]);
 }
 
-/** The other records of the call whose undo this one has. */
+/** The other records that rely on the owner's call. */
 function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
   const { equality, undo, state } = owner.effect;
   const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");

@@ -1,13 +1,14 @@
 /**
- * Begins and ends a step's waits for signals.
+ * Begins and ends a step's wait for a signal: a named event from outside, such as "paid:order-7".
+ * The wait is a record (an effect) in the step's journal, and the signal's data becomes its result.
+ * Signals are numbered, and `after` is the last number that the wait ignores.
  *
- * W1: A wait gets the first signal of its name after `after`, whether that came before or after the
- * wait began. It does not use the signal up.
- * W2: Only the step's code has the schema. If the data does not fit, it begins another wait, with a
- * later `after` and the same end.
- * W3: A waiter is listed each time its step is suspended. So a step that was retried misses
- * nothing.
- * The entry of a step that is over goes with the next signal, or with its journal.
+ * - W1: A wait gets the first signal of its name after `after`, whether that came before or after
+ *   the wait began. It does not use the signal up.
+ * - W2: Only the step's code has the schema. If the data does not fit, it begins another wait, with
+ *   a later `after` and the same end.
+ * - W3: A waiter is listed each time its step is suspended. So a step that was retried misses
+ *   nothing. The entry of a step that is over goes with the next signal, or with its journal.
  */
 import { type EffectOutcome, spaceOf } from "@triad/protocol";
 import type { EffectRecord } from "../records/effect-records.ts";
@@ -17,7 +18,10 @@ import type { JournalAddress } from "../store/journal.ts";
 import { getSignalId, listKeptSignals, readSignal, setWaiter } from "../store/signal-store.ts";
 import { createResult, type EffectResult, writeResult } from "./results.ts";
 
-/** Follows W1 and W3. The caller resumes the step. */
+/**
+ * Ends the wait at once if its signal is stored already (W1), and otherwise lists it as a waiter
+ * (W3). The caller resumes the step.
+ */
 export function awaitSignal(app: Application, place: JournalAddress, effect: EffectRecord): void {
   if (takeKeptSignal(app, place, effect)) return;
   setWaiter(app, place, effect, true);

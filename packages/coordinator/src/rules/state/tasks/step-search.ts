@@ -8,11 +8,11 @@ import { keys } from "../records/keys.ts";
 import type { WorkBudget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import {
-  isIndexed,
   indexCalledFacts,
-  unmarkUndoable,
+  isIndexed,
   markUndoable,
   readSearch,
+  unmarkUndoable,
 } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { countMembers } from "./members.ts";

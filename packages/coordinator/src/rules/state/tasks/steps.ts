@@ -2,6 +2,10 @@
  * Applies the commands that assign a step, or report it as finished, failed or lost. A report may
  * come from a worker that was replaced meanwhile. So it counts only if it has the fence (fencing
  * token) of the step's current assignment.
+ *
+ * A failed step is retried until its attempts are used up. A lost one, whose worker or thread died,
+ * runs again without using an attempt. All this applies per member: a step has one, or one for each
+ * agent of an ensemble.
  */
 
 import {
@@ -31,12 +35,12 @@ import { NO_USAGE } from "../store/usage.ts";
 import { findVersionByWorkerId, getWorkerVersion, selectWorkers } from "../store/version-choice.ts";
 import { isRejected, noteVersionFailure } from "../team/version-trial.ts";
 import {
+  abortOtherMembers,
   assignPicks,
   clearOutage,
   hasLostWorker,
   releaseLost,
   replaceMember,
-  abortOtherMembers,
 } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
@@ -132,7 +136,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     continueUndo(app, task, command.assign);
     return { ...ok, task: task.id };
   }
-  const invalid = (error: TaskError): CommandResult =>
+  const failAsInvalid = (error: TaskError): CommandResult =>
     applyStepFailed(app, {
       ...command,
       type: "StepFailed",
@@ -142,7 +146,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       retryAt: 0,
     });
   const error = checkResult(command, task);
-  if (error !== undefined) return invalid(error);
+  if (error !== undefined) return failAsInvalid(error);
   if (isInGuardrailStep(task)) {
     finishCheck(app, task, member, command);
     return { ...ok, task: task.id };
@@ -160,7 +164,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     task.step.joins === true && command.refusal === undefined
       ? buildJoinedAnswer(app, task, partial)
       : undefined;
-  if (joined !== undefined && "code" in joined) return invalid(joined);
+  if (joined !== undefined && "code" in joined) return failAsInvalid(joined);
   app.emit({
     kind: "attempt",
     agent: member.agent ?? "",
@@ -175,7 +179,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     abortOtherMembers(app, task.step, member.member);
     if (refusal !== undefined) removePartials(app, task.id);
     const verdict = joined === undefined ? {} : { verdict: joined.verdict };
-    const closing = {
+    const commitOptions = {
       picks: command.assign,
       missing: [],
       members: null,
@@ -185,7 +189,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       refusal,
       ...verdict,
     };
-    commitStep(app, task, member, joined?.partial ?? partial, command.next, closing);
+    commitStep(app, task, member, joined?.partial ?? partial, command.next, commitOptions);
     return { ...ok, task: task.id };
   }
   app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
@@ -205,10 +209,11 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   learnFailed(app, task, name, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
-  const isBlamed = task.scores === undefined && noteVersionFailure(app, version, command.error);
+  const isVersionAtFault =
+    task.scores === undefined && noteVersionFailure(app, version, command.error);
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
-    isBlamed &&
+    isVersionAtFault &&
     isRejected(app.tx, version) &&
     selectWorkers(app.tx, name, task, member).own.every(
       (worker) => getWorkerVersion(app.tx, worker) === version,
@@ -218,19 +223,19 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     app.putTask(assignPicks(app, rerouted, command.assign));
     return { ...ok, task: task.id };
   }
-  const isVersions = isBlamed && !isStranded;
+  const retriesOnOldVersion = isVersionAtFault && !isStranded;
   // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls
   // may be found.
   const mayRetry = !command.terminal && task.undoing === undefined;
-  if (isVersions || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
+  if (retriesOnOldVersion || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
     const waiting: Member = {
       ...clearOutage(member),
-      ...(isVersions ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
+      ...(retriesOnOldVersion ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
       state: "waiting",
       fence: 0,
       workerToken: 0,
       attempt: member.attempt + 1,
-      retryAt: isVersions ? 0 : command.retryAt,
+      retryAt: retriesOnOldVersion ? 0 : command.retryAt,
       because: "retry",
       error: command.error,
     };
@@ -274,7 +279,8 @@ function noteFailure(
   for (const effect of journal.count === 0
     ? []
     : app.tx.effects(place.task, place.step, place.member)) {
-    // The step had thrown before it could get the failures that others have recorded since.
+    // A failure that arrived from outside during this attempt never reached the step's code, so
+    // that call is repeated too.
     const isAgain =
       command.again?.includes(effect.n) === true ||
       (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
@@ -313,7 +319,8 @@ function failMember(
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failedStep = replaceMember(task, failed).step;
-  // That is the operator's fault, and a retry goes on when the key is back.
+  // A missing key for `runtimeContext` is the operator's fault. Nothing is undone, so that a retry
+  // can continue when the key is back.
   const lacksKey =
     error.code === "TRIAD_CONTEXT_KEY" && getDefaults(app.tx.team()).waitsForContextKey;
   endTask(app, task, conversation, "failed", {

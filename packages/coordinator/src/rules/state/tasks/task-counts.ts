@@ -1,4 +1,8 @@
-/** How many tasks there are, in the cluster and in each space. */
+/**
+ * Updates all counters of tasks in one place when a task opens or ends: those of the cluster, of
+ * its space (tenant) and of its stored chat. Limits and status pages read these instead of scanning
+ * tasks. Tasks that compute scores are counted apart, so that they take no room from users' tasks.
+ */
 import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import { addToShare } from "../accounts/shares.ts";
 import { countInSpace } from "../accounts/spaces.ts";
@@ -8,8 +12,9 @@ import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 
 /**
- * Counts a task that is opened or opened again (1), with its record before that, or one that has
- * ended (−1), with its record after that.
+ * @param task the record before it is opened or reopened, or after it has ended. So a retry takes
+ *   its earlier end out of the counts
+ * @param change 1 if it opens, −1 if it has ended
  */
 export function countTask(app: Application, task: TaskRecord, change: 1 | -1): void {
   const { tx } = app;

@@ -1,6 +1,13 @@
 /**
  * Opens, starts and ends tasks, and manages the queue of their conversation. The tasks of one
  * conversation run one after the other, in log order.
+ *
+ * `openTask` accepts a request. `startTask` adds its message to the conversation and opens step 1.
+ * `endTask` records the end, after undoing the work of a task that did not complete, and starts the
+ * next task. A task that waits for a person lets others run, and returns through `resumeTask`.
+ *
+ * A check is the extra first step that runs input guardrails. Picks are the agents and workers that
+ * the leader has chosen for the steps that open now.
  */
 
 import {
@@ -25,8 +32,8 @@ import { getOpenStatus, isFree, waitsForPeople } from "../conversations/conversa
 import {
   appendCopies,
   checkFromStep,
-  readSeenEvents,
   inheritFilesAndAuthors,
+  readSeenEvents,
 } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { readLinkedFiles } from "../conversations/linked-files.ts";
@@ -64,7 +71,7 @@ import {
 import { removeContext } from "../store/runtime-context.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
-import { assignPicks, abortOtherMembers } from "./assignment.ts";
+import { abortOtherMembers, assignPicks } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
@@ -113,7 +120,7 @@ export function openTask(
   );
 }
 
-/** Opens a task without any check. */
+/** Opens a task without admission control. */
 export function addTask(
   app: Application,
   command: OpenTask,
@@ -121,17 +128,17 @@ export function addTask(
   earlierCalls: readonly TaskRecord[] = [],
 ): CommandResult {
   const { tx } = app;
-  const isChecked =
+  const needsGuardrails =
     origin.parent === undefined && origin.scores === undefined && hasInputGuardrails(tx);
   const interrupts = command.whenBusy === "interrupt";
-  if (interrupts && !isChecked)
+  if (interrupts && !needsGuardrails)
     interruptEarlierTasks(app, {
       id: command.task,
       conversation: command.conversation,
       place: Number.POSITIVE_INFINITY,
     });
   const { replaced = [], reported = [] } = command.sender?.otherVersions ?? {};
-  cancelReplaced(app, replaced);
+  cancelEditedTasks(app, replaced);
   if (origin.scores === undefined) endRouterQuestions(app, command);
   const before = enterChat(
     app,
@@ -155,7 +162,7 @@ export function addTask(
     ...(before.chat === undefined ? {} : { chat: before.chat }),
     ...(command.to === undefined ? {} : { to: command.to }),
     ...(command.whenBusy === "steer" ? { steers: true as const } : {}),
-    ...(isChecked ? { check: { state: "open", ...(interrupts ? { interrupts } : {}) } } : {}),
+    ...(needsGuardrails ? { check: { state: "open", ...(interrupts ? { interrupts } : {}) } } : {}),
     ...labelsOf(command),
     ...(command.traceparent && { traceparent: command.traceparent }),
     ...(command.hasPage && { hasPage: command.hasPage }),
@@ -191,7 +198,7 @@ export function addTask(
     ...(reported.length > 0 && { otherVersions: reported }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.fromStep && { fromStep: command.fromStep }),
-    ...(isChecked && command.history !== undefined ? { history: command.history } : {}),
+    ...(needsGuardrails && command.history !== undefined ? { history: command.history } : {}),
   };
   tx.put(keys.input(task.id), input);
   tx.put(keys.open(task.id), { openedAt: app.at });
@@ -207,7 +214,7 @@ export function addTask(
   if (task.parent === undefined) noteWriter(app, before.id, task.user);
   const conversation = { ...before, opened: before.opened + 1, tasks: before.tasks + 1 };
   const announced = app.tell(task, { event: "accepted" });
-  if (task.startAt === undefined) takeTurn(app, announced, conversation, command.assign);
+  if (task.startAt === undefined) startOrEnqueue(app, announced, conversation, command.assign);
   else {
     app.putTask({ ...announced, status: "queued" });
     app.putConversation(conversation);
@@ -229,7 +236,7 @@ function endRouterQuestions(app: Application, command: OpenTask): void {
 }
 
 /** Starts the task now, or queues it behind earlier ones. */
-function takeTurn(
+function startOrEnqueue(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
@@ -304,7 +311,7 @@ export function interruptEarlierTasks(
  * An edit has taken these messages back. A stored chat may show them again, so it keeps their
  * memory.
  */
-function cancelReplaced(app: Application, ids: readonly string[]): void {
+function cancelEditedTasks(app: Application, ids: readonly string[]): void {
   const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
   const unstored = new Set<string>();
   for (const id of ids) {
@@ -327,13 +334,13 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
   const { startAt, ...due } = task;
   if (startAt === undefined) return { outcome: "duplicate", task: id, status: task.status };
   if (startAt > app.at) return refuseCommand("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
-  takeTurn(app, due, getConversation(app, task), picks);
+  startOrEnqueue(app, due, getConversation(app, task), picks);
   return { ...ok, task: id };
 }
 
 /**
- * The conversation with another running task. The one that waits has calls which no event shows
- * yet. A model that does not know of them would make them again.
+ * Makes this task the running one. If it overtakes a task that waits, that task's calls are written
+ * into the conversation first. A model that does not know of them would make them again.
  */
 function occupyConversation(
   app: Application,
@@ -482,7 +489,7 @@ export function endTask(
   const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);
   const { shown: _, ...kept } = task;
   const ended: TaskRecord = {
-    // An opened chat shows what was stopped.
+    // A stored chat keeps the text that was streamed before a stop, to show it when it is reopened.
     ...(task.chat === undefined ? kept : task),
     phase: "ended",
     status,

@@ -1,6 +1,7 @@
 /**
- * If a step can't even start to undo its work, a person is asked to do it. Its agent may be gone,
- * or its code may end its thread each time.
+ * Asks a person to undo a step's calls, such as a booking, if its own code can't. Its agent may
+ * have left the team, or its code may crash each time. The question lists the calls and is added to
+ * the step's journal. The step is suspended (parked) until somebody answers.
  */
 import { getDefaults, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -8,7 +9,7 @@ import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { noteAsked, putJournal, readJournal } from "../store/journal.ts";
 import { announceQuestion } from "./announce-question.ts";
-import { replaceMember, abortOtherMembers } from "./assignment.ts";
+import { abortOtherMembers, replaceMember } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";
 import { canUndo } from "./undoable.ts";
 

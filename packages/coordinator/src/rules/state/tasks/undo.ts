@@ -1,7 +1,12 @@
 /**
- * Undoes the work of a task that fails for good, is cancelled or reaches its deadline. Its steps
- * start once more, newest first, only to undo what they did. Then the task ends. The functions that
- * undo are in the steps' code, so a worker has to run it (undo-work.ts of the worker).
+ * Undoes the work of a task that fails for good, is cancelled or reaches its deadline, as a saga
+ * does. If step 1 has booked a flight and step 2 a hotel, the hotel is cancelled first, then the
+ * flight, and then the task ends. The `undo` functions are in the steps' code, so each such step is
+ * reopened and sent to a worker (undo-work.ts of the worker).
+ *
+ * This file also prepares the retry of such a task. Effects are a step's recorded calls, and one
+ * marked `again` is made anew instead of replayed. A member is one agent's part in a step, and a
+ * round is a step of a model's tool loop.
  */
 
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
@@ -42,7 +47,7 @@ export function beginUndo(
 ): boolean {
   if (before.undoing !== undefined || undoing.status === "completed") return false;
   if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
-  const stop = (walks?: UndoWalks): true => {
+  const postponeUndo = (walks?: UndoWalks): true => {
     if (sofar === undefined && before.step !== null) abortOtherMembers(app, before.step, -1);
     const idle: Member = { ...createMember(0, null), state: "finished" };
     const step = {
@@ -58,12 +63,12 @@ export function beginUndo(
     });
     return true;
   };
-  if (!indexSteps(app.tx, before, createWorkBudget())) return stop();
+  if (!indexSteps(app.tx, before, createWorkBudget())) return postponeUndo();
   const step = findStepToUndo(app.tx, before);
   if (step === undefined) return false;
-  const without = revertUndoneWork(app, before, conversation, sofar?.walks);
-  if ("walks" in without) return stop(without.walks);
-  app.putConversation(without);
+  const reverted = revertUndoneWork(app, before, conversation, sofar?.walks);
+  if ("walks" in reverted) return postponeUndo(reverted.walks);
+  app.putConversation(reverted);
   if (before.step !== null) {
     abortOtherMembers(app, before.step, -1);
     removePartials(app, before.id);
@@ -77,7 +82,11 @@ export function beginUndo(
   return true;
 }
 
-/** A step has undone its work. A retry makes it again, under new keys. @param end ends the task */
+/**
+ * Marks the step's calls as undone, so that a retry makes them again under new idempotency keys.
+ * Then opens the next step to undo, if there is one.
+ * @param end ends the task
+ */
 export function applyStepUndone(
   app: Application,
   before: TaskRecord,
@@ -85,9 +94,9 @@ export function applyStepUndone(
 ): CommandResult {
   const { id, undoing, step } = before;
   if (undoing === undefined || step === null) throw new Error(`task ${id} undoes nothing`);
-  const k = step.members.length - 1;
-  for (const effect of app.tx.effects(id, step.n, k)) {
-    const key = keys.effect(id, step.n, k, effect.n);
+  const memberIndex = step.members.length - 1;
+  for (const effect of app.tx.effects(id, step.n, memberIndex)) {
+    const key = keys.effect(id, step.n, memberIndex, effect.n);
     if (effect.undoes !== undefined) app.tx.put(key, { ...effect, undoes: "over" });
     else if (canUndo(app.tx, effect) || effect.call !== undefined) {
       // A failure stays a failure if the step went on after it. It may have paid in another way.
@@ -96,13 +105,13 @@ export function applyStepUndone(
       app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
       markSharersUndone(app, {
         task: before,
-        place: { task: id, step: step.n, member: k },
+        place: { task: id, step: step.n, member: memberIndex },
         effect,
       });
       updateOpenApprovals(app, before, effect);
     }
   }
-  const task = dropEffectFiles(before, app.tx.effects(id, step.n, k).filter(losesFiles));
+  const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
   const { undoing: _, ...rest } = task;
   const ended = { ...task, step: undoing.step };
   const next = findStepToUndo(app.tx, ended, step.n);
@@ -128,16 +137,18 @@ export function applyStepUndone(
   return { ...ok, task: task.id };
 }
 
-/** The undo was a start too. */
+/**
+ * The undo has run the step's code once more, so a retry counts its runs (`start`) on from there.
+ */
 function keepLatestStart(member: Member, { members }: OpenStep): Member {
   return { ...member, start: Math.max(member.start, members[member.member]?.start ?? 0) };
 }
 
 /** An earlier step, as a retry finds it. All its members get all attempts again. */
 function rebuildStep(tx: StateReader, task: TaskRecord, n: number): OpenStep {
-  const members = Array.from({ length: countMembers(task) }, (_, k): Member => {
-    const { agent = null, attempt = 1, start = 1 } = findMember(tx, task, n, k) ?? {};
-    return { ...createMember(k, agent), attempt, start, state: "failed" };
+  const members = Array.from({ length: countMembers(task) }, (_, memberIndex): Member => {
+    const { agent = null, attempt = 1, start = 1 } = findMember(tx, task, n, memberIndex) ?? {};
+    return { ...createMember(memberIndex, agent), attempt, start, state: "failed" };
   });
   return {
     n,

@@ -4,6 +4,9 @@
  *
  * This happens when the undo begins, because the undo may wait for a person while the conversation
  * goes on. told-calls.ts tells the model about the calls themselves.
+ *
+ * It walks backwards through the log of fact changes, and through the task's notes about its user's
+ * facts. A long walk is spread over several commands.
  */
 import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
 import { mergeFacts, readFactChange, readFacts } from "../conversations/facts.ts";
@@ -96,9 +99,9 @@ function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | un
 }
 
 /**
- * A step whose facts hold no longer: one with work to undo, or a later one that did nothing
- * outside, whose facts may only repeat theirs. Work of earlier releases does not count, because
- * nothing has kept the values that it replaced.
+ * Returns the step if its facts must be reverted: it has calls to undo, or it made no external
+ * call, so that its facts may derive from undone work. Work of earlier releases does not count,
+ * because nothing has kept the values that it replaced.
  */
 function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
   const members = Array.from({ length: countMembers(task) }, (_, k) => ({
@@ -112,18 +115,18 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
       sees !== undefined && canUndo(tx, effect) ? [{ sees, effect }] : [],
     );
   });
-  if (undone.length === 0 && all.some(isOutside)) return undefined;
-  const taken = new Set(undone.flatMap(({ effect }) => listFactNames(effect)));
+  if (undone.length === 0 && all.some(isExternalCall)) return undefined;
+  const revertedNames = new Set(undone.flatMap(({ effect }) => listFactNames(effect)));
   const standing = all.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
   return {
     n,
     sees: undone[0]?.sees,
-    lasting: all.flatMap(listFactNames).filter((name) => !taken.has(name)),
-    shared: standing.flatMap(listFactNames).filter((name) => taken.has(name)),
+    lasting: all.flatMap(listFactNames).filter((name) => !revertedNames.has(name)),
+    shared: standing.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
   };
 }
 
-const isOutside = (effect: EffectRecord): boolean =>
+const isExternalCall = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;
 
 const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
@@ -193,7 +196,7 @@ function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
     (task.undoing !== undefined && canUndo(tx, effect)) ||
     (effect.undone === true && effect.state !== "failed");
   const lists = task.undoing === undefined ? (["undone"] as const) : (["undone", "steps"] as const);
-  const steps = tx.effects(id, step, 0).some(isOutside)
+  const steps = tx.effects(id, step, 0).some(isExternalCall)
     ? [step]
     : listUndoableSteps(tx, task, step, "newestFirst", lists);
   for (const n of steps) if (tx.effects(id, n, 0).some(isUndone)) return true;

@@ -1,6 +1,7 @@
 /**
- * Says what becomes of a task's work. The status can't: a steered task is cancelled and keeps its
- * work, and a completed task loses it if its caller fails.
+ * Tells whether a task's tool calls will stay or be undone. Its status is not enough for that. A
+ * task that a newer message has taken over is `cancelled`, but its booking stays. A subagent's task
+ * is `completed`, but its booking is undone if its caller fails.
  */
 import type { ParentRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
