@@ -1,7 +1,9 @@
 /**
- * Keys of the API. A key is found by the digest of its secret, so that every request can be checked
- * with one read. The secret itself is never stored. No key outlives its maker: it expires with it
- * at the latest, and is revoked with it.
+ * Adds and revokes API keys. A key is found by the digest of its secret, so that every request can
+ * be checked with one read. The secret itself is never stored.
+ *
+ * A key may be created with another key, its `maker`. It then expires with that key at the latest,
+ * and is revoked with it.
  */
 import {
   type AddKey,

@@ -1,5 +1,7 @@
 /**
- * One budget holds for a task and for all that it calls, at any depth.
+ * Enforces a task's cost limit, which also covers the subagent tasks that it calls, at any depth.
+ * If a task may spend $1 and one subagent has spent $0.70, the task and its other subagents have
+ * $0.30 left. An effect is a call that a step records before it makes it.
  *
  * - B1: A call of a model counts when its answer is recorded, for its task and for all callers.
  *   Nothing is ever taken back, so no retry or undo counts it twice.
@@ -16,18 +18,19 @@ import type { StateReader } from "../store/state-reader.ts";
 import { sumStepUsage } from "../store/usage.ts";
 
 /**
- * Follows B1. Call this before the cost is written anywhere else. A called task has a budget if its
- * caller has one.
+ * Adds a cost to the task and all its callers (B1). Call this before the cost is written anywhere
+ * else. A called task has a budget if its caller has one.
  */
 export function chargeBudgets({ tx }: Application, id: string, usd: number): void {
   const task = usd === 0 ? undefined : tx.task(id);
   if (task?.budget === undefined) return;
-  // Callers come first, because the sum of one from level 3 is made from those of its calls.
+  // Callers come first. One without a stored total computes it from its called tasks, and would
+  // count the cost twice.
   for (const one of listCallChain(tx, task).toReversed())
     if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: readSpentUsd(tx, one) + usd });
 }
 
-/** Gives the task its sum, so that each call of a fan-out need not add up the others. */
+/** Stores the task's total, so that it is not computed again for each of many subagent calls. */
 export function storeSpentTotal({ tx }: Application, task: TaskRecord): void {
   if (task.budget !== undefined && tx.get(keys.spent(task.id)) === undefined)
     tx.put(keys.spent(task.id), { usd: readSpentUsd(tx, task) });
@@ -70,8 +73,8 @@ function readSpentUsd(tx: StateReader, task: TaskRecord): number {
 }
 
 /**
- * Level 3 has counted committed steps and ended calls. The rest is in the open step, and in the
- * tasks that this still awaits.
+ * Computes the total of a task that has none stored, as at feature level 3. Its record covers
+ * committed steps and ended calls. The rest is in the open step, and in the tasks that this awaits.
  */
 function sumSpentAtLevel3(tx: StateReader, task: TaskRecord): number {
   const step = task.undoing === undefined ? task.step : task.undoing.step;

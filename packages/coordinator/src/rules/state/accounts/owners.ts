@@ -1,8 +1,11 @@
 /**
- * Two lists for each person: the conversations in which they have written, and the files that they
- * have. An entry lasts as long as its conversation, so it outlives the person's tasks. The entry of
- * an upload lasts until the person's next task takes the file, or the upload expires. A person's
- * quota, export and deletion all use this list of files.
+ * Indexes each person's data, for access checks, file quotas, export and deletion. There are two
+ * lists: the conversations in which the person has written, and the files that they own.
+ *
+ * A list is a key prefix, and an entry is that prefix plus a conversation's id. When Ann uploads a
+ * file, it gets an entry under the placeholder UPLOAD, which expires. When she sends it in a
+ * message, an entry for that conversation replaces it, and lasts as long as the conversation. The
+ * file counts towards her quota while it has any entry.
  */
 import { type FileView, spaceOf } from "@triad/protocol";
 import type { StoredRecord } from "../records/file-records.ts";
@@ -20,7 +23,10 @@ export const UPLOAD = "-";
 const getFileListKey = (user: string, file: string): string =>
   keys.ownedFile(toPersonKey(spaceOf(file), user), file);
 
-function addTo(
+/**
+ * Also writes a back reference (a listing), by which the conversation's removal finds the entry.
+ */
+function addListEntry(
   { tx, rehearsal }: Application,
   list: string,
   conversation: string,
@@ -38,7 +44,7 @@ export const hasWritten = (tx: StateReader, conversation: string, user: string):
   tx.get(getWriterListKey(user, conversation) + conversation) !== undefined;
 
 export function noteWriter(app: Application, conversation: string, user: string | undefined): void {
-  if (user !== undefined) addTo(app, getWriterListKey(user, conversation), conversation);
+  if (user !== undefined) addListEntry(app, getWriterListKey(user, conversation), conversation);
 }
 
 /** A task of this user has brought the file into the conversation, or has made it there. */
@@ -49,9 +55,9 @@ export function noteFileOwner(
   file: FileView,
 ): void {
   if (user === undefined) return;
-  addTo(app, getFileListKey(user, file.id), conversation, file.name);
+  addListEntry(app, getFileListKey(user, file.id), conversation, file.name);
   removeUpload(app, user, file.id);
-  countFile(app.tx, user, file);
+  addToQuota(app.tx, user, file);
 }
 
 export function noteUploader(app: Application, user: string, file: FileView, until: number): void {
@@ -59,7 +65,7 @@ export function noteUploader(app: Application, user: string, file: FileView, unt
   removeUpload(app, user, file.id);
   app.tx.put(key, { until, name: file.name });
   scheduleExpiry(app, "record", key, until);
-  countFile(app.tx, user, file);
+  addToQuota(app.tx, user, file);
 }
 
 export const hasUploaded = (tx: StateReader, user: string, file: string): boolean =>
@@ -76,7 +82,7 @@ export function removeUpload(app: Application, user: string, file: string): void
 /** Removes a record whose time is over. That of an upload frees its part of the person's quota. */
 export function expireRecord({ tx }: Application, key: string): void {
   tx.remove(key);
-  if (key.endsWith(`/${UPLOAD}`)) uncountIfUnowned(tx, key.slice(0, -UPLOAD.length));
+  if (key.endsWith(`/${UPLOAD}`)) releaseQuotaIfUnowned(tx, key.slice(0, -UPLOAD.length));
 }
 
 export const getPersonBytes = (tx: StateReader, person: string): number =>
@@ -89,7 +95,7 @@ function addPersonBytes(tx: Transaction, person: string, bytes: number): void {
 }
 
 /** A file counts once. One from before level 5 counts from its next use on. */
-function countFile(tx: Transaction, user: string, { id, bytes }: FileView): void {
+function addToQuota(tx: Transaction, user: string, { id, bytes }: FileView): void {
   const key = keys.countedFile(getFileListKey(user, id));
   if (tx.get(key) !== undefined) return;
   const person = toPersonKey(spaceOf(id), user);
@@ -97,14 +103,16 @@ function countFile(tx: Transaction, user: string, { id, bytes }: FileView): void
   addPersonBytes(tx, person, bytes);
 }
 
-function uncountIfUnowned(tx: Transaction, list: string): void {
+function releaseQuotaIfUnowned(tx: Transaction, list: string): void {
   const counted = tx.get(keys.countedFile(list)) as CountedFileRecord | undefined;
   if (counted === undefined || tx.first(list, 1).size > 0) return;
   tx.remove(keys.countedFile(list));
   addPersonBytes(tx, counted.person, -counted.bytes);
 }
 
-/** To know a file's hash is not enough. */
+/**
+ * Whether the user has uploaded the file or has it through a task. Knowing its id gives no access.
+ */
 export const ownsFile = (tx: StateReader, user: string, file: string): boolean =>
   tx.first(getFileListKey(user, file), 1).size > 0;
 
@@ -119,7 +127,7 @@ export function unlistConversation(
     const { list } = record as ListingRecord;
     tx.remove(list + conversation);
     tx.remove(key);
-    uncountIfUnowned(tx, list);
+    releaseQuotaIfUnowned(tx, list);
   }
   return listings.size;
 }

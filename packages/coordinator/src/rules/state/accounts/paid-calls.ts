@@ -11,7 +11,10 @@ import { chargeTask, NO_USAGE, refundTask, sumUsage } from "../store/usage.ts";
 import { chargeBudgets } from "./budget.ts";
 import { addUsageOfUnrecorded } from "./usage-sums.ts";
 
-/** A worker repeats a report only until it is answered. */
+/**
+ * The ids of so many reports are kept, to detect duplicates. A worker repeats one only until it is
+ * answered.
+ */
 const REPORTS_KEPT = 256;
 
 export function applyCallPaid(app: Application, command: CallPaid): CommandResult {
@@ -29,6 +32,7 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   if (reported.includes(report) || (effect?.fence === fence && effect.outcome !== null))
     return { outcome: "duplicate", task: task.id };
   putJournal(app, command, { ...journal, reported: [...reported, report].slice(-REPORTS_KEPT) });
+  // This reports no new call. Failed tries that were reported before now count against the budget.
   if (command.kind === "blame") {
     chargeBudgets(app, task.id, usage.costUsd);
     app.putTask({ ...chargeTask(task, usage), usage: task.usage ?? NO_USAGE });
@@ -38,7 +42,8 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   const agent = open?.members[member]?.agent ?? tx.step(task.id, step)?.agent ?? null;
   const model = command.model?.replace(/^.*#/s, "") ?? modelName(effect?.input) ?? "";
   addUsageOfUnrecorded(app, { agent }, model, command);
-  // Otherwise a model that stays silent would take the money that the next one of its list needs.
+  // The estimated cost of an unanswered call is not taken from the budget. A silent model would use
+  // up the money that its fallback model needs.
   const isEstimate = command.effect === undefined;
   if (!isEstimate) chargeBudgets(app, task.id, usage.costUsd);
   app.putTask(
@@ -51,8 +56,8 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
 }
 
 /**
- * The caller of an ended task is charged for what that has used since it was last asked. If the
- * caller has ended too, so is the next one.
+ * Charges the caller of an ended task for the usage that it has not paid yet. If the caller has
+ * ended too, this continues with its own caller.
  */
 export function chargeCallers(app: Application, id: string): void {
   const { tx } = app;

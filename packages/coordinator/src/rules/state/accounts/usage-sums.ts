@@ -54,14 +54,23 @@ export function addSums<T extends UsageSums>(a: T, b: UsageSums): T {
   };
 }
 
-/** As for its task, what a step reports counts only if it has no recorded calls with a cost. */
+/**
+ * Counts a finished step. The usage that it reports counts only if its recorded calls have none, or
+ * it would count twice.
+ */
 export function addUsageOfStep(app: Application, member: Member, command: StepFinished): void {
   const { usage } = command;
-  const isOwn =
+  const hasUnrecordedUsage =
     usage.costUsd + usage.tokensIn + usage.tokensOut > 0 &&
     readJournal(app.tx, command).usage === undefined;
-  if (isOwn) chargeBudgets(app, command.task, usage.costUsd);
-  addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
+  if (hasUnrecordedUsage) chargeBudgets(app, command.task, usage.costUsd);
+  addUsage(
+    app,
+    command.task,
+    member,
+    "",
+    hasUnrecordedUsage ? { ...ONE_STEP, ...usage } : ONE_STEP,
+  );
 }
 
 export function addUsageOfFailure(app: Application, member: Member, task: string): void {
@@ -107,13 +116,13 @@ function addUsage(
   if (rehearsal) return;
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
-  // The team wants the scores, so its judges must not use up a customer's money.
+  // Scoring serves the team's owner, so its cost does not count towards a tenant's monthly limit.
   if (member.agent !== SCORING_AGENT || tx.task(task)?.scores === undefined)
     chargeSpace(app, space, sums.costUsd);
   const agent = member.agent ?? "";
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;
-  if (before === undefined) makeRoom(tx, keys.allUsage, keys.usageCount);
+  if (before === undefined) evictOldestIfFull(tx, keys.allUsage, keys.usageCount);
   tx.put(key, addSums(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
 }
 
@@ -132,7 +141,7 @@ export function addUsageOfTool(
   const space = spaceOf(task);
   const key = keys.toolUsage(day, space, agent, tool);
   const before = tx.get(key) as ToolUsageRecord | undefined;
-  if (before === undefined) makeRoom(tx, keys.allToolUsage, keys.toolUsageCount);
+  if (before === undefined) evictOldestIfFull(tx, keys.allToolUsage, keys.toolUsageCount);
   const { calls = 0, failedCalls = 0, totalMs = 0 } = before ?? {};
   tx.put(key, {
     day,
@@ -145,7 +154,7 @@ export function addUsageOfTool(
   });
 }
 
-function makeRoom(tx: Transaction, prefix: string, countKey: string): void {
+function evictOldestIfFull(tx: Transaction, prefix: string, countKey: string): void {
   const { count = 0 } = (tx.get(countKey) as UsageCountRecord | undefined) ?? {};
   if (count < limits.TALLIES_KEPT) {
     tx.put(countKey, { count: count + 1 });

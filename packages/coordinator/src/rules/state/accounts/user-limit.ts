@@ -1,6 +1,7 @@
 /**
- * Limits the tasks that a person opens with the right `chat`. Without that, one visitor of a page
- * could spend all that the space may spend.
+ * Limits how many messages one end user may send in a minute. It applies to requests with the
+ * access right `chat`, which carry the limit in `byUser`. Without it, one visitor of a chat page
+ * could spend the whole budget of a space (tenant).
  */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";

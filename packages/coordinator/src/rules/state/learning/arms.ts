@@ -2,6 +2,10 @@
  * An agent may try variants of its prompt, and learns which scores best. This is a multi-armed
  * bandit: an arm holds the scores and costs of one variant. This file reads and updates the arms,
  * and stops and starts variants. draws.ts chooses among them.
+ *
+ * An arm's `gain` is how much the agent believes that the variant helps. Agents with the same
+ * team-wide variant are neighbours: each publishes its gains as opinions, and is pulled towards
+ * those of the others. AS_WRITTEN is the baseline, the unchanged prompt.
  */
 import {
   AS_WRITTEN,
@@ -41,7 +45,10 @@ const readOpinions = (tx: StateReader): OpinionsRecord["opinions"] =>
 export const matchesVariant = (arm: Arm, { name, id }: VariantManifest): boolean =>
   arm.name === name && arm.id === id;
 
-/** One for each declared variant, in order. Those that are new begin with the command `seq`. */
+/**
+ * Returns an arm for each declared variant, in order. A new one is stamped with the command's
+ * number, `seq`.
+ */
 export function listArms(
   { arms }: VariantsRecord,
   { list }: VariantsManifest,
@@ -95,7 +102,7 @@ export function computeBeliefs(
   });
 }
 
-/** The arms after some steps of equation 4. */
+/** Moves each arm's gain towards its measured scores and the neighbours' opinions. */
 export function advanceArms(
   tx: StateReader,
   agent: string,
@@ -155,7 +162,10 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
   tx.put(keys.opinions, { opinions: [...others.slice(1 - OPINIONS_KEPT), [agent, beliefs]] });
 }
 
-/** The prompt as written is never stopped. The caller stores the result. */
+/**
+ * Returns the arm as stopped, if there is a reason. The baseline is never stopped. The caller
+ * stores the result.
+ */
 export function applyStopReason(
   app: Application,
   agent: string,

@@ -9,9 +9,12 @@ import type { AgentRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { hashToFraction } from "../store/version-choice.ts";
 
-/** The name of that row. No request can require it, and `failover` does not count it as shared. */
+/**
+ * The row of an agent without skills. No request can require it, and `failover` does not count it
+ * as shared.
+ */
 export const OWN_JOB = "*";
-/** Ratings can move it both ways. */
+/** The starting quality is below 1, so that ratings can raise it as well as lower it. */
 const UNTRIED = createStatistics(0.8);
 const JOB_HASHES = 65_536;
 

@@ -3,6 +3,10 @@
  * that ran it, and the variants that its agents used. Versions and variants are compared by these
  * statistics.
  *
+ * For example, two tasks of a conversation are scored 1 and 0. The subject's statistics (its
+ * evidence) first get the value 1, which is then replaced by 0.5. A task's outcome is the record of
+ * its scores, its ratings, and the variants that were drawn for it.
+ *
  * - N1: A conversation counts once, with the mean of its tasks. If that changes, its earlier value
  *   is replaced.
  * - N2: A task notes what it has added. So the same function serves a first score, a new rating and
@@ -26,7 +30,7 @@ import { findLastVersion, findRootTask } from "../store/version-choice.ts";
 import { learnVariant, readVariants } from "./arms.ts";
 import { hashCustomer } from "./customer-hash.ts";
 
-/** The means that a conversation keeps. A long one meets ever new versions. */
+/** Limits the means of one conversation, because a long one keeps meeting new versions. */
 const MEANS_KEPT = 256;
 
 /** The task's score of this name. The latest rating counts. */
@@ -39,7 +43,8 @@ export function findScore({ ratings, scores }: OutcomeRecord, name: string): num
 export const hasFailed = ({ status }: TaskRecord): boolean =>
   status === "failed" || status === "expired";
 
-const isSame = (a: ScoreSubject, b: ScoreSubject): boolean => a.every((part, i) => part === b[i]);
+const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
+  a.every((part, i) => part === b[i]);
 
 /** Stores the outcome, and brings all that counts it up to date (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
@@ -49,16 +54,19 @@ export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeR
       ? listScoreValues(app, task, outcome)
       : [];
   for (const [subject, before] of outcome.counted)
-    if (!counted.some(([other]) => isSame(subject, other)))
+    if (!counted.some(([other]) => isSameSubject(subject, other)))
       replaceScore(app, task, subject, before, undefined);
   for (const [subject, value] of counted) {
-    const before = outcome.counted.find(([other]) => isSame(subject, other))?.[1];
+    const before = outcome.counted.find(([other]) => isSameSubject(subject, other))?.[1];
     if (before !== value) replaceScore(app, task, subject, before, value);
   }
   app.tx.put(keys.outcome(task.id), { ...outcome, counted });
 }
 
-/** The good work of another agent must not hide that this one's variant fails. */
+/**
+ * Another agent has taken over from this failed one. Its variant scores 0, however well the task
+ * ends.
+ */
 export function countReplaced(app: Application, task: TaskRecord, agent: string): void {
   const root = findRootTask(app.tx, task);
   const outcome = app.tx.outcome(root.id);
@@ -86,17 +94,19 @@ function listScoreValues(
   for (const { agent, variant, since, from, isReplaced } of outcome.draws) {
     // Nobody rates a task without an answer. So a variant that makes tasks fail would never be
     // stopped.
-    const isZero =
+    const countsAsZero =
       hasFailed(task) &&
       (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
-    const value = isReplaced === true ? 0 : (findScore(outcome, from) ?? (isZero ? 0 : undefined));
+    const value =
+      isReplaced === true ? 0 : (findScore(outcome, from) ?? (countsAsZero ? 0 : undefined));
     if (value !== undefined) values.push([["agent", agent, variant, since], value]);
   }
   return values;
 }
 
 /**
- * Begins the version's record if it has none. Those of versions that are no longer known go then.
+ * Creates the version's statistics if it has none, and then drops those of forgotten versions.
+ * Returns the number of the command that created them.
  */
 function ensureVersionScores({ tx, seq }: Application, version: string): number {
   const known = tx.versionScores(version);
@@ -107,7 +117,10 @@ function ensureVersionScores({ tx, seq }: Application, version: string): number 
   return seq;
 }
 
-/** N1 */
+/**
+ * Replaces the task's value in its conversation's mean, and that mean in the subject's evidence
+ * (N1).
+ */
 function replaceScore(
   app: Application,
   task: TaskRecord,
@@ -117,7 +130,7 @@ function replaceScore(
 ): void {
   const { tx } = app;
   const trial = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
-  const known = trial.means.find((one) => isSame(one.subject, subject));
+  const known = trial.means.find((one) => isSameSubject(one.subject, subject));
   const target = findEvidence(app, subject);
   if (target === undefined || (known === undefined && before !== undefined)) return;
   const sum = (known?.sum ?? 0) - (before ?? 0) + (after ?? 0);
@@ -151,7 +164,7 @@ function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: ScoreS
   );
 }
 
-/** Undefined if the subject has begun anew, or is forgotten. */
+/** Undefined if the subject's statistics were reset or removed since. */
 function findEvidence(
   app: Application,
   [kind, of, name, since]: ScoreSubject,

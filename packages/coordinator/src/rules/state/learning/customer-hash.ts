@@ -9,8 +9,8 @@ import { hashToFraction } from "../store/version-choice.ts";
 const CUSTOMER_HASHES = 65_535;
 
 /**
- * A key of a space can name any user, so the space is the customer. The hash is too short to tell
- * who it is. 0: nobody is named.
+ * The customer is the task's space (tenant) if it has one, because a tenant can invent any number
+ * of users. Otherwise it is the user. The hash is too short to identify anybody. 0 means anonymous.
  */
 export function hashCustomer({ id, user }: TaskRecord): number {
   const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;

@@ -1,7 +1,11 @@
 /**
- * Draws the variant for a step. A conversation draws when an agent first works in it, and keeps the
- * variant as long as that runs. Called tasks belong to the conversation of the task that was opened
- * from outside.
+ * Assigns conversations to an agent's prompt variants, as in an A/B test whose split follows the
+ * scores. With shares of 0.8 and 0.2, one conversation in five draws the second variant. An arm
+ * holds the statistics of one variant (arms.ts).
+ *
+ * A conversation draws when the agent first works in it, and keeps its variant unless that is
+ * stopped. Subagent tasks use the conversation of their outermost caller. The random number is a
+ * hash, so that all coordinators draw the same.
  */
 import type { Assignment, StepFinished, VariantsManifest } from "@triad/protocol";
 import { sharesOf } from "../../variants/beliefs.ts";
@@ -29,13 +33,13 @@ import {
   replaceArms,
 } from "./arms.ts";
 
-/** Points of the plot. When they are used up, every second one goes. */
+/** The most points in the history of the shares. At this limit, every second one is dropped. */
 const HISTORY_MAX = 128;
 
 const matchesArm = (draw: VariantDraw | undefined, { name, since }: Arm): boolean =>
   draw?.variant === name && draw.since === since;
 
-/** As the version of this worker declares them. */
+/** The agent's variants in the version of the team that the chosen worker runs. */
 function readDeclaredVariants(
   tx: StateReader,
   { agent, worker }: Assignment,
@@ -45,7 +49,7 @@ function readDeclaredVariants(
   return (isCurrent ? tx.agent(agent) : tx.versionAgent(version, agent))?.manifest.variants;
 }
 
-/** The name of the variant with which this start runs. Undefined if the agent has none. */
+/** The variant for this run of the step. Undefined if the agent has none. */
 export function chooseVariant(
   app: Application,
   task: TaskRecord,
@@ -91,22 +95,22 @@ const replaceDraw = (draws: readonly VariantDraw[], draw: VariantDraw): readonly
   draw,
 ];
 
-/** @param place uniform in [0, 1) */
+/** @param random uniform in [0, 1) */
 function drawVariant(
   app: Application,
   agent: string,
   declared: VariantsManifest,
   known: readonly Arm[],
-  place: number,
+  random: number,
 ): VariantDraw {
   const { tx } = app;
-  // The neighbours may have learned something since this agent's last score.
+  // Other agents with the same variants may have learned something since this agent's last score.
   const arms = advanceArms(tx, agent, declared, known);
   const shares = sharesOf(computeBeliefs(tx, agent, declared, arms));
-  let below = 0;
+  let cumulativeShare = 0;
   const k = shares.findIndex((share) => {
-    below += share;
-    return place < below;
+    cumulativeShare += share;
+    return random < cumulativeShare;
   });
   const chosen = arms[Math.max(0, k)] as Arm;
   const counted = arms.map((arm) =>

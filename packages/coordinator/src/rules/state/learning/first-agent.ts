@@ -43,8 +43,8 @@ function findKeepingAgent(
 ): string | undefined {
   const manifest = lastAgent === null ? undefined : readAgentManifest(tx, version, lastAgent);
   if (manifest?.handoffs === undefined) return undefined;
-  // A call has a conversation of its own. Nobody has handed a user's conversation to the called
-  // agent.
+  // An internal agent keeps a conversation only if it was handed off to, not if it was called as a
+  // subagent.
   return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
 }
 

@@ -1,6 +1,11 @@
 /**
- * Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a
- * missed deadline teach nothing.
+ * Updates the statistics by which the router chooses agents: for each agent and skill, the success
+ * rate, latency, cost and quality (the capability matrix). A step that requires `billing` changes
+ * only its agent's row for `billing`. An agent without skills may have one row for all its work,
+ * `ownJob`.
+ *
+ * Committed steps, failed attempts and ratings count. A lost worker, a cancelled task and a missed
+ * deadline don't, because they say nothing about the agent.
  */
 
 import {
@@ -54,7 +59,7 @@ function updateSkills(
 }
 
 /** @param measure absent if the attempt has failed */
-function noteAttempt(
+function addRecentAttempt(
   { tx, at }: Application,
   task: TaskRecord,
   name: string,
@@ -96,7 +101,7 @@ export function learnCommitted(
   updateSkills(app, name, requires, update, {
     steps,
     ...latest,
-    ...noteAttempt(app, task, name, requires, measure),
+    ...addRecentAttempt(app, task, name, requires, measure),
     ...addVersionFigures(app, name, version, figures),
   });
 }
@@ -112,12 +117,15 @@ export function learnFailed(
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
   updateSkills(app, name, requires, observeFailed, {
     failures,
-    ...noteAttempt(app, task, name, requires),
+    ...addRecentAttempt(app, task, name, requires),
     ...addVersionFigures(app, name, version, { failures: 1 }),
   });
 }
 
-/** Learns from a judgement by somebody else. */
+/**
+ * Learns from a rating. With `drawsAmongAgents`, old ratings fade, and only a few of each customer
+ * count per day.
+ */
 export function learnQuality(
   app: Application,
   task: TaskRecord,
@@ -139,8 +147,8 @@ export function learnQuality(
   }
   const { raters = [] } = app.tx.agent(name) ?? {};
   const customer = hashCustomer(task);
-  const own = raters.filter(([by, at]) => by === customer && at > app.at - DAY_MS);
-  if (customer !== 0 && own.length >= CUSTOMER_MAX) {
+  const ratingsOfLastDay = raters.filter(([by, at]) => by === customer && at > app.at - DAY_MS);
+  if (customer !== 0 && ratingsOfLastDay.length >= CUSTOMER_MAX) {
     updateSkills(app, name, requires, (stats) => stats, more);
     return;
   }
@@ -200,6 +208,9 @@ export function computeTrust(agent: AgentRecord | undefined): number {
   return names.length === 0 ? 1 : Math.min(1, quality / names.length);
 }
 
+/**
+ * The parameters of the formula that moves an agent's context vector towards those of the others.
+ */
 export function buildNegotiationTerms(
   { alpha, negotiation }: TeamRecord,
   agent: AgentRecord | undefined,

@@ -1,6 +1,10 @@
 /**
- * Keeps an agent's lessons within their limits. A text is known by its built-in vector. Its vector
- * of the embedding model stays as long as a lesson has the text.
+ * Stores lessons: examples from which the router learns which messages belong to an agent. If
+ * "Where is my parcel?" was corrected from sales to shipping, it is among the `misfits` of sales
+ * and the `fits` of shipping. Users' `ratings` are a third list. Each list has a limit.
+ *
+ * Only vectors are stored, never texts. The vector of the built-in embedding identifies a text. If
+ * the team has an embedding model, its vector is kept too, as long as a lesson needs it.
  */
 import {
   effectKind,
@@ -33,7 +37,8 @@ export function listTexts({ fits, misfits, ratings = [] }: LessonsRecord): reado
   return [...fits, ...misfits, ...ratings.map(({ vector }) => vector)];
 }
 
-const isSame = (a: Uint8Array, b: Uint8Array): boolean => a.every((value, i) => value === b[i]);
+const isSameVector = (a: Uint8Array, b: Uint8Array): boolean =>
+  a.every((value, i) => value === b[i]);
 
 /** The lessons that count: a good and a bad rating of the same text cancel each other. */
 export function readNetLessons(tx: StateReader, agent: string): Required<LessonsRecord> {
@@ -41,7 +46,7 @@ export function readNetLessons(tx: StateReader, agent: string): Required<Lessons
   const ratings: TextRating[] = [];
   for (const rating of lessons.ratings) {
     const opposite = ratings.findIndex(
-      ({ vector, isGood }) => isGood !== rating.isGood && isSame(vector, rating.vector),
+      ({ vector, isGood }) => isGood !== rating.isGood && isSameVector(vector, rating.vector),
     );
     if (opposite < 0) ratings.push(rating);
     else ratings.splice(opposite, 1);
@@ -56,7 +61,7 @@ export function addLesson(
   kind: "fits" | "misfits",
 ): void {
   changeLessons(app, subject, ({ fits, misfits, ratings }, text) => {
-    const isOther = (known: Uint8Array): boolean => !isSame(known, text);
+    const isOther = (known: Uint8Array): boolean => !isSameVector(known, text);
     const kept = {
       fits: fits.filter(isOther),
       misfits: misfits.filter(isOther),
@@ -74,7 +79,7 @@ export function addRating(
   isGood: boolean,
 ): void {
   changeLessons(app, subject, (lessons, vector) => {
-    const hasText = (rating: TextRating): boolean => isSame(rating.vector, vector);
+    const hasText = (rating: TextRating): boolean => isSameVector(rating.vector, vector);
     const hasRater = (rating: TextRating): boolean => rating.rater === rater;
     const others = lessons.ratings.filter((rating) => !(hasRater(rating) && hasText(rating)));
     const all = [...others, { vector, rater, isGood }];
@@ -107,7 +112,7 @@ function changeLessons(
   tx.put(keys.lessons(agent), after);
   const kept = new Set(listTexts(after));
   for (const old of listTexts(before)) {
-    const isKept = kept.has(old) || [...kept].some((other) => isSame(old, other));
+    const isKept = kept.has(old) || [...kept].some((other) => isSameVector(old, other));
     if (!isKept) removeVector(app, agent, old);
   }
   const vector = findModelVector(tx, task);
@@ -119,7 +124,10 @@ function removeVector(app: Application, agent: string, text: Uint8Array): void {
   if (app.tx.get(key) !== undefined) app.tx.remove(key);
 }
 
-/** The routing agent has recorded it with its ranking, unless the model failed or was late. */
+/**
+ * The embedding model's vector of the task's input. The routing step has recorded it, unless the
+ * model failed or was late.
+ */
 function findModelVector(tx: StateReader, task: TaskRecord): LessonVectorRecord | undefined {
   if (task.firstAgent !== ROUTING_AGENT) return undefined;
   for (const effect of tx.effects(task.id, 1, 0)) {

@@ -1,6 +1,11 @@
 /**
- * Learns which texts are for which agent, from hand-offs and feedback. A lesson is the vector of a
- * text; the text itself is not kept.
+ * Decides what the router learns from hand-offs, ratings and corrections. For example, it sends
+ * "Where is my parcel?" to sales, which hands it straight to shipping. That becomes a lesson for
+ * shipping, so that similar messages go there directly. A lesson is the vector of a text; the text
+ * itself is not kept.
+ *
+ * ROUTING_AGENT is a built-in agent. It takes the first step if a model or the user must help to
+ * choose.
  */
 import {
   type AgentManifest,
@@ -25,13 +30,13 @@ const BAD_UP_TO = 0.3;
 const RATER_LENGTH = 6;
 
 /**
- * Lessons serve all spaces. So one customer must not be able to send the texts of the others to a
- * wrong agent.
+ * Tasks of a space (tenant) teach nothing. All spaces share the lessons, so one could misroute the
+ * messages of the others.
  */
 const mayTeach = ({ id }: TaskRecord): boolean => spaceOf(id) === "";
 
 /** One customer's "Hi" or "Yes" must not decide where those of all others go. */
-function saysLittle(tx: StateReader, { id }: TaskRecord): boolean {
+function isGreetingOrReply(tx: StateReader, { id }: TaskRecord): boolean {
   const kind = tx.step(id, 1)?.routing.textKind;
   return kind === "greeting" || kind === "reply";
 }
@@ -47,25 +52,25 @@ export function readRoutingSettings(tx: StateReader): AgentManifest["routing"] {
  * The agent that finished a task learns its text, if the router had chosen another one or had to
  * ask the user.
  */
-export function learnRouting(app: Application, task: TaskRecord, settledBy: string): void {
+export function learnRouting(app: Application, task: TaskRecord, finalAgent: string): void {
   const { tx } = app;
   if (task.handoffs === 0 || task.requires !== null) return;
   const text = tx.input(task.id)?.embedding ?? null;
-  if (text === null || !mayTeach(task) || saysLittle(tx, task)) return;
+  if (text === null || !mayTeach(task) || isGreetingOrReply(tx, task)) return;
   if ((countTransfers(tx, task) ?? 0) > 0) {
-    // A model may transfer by mistake, so this is only evidence.
-    if (findFirstWorkingStep(tx, task)?.agent === settledBy)
-      addRating(app, { task, agent: settledBy, text }, identifyRater(app, task, settledBy), true);
+    // A model may transfer by mistake, so this counts only as one good rating.
+    if (findFirstWorkingStep(tx, task)?.agent === finalAgent)
+      addRating(app, { task, agent: finalAgent, text }, identifyRater(app, task, finalAgent), true);
     return;
   }
-  if (task.firstAgent === settledBy) return;
-  if (task.firstAgent === ROUTING_AGENT && tx.step(task.id, 2)?.agent === settledBy) {
-    // What a model chose is a guess too.
+  if (task.firstAgent === finalAgent) return;
+  if (task.firstAgent === ROUTING_AGENT && tx.step(task.id, 2)?.agent === finalAgent) {
+    // The routing agent's choice teaches only if the user made it. A model's choice is a guess.
     if (!tx.effects(task.id, 1, 0).some(({ question }) => question !== null)) return;
   }
-  const hasExamples = (tx.agent(settledBy)?.manifest.examples.length ?? 0) > 0;
-  if (hasExamples || findFirstWorkingStep(tx, task)?.agent === settledBy)
-    addLesson(app, { task, agent: settledBy, text }, "fits");
+  const hasExamples = (tx.agent(finalAgent)?.manifest.examples.length ?? 0) > 0;
+  if (hasExamples || findFirstWorkingStep(tx, task)?.agent === finalAgent)
+    addLesson(app, { task, agent: finalAgent, text }, "fits");
 }
 
 /** @param rated the step that the feedback is about */
@@ -75,7 +80,7 @@ export function learnFromFeedback(
   rated: StepRecord,
   { quality, embedding }: Feedback,
 ): void {
-  if (embedding === undefined || !mayTeach(task) || saysLittle(app.tx, task)) return;
+  if (embedding === undefined || !mayTeach(task) || isGreetingOrReply(app.tx, task)) return;
   if (task.strategy.kind !== "single" || findFirstWorkingStep(app.tx, task)?.agent !== rated.agent)
     return;
   if (quality > BAD_UP_TO && quality < GOOD_FROM) return;

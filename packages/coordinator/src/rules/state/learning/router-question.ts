@@ -1,4 +1,8 @@
-/** A user who writes something else will not answer the router's question any more. */
+/**
+ * If the router can't tell which agent a message is for, it may ask the user, such as "Is this
+ * about billing or shipping?". A user who writes something else instead will not answer any more.
+ * This finds the tasks that still wait for such an answer, so that the caller can cancel them.
+ */
 import { getDefaults, type OpenTask, ROUTING_AGENT } from "@triad/protocol";
 import { listRecentTasks } from "../conversations/recent-tasks.ts";
 import type { TaskRecord } from "../records/records.ts";

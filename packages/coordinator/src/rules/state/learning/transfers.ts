@@ -1,6 +1,9 @@
 /**
- * With `routing.transfers`, an agent that the text chose can pass the message on. A transfer is a
- * hand-off by a model to an agent that is not among its agent's `handoffs`.
+ * Lets agents correct the router. With `routing.transfers`, a sales agent that gets a question
+ * about a parcel can pass it to shipping, although shipping is not among its declared `handoffs`.
+ * Such a hand-off by a model is a transfer.
+ *
+ * This counts a task's transfers, and decides whether its agent may make another.
  */
 import { type DispatchBody, ROUTING_AGENT, type RoutingDecision } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
@@ -13,7 +16,10 @@ const TRANSFERS_MAX = 3;
 /** A later hand-off is part of a long job, and corrects no choice of the router. */
 const STEPS_READ_MAX = 64;
 
-/** Undefined if the team has no transfers, or if somebody has named one of the task's agents. */
+/**
+ * The task's transfers so far. Undefined if it may make none: they are off, or a request, a rule or
+ * a declared hand-off has chosen its agent.
+ */
 export function countTransfers(tx: StateReader, task: TaskRecord): number | undefined {
   if (tx.agent(ROUTING_AGENT) === undefined) return undefined;
   if (task.to !== undefined || task.parent !== undefined || !isForAnybody(task)) return undefined;
@@ -35,7 +41,10 @@ export function countTransfers(tx: StateReader, task: TaskRecord): number | unde
   return transfers;
 }
 
-/** What the agent of the open step is told. */
+/**
+ * Allows the agent of the open step to transfer, with the router's best candidates. Empty if it may
+ * not.
+ */
 export function describeTransfers(
   tx: StateReader,
   task: TaskRecord,

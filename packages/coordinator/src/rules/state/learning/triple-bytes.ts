@@ -1,12 +1,13 @@
 /**
- * The size of the agents' state: prompt, profile, prototypes, lessons and rows of M, in bytes as
- * stored.
+ * Estimates how many bytes the state needs for the team's agents. An agent's state is called its
+ * triple: prompt, context vector (`profile`) and capability matrix. The vectors by which messages
+ * are routed to it (prototypes and lessons) count too.
  */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
 import { listTexts, readLessons } from "./lesson-store.ts";
 
-/** A row of M has seven numbers (triple.ts, SkillStatistics) of at most eight bytes. */
+/** The matrix has a row for each skill: seven numbers (SkillStatistics) of at most eight bytes. */
 const ROW_BYTES = 56;
 
 export function countTripleBytes(state: StateReader): number {
