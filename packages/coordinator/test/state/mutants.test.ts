@@ -33,8 +33,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "assignments of an old token kept",
     file: `${STATE}/team/registry.ts`,
-    find: "releaseLostSteps(app);\n  forgetOldest(app);",
-    replace: "forgetOldest(app);",
+    find: "releaseLostSteps(app);\n  pruneDownWorkers(app);",
+    replace: "pruneDownWorkers(app);",
   },
   {
     name: "two tasks of a conversation run at once",

@@ -1,7 +1,9 @@
 /**
- * Removes a person's memory on request. They may have thousands of exchanges, and any number of
- * tasks that keep replaced facts. So each command removes a piece, and a record of the state lets
- * any leader go on.
+ * Deletes a user's long-term memory on request: facts, remembered messages (exchanges), and the old
+ * values that tasks keep for an undo. Such tasks are called holders.
+ *
+ * That may be thousands of records, too many for one command. So each command deletes a batch, and
+ * a marker in the state lets later commands continue, under any leader.
  */
 import type { CommandResult, ForgetUser } from "@triad/protocol";
 import { toPersonKey } from "../accounts/person.ts";
@@ -13,7 +15,7 @@ import { type Application, ok } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The records that the command itself changes. */
-const AT_ONCE = 512;
+const FIRST_BATCH_RECORDS = 512;
 const ITEMS_AT_ONCE = 32;
 
 export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
@@ -21,9 +23,9 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
   const person = toPersonKey(space, user);
   if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
     return { outcome: "duplicate" };
-  if (app.rehearsal || forgetPiece(app, person, { records: AT_ONCE })) return ok;
+  if (app.rehearsal || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
-  // As in forget.ts: something is due at once.
+  // The time 0 tells retention that a deletion is under way, so the next commands continue it.
   tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
   return ok;
 }
@@ -35,7 +37,7 @@ export const isForgettingUsers = (tx: StateReader): boolean =>
 export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
   while (budget.records > 0) {
     const [key] = app.tx.first(keys.forgetUsers, 1).keys();
-    if (key === undefined || !forgetPiece(app, key.slice(keys.forgetUsers.length), budget)) return;
+    if (key === undefined || !forgetBatch(app, key.slice(keys.forgetUsers.length), budget)) return;
     app.tx.remove(key);
   }
 }
@@ -44,7 +46,7 @@ export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
  * Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see
  * both the memory and its holders empty.
  */
-function forgetPiece(app: Application, person: string, budget: WorkBudget): boolean {
+function forgetBatch(app: Application, person: string, budget: WorkBudget): boolean {
   for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {
     if (budget.records <= 0) return false;
     const { facts, first, next } = user;

@@ -1,6 +1,7 @@
 /**
- * Removes a conversation on request, with all its tasks and those that they called: these contain
- * texts of the conversation too.
+ * Deletes (forgets) a conversation on request, with all its tasks and the subagent tasks that they
+ * called, which contain its texts too. It reuses retention: each task's end is backdated to the
+ * time 0, which makes the task due for removal at once.
  *
  * - F1: Large conversations would stop everything for seconds. So their tasks only become due, some
  *   with each command, and are removed like all others. The conversation of a called task follows
@@ -64,18 +65,18 @@ export function forgetConversation(app: Application, command: ForgetConversation
     readRemoval(tx)?.conversation?.id !== id
   )
     return refuseCommand("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
-  let looked = 0;
+  let checkedCount = 0;
   for (const busy of checkTasksEnded(tx, id)) {
     if (busy !== undefined) return busy;
-    if (++looked === AT_ONCE) break; // Follows F3.
+    if (++checkedCount === AT_ONCE) break; // Follows F3.
   }
-  // The rehearsal only needs the answer.
+  // The leader's dry run only needs the answer.
   if (app.rehearsal) return ok;
   // Retention may have begun to remove it. Whoever asks waits for the end of that too.
   const begun = readRemoval(tx);
   if (begun !== undefined && begun.conversation?.id === id)
     tx.put(keys.removal, { ...begun, ...readScope(command), isForgotten: true });
-  forgetIn(app, id, readScope(command), { records: 2 * AT_ONCE });
+  forgetBatch(app, id, readScope(command), { records: 2 * AT_ONCE });
   tx.put(keys.meta, { ...tx.meta(), oldestTask: FORGOTTEN_AT });
   return ok;
 }
@@ -115,7 +116,7 @@ function refuseOpenTask(tx: StateReader, task: TaskRecord): CommandResult {
   return refuseCommand("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
 }
 
-/** For each step. */
+/** Yields the tasks that each step has called, the newest step first. */
 function* listCalledTasks(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
     const effects = Array.from({ length: countMembers(task) }, (_, member) =>
@@ -125,7 +126,7 @@ function* listCalledTasks(tx: StateReader, task: TaskRecord): Generator<readonly
   }
 }
 
-/** A forgotten task has called this one. */
+/** Deletes the conversation of a task that a deleted one has called. */
 export function forgetCalled(
   app: Application,
   id: string,
@@ -134,7 +135,7 @@ export function forgetCalled(
 ): void {
   const called = app.tx.task(id);
   if (called !== undefined && called.endedAt !== FORGOTTEN_AT)
-    forgetIn(app, called.conversation, readScope(scope), budget);
+    forgetBatch(app, called.conversation, readScope(scope), budget);
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
@@ -142,12 +143,15 @@ export function forgetSomeConversations(app: Application, budget: WorkBudget): v
   while (budget.records > 0) {
     const [next] = app.tx.first(keys.forgets, 1);
     if (next === undefined) return;
-    forgetIn(app, next[0].slice(keys.forgets.length), next[1] as ForgetRecord, budget);
+    forgetBatch(app, next[0].slice(keys.forgets.length), next[1] as ForgetRecord, budget);
   }
 }
 
-/** Follows F1. */
-function forgetIn(
+/**
+ * Makes as many of the conversation's tasks due as the budget allows, and then erases it from
+ * users' memory. Stores how far it has come (F1).
+ */
+function forgetBatch(
   app: Application,
   id: string,
   begun: Partial<ForgetRecord>,
@@ -182,7 +186,10 @@ function forgetIn(
   else if (tx.get(keys.forget(id)) !== undefined) tx.remove(keys.forget(id));
 }
 
-/** Follows F4. */
+/**
+ * If the conversation is a branch of a stored chat, deletes the chat and queues all its branches
+ * (F4).
+ */
 function forgetBranches(
   app: Application,
   conversation: ConversationRecord | undefined,
@@ -197,17 +204,19 @@ function forgetBranches(
   }
 }
 
-/** Follows F2, and M3 of removal.ts. */
+/**
+ * Refuses a new task while its conversation, or an earlier task with its id, is being removed (F2).
+ */
 export function checkRemoval(
   tx: StateReader,
   { task, conversation }: OpenTask,
 ): CommandResult | undefined {
   const removal = readRemoval(tx);
-  const isGoing =
+  const isBeingRemoved =
     removal?.task.id === task ||
     removal?.conversation?.id === conversation ||
     isForgotten(tx, conversation);
-  return isGoing
+  return isBeingRemoved
     ? refuseCommand(
         "TRIAD_NOT_READY",
         `conversation ${conversation} is being removed; repeat the request in a moment`,

@@ -1,6 +1,8 @@
 /**
- * Removes a task, and its conversation with its last task. A task may have a hundred thousand
- * records, and everything waits while an entry is applied.
+ * Removes a task's records, and its conversation with its last task. A task may have a hundred
+ * thousand records, and a long command would block the cluster. So `beginRemoval` makes the task
+ * unreachable, and each call of `continueRemoval` deletes as much as one command's budget allows.
+ * An `endedAt` of 0 marks a task that is deleted on request (forgotten).
  *
  * - M1: The records of the task and the conversation go first, so nothing leads to the others any
  *   more.
@@ -39,9 +41,10 @@ import { countMembers } from "../tasks/members.ts";
 import { countTask } from "../tasks/task-counts.ts";
 import { forgetCalled, readScope } from "./forget.ts";
 
-/** Files of a conversation, or its entries in the lists of people. */
+/** The batch size for a conversation's files, and for its entries in users' indexes. */
 const AT_ONCE = 32;
 
+/** Removes the answers that members of an ensemble have given for an undecided step. */
 export function removePartials(app: Application, task: string): void {
   for (const [key, record] of app.tx.list(keys.allPartials(task))) {
     app.release((record as PartialRecord).output);
@@ -91,7 +94,9 @@ export function removeScorings(
   }
 }
 
-/** Follows M1. Returns what is left. */
+/**
+ * Removes the records through which the task can be found (M1). Returns the counts of the others.
+ */
 export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord {
   const { tx } = app;
   const { id, events } = task;
@@ -156,7 +161,7 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
   return { id, events, factChanges };
 }
 
-/** Follows M2. Returns what is left, if anything is. */
+/** Removes the next batch of records (M2). Returns what is left, if anything is. */
 export function continueRemoval(
   app: Application,
   removal: RemovalRecord,

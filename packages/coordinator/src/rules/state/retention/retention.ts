@@ -1,8 +1,10 @@
 /**
- * Removes what log time makes obsolete, oldest first: ended tasks, their idempotency keys, and
- * conversations with their last task. A Tick is proposed for this and removes many records. Any
- * other command removes a few, but more than it creates: an entry has hundreds of commands, and
- * everything waits while it is applied.
+ * Garbage collection of the state. It removes ended tasks whose retention is over, old idempotency
+ * keys, and other expired records, oldest first. "Due" means ready for removal, by the timestamps
+ * in the log, so all coordinators remove the same.
+ *
+ * Every command removes a few records: more than it creates, but not so many that it delays others.
+ * The leader also proposes ticks, which are empty commands that remove a larger batch.
  */
 
 import { type CommandResult, limits } from "@triad/protocol";
@@ -27,8 +29,8 @@ import { beginRemoval, continueRemoval } from "./removal.ts";
 /** The records that every task has, and that its removal reads. */
 const TASK_RECORDS = 4;
 /**
- * During a long removal, one tick follows the other. The commands of running tasks wait for those
- * and do a part themselves, so all pieces are smaller by this factor.
+ * During a long removal, ticks follow each other closely. Batches are then smaller by this factor,
+ * so that running tasks are not held up.
  */
 const SMALLER_WHILE_REMOVING = 6;
 

@@ -1,7 +1,8 @@
 /**
  * A deployment may remove an agent or a skill that open tasks need. This fails those tasks, which
  * would otherwise wait for ever. There may be millions to check, so each command reads only a piece
- * of them.
+ * (a batch) of them. A tick is an empty command that the leader proposes for such work. A resting
+ * task only waits for a person, a signal or a time.
  *
  * - G1: The command that changes the team reads the first piece, and each tick the next. The tasks
  *   that rest come last.
@@ -17,7 +18,7 @@ import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
 import { endTask } from "../tasks/task-lifecycle.ts";
 import { askToUndo } from "../tasks/undo-by-hand.ts";
 
-/** Follows G1. */
+/** Starts to check all unfinished tasks, and reads the first piece (G1). */
 export function beginGoneAgentScan(app: Application, gone: readonly string[]): void {
   const meta = app.tx.meta();
   const names = [...new Set([...(meta.goneAgents?.names ?? []), ...gone])];
@@ -41,7 +42,10 @@ export function continueGoneAgentScan(app: Application): void {
   tx.put(keys.meta, after === undefined ? meta : { ...meta, goneAgents: { names, after } });
 }
 
-/** Follows G3. Returns whether the team can't serve the task. */
+/**
+ * Checks a task that the scan may not have reached yet (G3). Returns whether the team can't serve
+ * it.
+ */
 export function failIfUnchecked(app: Application, id: string): boolean {
   const { goneAgents } = app.tx.meta();
   if (goneAgents?.after.startsWith(keys.opens) !== true) return false;
@@ -49,7 +53,7 @@ export function failIfUnchecked(app: Application, id: string): boolean {
 }
 
 /**
- * Follows G2, for a task that this command has written. Its callers wake with it (resting.ts, R2).
+ * Checks a resting task that this command has written, and its callers, which wake with it (G2).
  */
 export function failIfWoken(app: Application, id: string, gone: readonly string[]): void {
   const task = app.tx.task(id);

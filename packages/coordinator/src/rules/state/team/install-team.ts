@@ -1,6 +1,7 @@
 /**
- * Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can
- * take any more are ended.
+ * Writes the records of a team and its agents from a manifest: the declarations that a worker has
+ * registered. A deployment keeps what was learned about each agent that stays. Agents that are gone
+ * are removed, and tasks that nobody can take any more fail.
  */
 
 import {
@@ -25,7 +26,10 @@ export interface ExtraAgent {
   readonly prototypes: readonly Uint8Array[];
 }
 
-/** @param manifest its alpha must have been checked against the bound already */
+/**
+ * @param manifest the caller must have checked its `alpha`, the step size with which the agents'
+ *   context vectors approach each other
+ */
 export function installTeam(
   app: Application,
   manifest: TeamManifest,
@@ -80,7 +84,7 @@ export function installTeam(
     ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
-  endWhatIsGone(
+  removeAgents(
     app,
     before.filter((name) => !stays.has(name)),
   );
@@ -95,10 +99,10 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
   const staying = extras.filter((name) => !left.has(name));
   const agents = team.agents.filter((name) => !left.has(name));
   app.tx.put(keys.team, { ...rest, agents, ...(staying.length === 0 ? {} : { extras: staying }) });
-  endWhatIsGone(app, gone);
+  removeAgents(app, gone);
 }
 
-function endWhatIsGone(app: Application, gone: readonly string[]): void {
+function removeAgents(app: Application, gone: readonly string[]): void {
   for (const name of gone) {
     app.tx.remove(keys.agent(name));
     forgetVariants(app, name);

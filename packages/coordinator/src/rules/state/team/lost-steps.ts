@@ -1,7 +1,9 @@
 /**
- * Releases the steps of workers whose tokens are void. A worker may hold thousands, so the command
- * that voids a token reads only the first piece of the open tasks, and each tick the next. Until
- * then, `hasLostWorker` fences these steps.
+ * Takes the steps away from a worker that is down or has restarted, so that they can run elsewhere.
+ *
+ * It may hold thousands, too many for one command. So the open tasks are scanned in pieces, with
+ * the cursor `lostStepsAfter`. Each tick (an empty command of the leader) reads the next piece.
+ * Until then, `hasLostWorker` rejects the old worker's reports.
  */
 
 import { keys } from "../records/keys.ts";
@@ -12,10 +14,10 @@ import { loseAssignment } from "../tasks/steps.ts";
 import { countDeath } from "../tasks/suspects.ts";
 import { failIfUnchecked } from "./gone-agents.ts";
 
-/** What the release of a step counts in a piece. */
+/** The cost of releasing one step, in a command's budget of records. */
 const RECORDS_OF_RELEASE = 3;
 
-/** Call this when a token has become void. */
+/** Call this when a worker's registration has ended or was replaced. */
 export function releaseLostSteps(app: Application): void {
   app.tx.put(keys.meta, { ...app.tx.meta(), lostStepsAfter: keys.opens });
   releaseSomeSteps(app);
@@ -31,7 +33,7 @@ export function releaseSomeSteps(app: Application): void {
   tx.put(keys.meta, after === undefined ? meta : { ...meta, lostStepsAfter: after });
 }
 
-/** Returns what that counts in a piece. */
+/** Releases the task's assignments on lost workers. Returns the cost in records. */
 function releaseTask(app: Application, id: string): number {
   if (failIfUnchecked(app, id)) return RECORDS_OF_END;
   let records = 1;

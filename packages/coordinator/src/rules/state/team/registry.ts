@@ -1,6 +1,9 @@
 /**
- * Registers teams and workers. Each registration of a worker gets a token. When the token becomes
- * void, so do all assignments made under it.
+ * Registers teams and workers. A worker that starts first registers its team's manifest (the
+ * declarations of its agents), which may be a new version, and then itself.
+ *
+ * Each registration of a worker gets a number, its token. When the worker leaves, is lost or
+ * restarts, the token becomes void, and so do all assignments made under it.
  */
 
 import {
@@ -31,8 +34,8 @@ import {
   findManifestByDigest,
   followReplacement,
   followRollback,
-  reconcileVersions,
   readmitVersion,
+  reconcileVersions,
   recordFirstVersion,
   setCurrentVersion,
 } from "./versions.ts";
@@ -74,8 +77,8 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
       "TRIAD_TEAM_INVALID",
       `routing.fallback: "${fallback}" is internal, so no message may go to it`,
     );
-  const reckless = refuseReckless(app, manifest);
-  if (reckless !== undefined) return reckless;
+  const unsafePolicy = checkStepPolicy(app, manifest);
+  if (unsafePolicy !== undefined) return unsafePolicy;
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok) {
     return refuseCommand(
@@ -134,10 +137,11 @@ function checkPromptVersions(app: Application, manifest: TeamManifest): string |
 }
 
 /**
- * A team without a bound on its step size is only accepted if the log marks this cluster as an
+ * In negotiation, the agents' context vectors approach each other with the step size `alpha`. Above
+ * a bound they may diverge, so `unsafe` is only accepted in a cluster that is marked as an
  * experiment. An experiment's graph needs `unsafe`, because the bound does not apply to it.
  */
-function refuseReckless(
+function checkStepPolicy(
   app: Application,
   { negotiation }: TeamManifest,
 ): CommandResult | undefined {
@@ -165,20 +169,20 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const { worker: id, bootId, digest, pid, threads, http } = command;
   const version = command.version ?? findVersionByDigest(tx, digest);
   const before = tx.worker(id);
-  const isSame = before !== undefined && before.state !== "down" && before.bootId === bootId;
+  const isSameProcess = before !== undefined && before.state !== "down" && before.bootId === bootId;
   const { checksMessages } = command;
   const checks = checksMessages === undefined ? {} : { checksMessages };
-  const isNews =
-    isSame &&
+  const addsDetails =
+    isSameProcess &&
     ((before.version === undefined && command.version !== undefined) ||
       (!canRunGuardrails(before) && checksMessages !== undefined));
-  if (isSame && !isNews) return { outcome: "duplicate", token: before.token };
+  if (isSameProcess && !addsDetails) return { outcome: "duplicate", token: before.token };
   if (!adoptVersion(app, version, digest))
     return refuseCommand(
       "TRIAD_TEAM_VERSION",
       `the cluster does not know this version of the team "${team.name}"`,
     );
-  if (isNews) {
+  if (addsDetails) {
     tx.put(keys.worker(id), { ...before, version, ...checks });
     reconcileVersions(app);
     return { outcome: "ok", token: before.token };
@@ -230,7 +234,7 @@ export function applyWorkerLost(app: Application, command: WorkerLost): CommandR
   app.emit({ kind: "worker", worker: worker.id });
   reconcileVersions(app);
   releaseLostSteps(app);
-  forgetOldest(app);
+  pruneDownWorkers(app);
   return ok;
 }
 
@@ -238,7 +242,7 @@ export function applyWorkerLost(app: Application, command: WorkerLost): CommandR
  * Workers that left for good would otherwise be listed forever. Above the limit, the oldest
  * registrations are removed.
  */
-function forgetOldest(app: Application): void {
+function pruneDownWorkers(app: Application): void {
   const down = app.tx.workers().filter((worker) => worker.state === "down");
   const most = down.length - limits.DOWN_WORKERS_KEPT;
   if (most <= 0) return;

@@ -2,12 +2,17 @@
  * Manages versions of a team that run at the same time: which one is current, when unused ones are
  * dropped, and when a failing one is replaced by its predecessor.
  *
- * V1: A version never seen before takes over as soon as a worker brings it. A known one takes over
- * by itself only if the current version has no worker left, or if its worker replaces one of these.
- * V2: Agents of other versions stay in the team while those versions have workers, and for
- * VERSION_EMPTY_MS after that.
- * V3: The agents of the current version are stored under `agent/`, those of the others under
- * `vagent/`.
+ * For example, the first worker of version B makes B `current`, and A becomes `before`. With a
+ * `share` of 0.1, B is a canary that gets a tenth of the tasks. A is dropped some time after its
+ * last worker has left.
+ *
+ * - V1: A version never seen before takes over as soon as a worker brings it. A known one takes
+ *   over by itself only if the current version has no worker left, or if its worker replaces one of
+ *   these.
+ * - V2: Agents of other versions stay in the team while those versions have workers, and for
+ *   VERSION_EMPTY_MS after that.
+ * - V3: The agents of the current version are stored under `agent/`, those of the others under
+ *   `vagent/`.
  */
 import { limits, type TeamManifest } from "@triad/protocol";
 import { holdRetention } from "../conversations/memory-retention.ts";
@@ -103,14 +108,15 @@ function readSavedManifest(
 
 /** The manifest of any version with this digest, whatever its code. */
 export function findManifestByDigest(tx: Transaction, digest: string): TeamManifest | undefined {
-  const like = tx.versions().find((version) => version.digest === digest);
-  if (like === undefined) return undefined;
-  if (like.id !== tx.rollout()?.current) return readSavedManifest(tx, like.id)?.manifest;
-  const agents = like.agents.flatMap((name) => tx.agent(name) ?? []);
+  const sameDigest = tx.versions().find((version) => version.digest === digest);
+  if (sameDigest === undefined) return undefined;
+  if (sameDigest.id !== tx.rollout()?.current)
+    return readSavedManifest(tx, sameDigest.id)?.manifest;
+  const agents = sameDigest.agents.flatMap((name) => tx.agent(name) ?? []);
   const prototypes = Object.fromEntries(
     agents.map((agent) => [agent.manifest.name, agent.prototypes]),
   );
-  return { ...like.team, agents: agents.map(({ manifest }) => manifest), prototypes };
+  return { ...sameDigest.team, agents: agents.map(({ manifest }) => manifest), prototypes };
 }
 
 /**
@@ -122,12 +128,12 @@ export function adoptVersion(app: Application, id: string, digest: string): bool
   if (tx.rollout() === undefined && tx.team()?.digest === digest) recordFirstVersion(app, id);
   if (tx.version(id) !== undefined) return true;
   const rollout = tx.rollout();
-  const like = tx.versions().find((version) => version.digest === digest);
-  if (rollout === undefined || like === undefined) return false;
-  tx.put(keys.version(id), { ...like, id });
-  if (like.id === rollout.current) saveAgents(app, id, like.agents);
-  else for (const name of like.agents) copyAgent(tx, like.id, id, name);
-  const isNamed = rollout.before === like.id && like.id === digest;
+  const sameDigest = tx.versions().find((version) => version.digest === digest);
+  if (rollout === undefined || sameDigest === undefined) return false;
+  tx.put(keys.version(id), { ...sameDigest, id });
+  if (sameDigest.id === rollout.current) saveAgents(app, id, sameDigest.agents);
+  else for (const name of sameDigest.agents) copyAgent(tx, sameDigest.id, id, name);
+  const isNamed = rollout.before === sameDigest.id && sameDigest.id === digest;
   tx.put(keys.rollout, {
     ...rollout,
     known: addKnownVersion(rollout.known, id),
@@ -150,7 +156,7 @@ export function addVersion(app: Application, version: NewVersion, share: number)
     !rollout.known.includes(version.id) ||
     listRunningVersions(tx).size === 0
   ) {
-    takeOver(app, version, share);
+    activateVersion(app, version, share);
     return;
   }
   tx.put(keys.version(version.id), toVersionRecord(app, version));
@@ -162,7 +168,7 @@ export function addVersion(app: Application, version: NewVersion, share: number)
   }
 }
 
-/** Applies V1 to a version that has a record. */
+/** Makes a known version the current one again, if no worker runs at all (V1). */
 export function readmitVersion(app: Application, id: string): void {
   if (app.tx.rollout()?.current !== id && listRunningVersions(app.tx).size === 0)
     setCurrentVersion(app, id, 1);
@@ -182,13 +188,13 @@ export function setCurrentVersion(app: Application, id: string, share: number): 
   }
   const saved = readSavedManifest(tx, id);
   if (saved === undefined) return false;
-  takeOver(app, { id, ...saved }, share);
+  activateVersion(app, { id, ...saved }, share);
   return true;
 }
 
 /**
- * Follows V1: a process of another version replaced the last worker of the current one. That is an
- * update, not a crash.
+ * Switches versions if a process of another version has replaced the last worker of the current
+ * one. That is an update, not a crash (V1).
  */
 export function followReplacement(app: Application, replaced: string, version: string): void {
   const current = app.tx.rollout()?.current;
@@ -197,8 +203,9 @@ export function followReplacement(app: Application, replaced: string, version: s
 }
 
 /**
- * Follows V1: a worker of the current version drains, and a known version has come after all of its
- * workers. That is how an orchestrator rolls back. During a canary, the operator decides.
+ * Detects an orchestrator's rollback and switches versions (V1): a worker of the current version
+ * drains, and one of a known version has registered after all of them. During a canary, the
+ * operator decides.
  */
 export function followRollback(app: Application): void {
   const { tx } = app;
@@ -218,7 +225,7 @@ export function followRollback(app: Application): void {
     setCurrentVersion(app, getWorkerVersion(tx, successor), 1);
 }
 
-function takeOver(app: Application, version: NewVersion, share: number): void {
+function activateVersion(app: Application, version: NewVersion, share: number): void {
   const { tx } = app;
   const rollout = tx.rollout();
   const leaving = rollout === undefined ? undefined : tx.version(rollout.current);
@@ -262,7 +269,7 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
   app.emit({ kind: "team" });
 }
 
-/** Follows V2. */
+/** The agents that only other versions have. They stay in the team for now (V2). */
 function listExtraAgents(tx: Transaction, { id, manifest }: NewVersion): readonly ExtraAgent[] {
   const own = new Set(manifest.agents.map(({ name }) => name));
   const extras = new Map<string, ExtraAgent>();
@@ -282,8 +289,8 @@ function forgetVersion(tx: Transaction, id: string, agents: readonly string[]): 
 }
 
 /**
- * Applies V1 and V2. Called when workers came or went, or when a version has been without workers
- * for long enough.
+ * Drops versions that have been without workers for long enough (V2), and replaces the current one
+ * if it is among them (V1). Called when workers come or go, and when that time has passed.
  */
 export function reconcileVersions(app: Application): void {
   const { tx } = app;
@@ -302,7 +309,7 @@ export function reconcileVersions(app: Application): void {
     // A team without any workers stays the team, because they will come back.
     if (version.id === current && running.size === 0) continue;
     if (!isDue) oldest = Math.min(oldest ?? emptyAt, emptyAt);
-    else if (version.id !== current) giveUp(app, version);
+    else if (version.id !== current) dropVersion(app, version);
     else if (promoteSuccessor(app, running)) {
       reconcileVersions(app);
       return;
@@ -323,7 +330,7 @@ function promoteSuccessor(app: Application, running: ReadonlySet<string>): boole
 }
 
 /** Drops a version (V2). */
-function giveUp(app: Application, { id, agents }: VersionRecord): void {
+function dropVersion(app: Application, { id, agents }: VersionRecord): void {
   const { tx } = app;
   holdRetention(app);
   forgetVersion(tx, id, agents);
