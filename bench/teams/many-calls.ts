@@ -1,0 +1,45 @@
+/** The team of `bench many-calls`. The input of each caller is the number of its calls. */
+import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+
+const AT_ONCE = 8;
+
+function listCalls(turn: Turn): { to: string; input: string }[] {
+  return Array.from({ length: Number(turn.input) }, (_, n) => ({ to: "clerk", input: `${n}` }));
+}
+
+export default defineTeam({
+  name: "many-calls",
+  defaults: NEWEST_DEFAULTS,
+  agents: [
+    defineAgent({
+      name: "clerk",
+      async step(turn) {
+        await turn.effect("book", turn.input, () => "booked", { undo: () => undefined });
+        return turn.finish({ output: `Seat ${turn.input} is booked.` });
+      },
+    }),
+    defineAgent({
+      name: "fan-out",
+      async step(turn) {
+        await turn.fanOut(listCalls(turn), { atOnce: AT_ONCE });
+        return turn.finish({ output: "All are booked." });
+      },
+    }),
+    defineAgent({
+      name: "loop",
+      async step(turn) {
+        for (const { to, input } of listCalls(turn)) await turn.call(to, { input });
+        return turn.finish({ output: "All are booked." });
+      },
+    }),
+    defineAgent({
+      name: "undo",
+      retry: { attempts: 1 },
+      async step(turn) {
+        await turn.fanOut(listCalls(turn), { atOnce: AT_ONCE });
+        throw new Error("The trip is off.");
+      },
+    }),
+  ],
+});
