@@ -79,12 +79,9 @@ export class StepActivity {
       const next = this.first();
       if ((next?.rank === "doubt" || next?.rank === "ask") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
-      if (
-        this.moves !== moves ||
-        next === undefined ||
-        (next.rank !== "decide" && this.isDelivering())
-      )
-        continue;
+      // The branch that was released last may have begun a call before `moves` was read.
+      if (this.moves !== moves || this.underWay > 0 || next === undefined) continue;
+      if (next.rank !== "decide" && this.isDelivering()) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
       this.moves++;
       next.go();

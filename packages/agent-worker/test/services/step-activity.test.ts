@@ -1,0 +1,17 @@
+import { setImmediate as nextIteration } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { StepActivity } from "../../src/effects/step-activity.ts";
+
+test("a step is not idle while the branch that was just released has a call running", async () => {
+  const activity = new StepActivity();
+  const events: string[] = [];
+  const call = async (): Promise<void> => {
+    for (let iteration = 0; iteration < 20; iteration++) await nextIteration();
+    events.push("the call ends");
+  };
+  await Promise.all([
+    activity.wait("decide").then(() => activity.during(call())),
+    activity.wait("await").then(() => events.push("the step is suspended")),
+  ]);
+  expect(events).toEqual(["the call ends", "the step is suspended"]);
+});
