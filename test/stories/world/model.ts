@@ -92,7 +92,14 @@ export class SimulatedModel {
     const last = this.requests.findLast(
       ({ task, agent }) => task === sender.task && agent === sender.agent,
     );
-    if (last?.move.fault === "fatal" && !this.isMended) return { ...last.move, mayBeReduced: true };
+    if (last?.move.fault !== "fatal") return this.chooseMove(sender, body, text);
+    if (!this.isMended) return { ...last.move, mayBeReduced: true };
+    // The retry of another task may mend the model between two tries of this one.
+    const move = this.chooseMove(sender, body, text);
+    return text.length < last.text.length ? { ...move, mayBeReduced: true } : move;
+  }
+
+  private chooseMove(sender: Sender, body: WireRequest, text: string): Move {
     if (readText(body.messages.at(-1)!).includes("Sum up the conversation"))
       return { content: [SUMMARY, ...new Set(text.match(KEPT_IN_SUMMARY))].join(" ") };
     // After a hand-off, the step has another input.

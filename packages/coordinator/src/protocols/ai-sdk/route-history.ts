@@ -88,8 +88,22 @@ export async function compareHistory(
   const isCut = last === 1 && messages[0]?.role === "assistant" && !isEdit;
   const previous = repeated === undefined ? chat.head() : chat.parentOf(repeated);
   const after = isCut ? previous : fitting.get(known);
-  const hasAnswer = after !== undefined && messages[known + 1]?.role === "assistant";
-  return { repeated, after, isEdit, lacking: messages.slice(known + (hasAnswer ? 2 : 1), last) };
+  const between = messages.slice(known + 1, last);
+  const lacking = after === undefined ? between : removeAnswer(between, after);
+  return { repeated, after, isEdit, lacking };
+}
+
+/**
+ * The first message is the task's answer. A page that has resumed it under a new id has it twice.
+ * The model would read the copy's calls as new ones, also those that were undone since.
+ */
+function removeAnswer(messages: readonly SentMessage[], task: TaskRecord): readonly SentMessage[] {
+  const prefix = createPortablePrefix(task.id);
+  const isAnswer = ({ role, parts }: SentMessage, at: number): boolean =>
+    role === "assistant" &&
+    (at === 0 || parts.some(({ toolCallId }) => toolCallId?.startsWith(prefix)));
+  const end = messages.findIndex((message, at) => !isAnswer(message, at));
+  return end === -1 ? [] : messages.slice(end);
 }
 
 export async function importLacking(
