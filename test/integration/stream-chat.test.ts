@@ -283,3 +283,15 @@ describe("streamChat", () => {
     expect([lengths.length, lengths.at(-1)]).toEqual([200, 200_000]);
   });
 });
+
+it("imports no second copy of an answer that the page has resumed under another id", async () => {
+  const [page] = await begin(ownRoute, "weather");
+  await page.resumeStream();
+  expect(page.messages.map(({ role }) => role)).toEqual(["user", "assistant", "assistant"]);
+  const { text: answerText } = page;
+  await page.sendMessage({ text: "hello" });
+  const [plain] = await begin(ownRoute, "weather");
+  await plain.sendMessage({ text: "hello" });
+  expect(page.text).not.toBe(answerText);
+  expect(page.text.split("\n")).toHaveLength(plain.text.split("\n").length);
+});

@@ -4,14 +4,24 @@ import { CHAT, type Play, USER } from "../play.ts";
 
 export function createOwnRoute({ client, story }: Play): (request: Request) => Promise<Response> {
   let originalMessages: UIMessage[] = [];
+  /** With another id, the page would show a resumed answer twice. */
+  let messageId: string | undefined;
 
   async function openAnswer(request: Request): Promise<ReadableStream | undefined> {
     const options = { user: USER, signal: request.signal, onError: String };
-    if (request.method === "GET") return client.chats.resume(CHAT, options);
+    if (request.method === "GET") return client.chats.resume(CHAT, { ...options, messageId });
     if (request.url.endsWith("/stop")) return void (await client.chats.stop(CHAT, { user: USER }));
     originalMessages = (await request.json()).messages;
+    const last = originalMessages.at(-1);
+    messageId = last?.role === "assistant" ? last.id : crypto.randomUUID();
     const agent = story.isHandWritten && "scribe";
-    return client.streamChat({ id: CHAT, messages: originalMessages, agent, ...options });
+    return client.streamChat({
+      id: CHAT,
+      messages: originalMessages,
+      agent,
+      messageId,
+      ...options,
+    });
   }
 
   return async (request) => {
