@@ -43,6 +43,16 @@ describe.each(["crash", "timeout"] as const)("after a %s, an approved call", (fa
   });
 });
 
+test("the approval of another try shows the call, and takes no other arguments", async () => {
+  const shop = new Shop({ pay: { ...APPROVED, onError: "fail", faults: ["crash"] } });
+  await shop.order([["pay"]]);
+  const [first] = shop.cluster.questions();
+  await shop.answer("pay");
+  const [second] = shop.cluster.questions();
+  expect(second?.tool).toMatchObject({ name: "pay", arguments: first?.tool?.arguments });
+  expect(second?.tool?.schema).toEqual({ const: first?.tool?.arguments });
+});
+
 test("with older defaults, an approved call is repeated after a crash", async () => {
   const shop = new Shop({ pay: { ...APPROVED, faults: ["crash"] } }, { defaults: "0.6" });
   await shop.order([["pay"]]);

@@ -21,7 +21,6 @@ export async function answerThroughApi(
   else await resolveDoubt(play, question);
 }
 
-/** The approval of another try has no field `tool`. */
 const findTool = ({ question }: Question): string | undefined => question?.match(/pay\d+/)?.[0];
 
 async function decideApproval(

@@ -80,7 +80,7 @@ export async function requestApproval<T extends WantedCall>(
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
       ...(onlyStaffEdits && { onlyStaffEdits }),
-      ...(await describeEditableInput(use, text)),
+      ...(isRepeat ? describeFixedInput(name, text) : await describeEditableInput(use, text)),
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
@@ -141,6 +141,13 @@ export async function requestAnotherTry(
   }
 }
 
+/** Programs read `tool` to show an approval. Its schema allows only the arguments that it has. */
+function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool"> {
+  const schema = `{"const":${text}}`;
+  const fits = text !== "" && utf8Length(schema) <= limits.ANSWER_SCHEMA_BYTES_MAX;
+  return fits ? { tool: { name, arguments: text, schema } } : {};
+}
+
 /**
  * Arguments can be changed only if the cluster can check them, and if the schema leaves alone those
  * that the person does not touch.
@@ -175,8 +182,10 @@ async function readDecision(given: unknown, use: WantedCall, turn: LoopTurn): Pr
   }
   const known = changedArguments(given);
   if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
+  // Nobody can change this call. The cluster has checked that these are its own arguments.
+  if (use.onChanged === undefined) return { value: use };
   const checked = await parseBySchema(use.tool.inputSchema, known);
   if ("problem" in checked) return checked;
-  use.onChanged?.(known);
+  use.onChanged(known);
   return { value: { ...use, input: checked.value, known } };
 }

@@ -14,7 +14,9 @@ import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 
-const POLL_MS = 250;
+/** The step keeps its conversation busy while it polls, and most calls are short. */
+const POLL_FIRST_MS = 20;
+const POLL_MS_MAX = 250;
 
 /** The order of an input's fields does not count. */
 export function digestCall(name: string, input: unknown): string {
@@ -109,7 +111,7 @@ export class EqualCalls {
   /** Waits while another step is making the call. */
   private async awaitOtherSteps(digest: string, signal: AbortSignal): Promise<StepReply> {
     const { task, step, member } = this.dispatch;
-    for (;;) {
+    for (let pauseMs = POLL_FIRST_MS; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
       const reply = await this.reader.ask({
         kind: "readMemory",
         task,
@@ -118,7 +120,7 @@ export class EqualCalls {
         equalCall: { digest, step, member },
       });
       if (reply.kind !== "memory" || !reply.isRunning) return reply;
-      await pause(POLL_MS, undefined, { signal });
+      await pause(pauseMs, undefined, { signal });
     }
   }
 

@@ -70,7 +70,8 @@ function Choices({
     if (isChanging !== undefined)
       place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
   }, [isChanging]);
-  const fields = formFields(tool?.schema, tool?.arguments);
+  const isFixed = Object.hasOwn(Object(tool?.schema), "const");
+  const fields = isFixed ? [] : formFields(tool?.schema, tool?.arguments);
   const [draft, type] = useDraft(`${name} reason`);
   const reason = draft.get("reason")?.trim() ?? "";
   const choose = ({ name, value }: (typeof choices)[number]): void =>
