@@ -53,6 +53,17 @@ test("the approval of another try shows the call, and takes no other arguments",
   expect(second?.tool?.schema).toEqual({ const: first?.tool?.arguments });
 });
 
+test("an open approval warns of an equal call while that is running", async () => {
+  const texts: string[] = [];
+  const readQuestions = (): void =>
+    void texts.push(...shop.cluster.questions().map(({ text }) => text));
+  const shop: Shop = new Shop({ pay: { ...APPROVED, changeFacts: readQuestions } });
+  await shop.order([["pay"]]);
+  await shop.order([["pay"]]);
+  await shop.answer("pay");
+  expect(texts).toEqual([expect.stringContaining("begun")]);
+});
+
 test("with older defaults, an approved call is repeated after a crash", async () => {
   const shop = new Shop({ pay: { ...APPROVED, faults: ["crash"] } }, { defaults: "0.6" });
   await shop.order([["pay"]]);

@@ -337,7 +337,11 @@ function beginEffect(
     noteActingTask(app, task);
   const record = compareWithEqualCalls(app, task, command, fresh);
   if (question !== undefined) return waitForAnswer(app, task, member, record, command);
-  if (command.call === undefined) return markIntended(app, task, record, member);
+  if (command.call === undefined) {
+    const intended = markIntended(app, task, record, member);
+    updateOpenApprovals(app, task, record);
+    return intended;
+  }
   const begun = markIntended(
     app,
     task,

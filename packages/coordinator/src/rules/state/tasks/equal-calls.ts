@@ -254,10 +254,14 @@ function readOpenApprovals(
   );
 }
 
-/** Updates the warnings of open approvals after an equal call has ended or was undone (Q1). */
-export function updateOpenApprovals(app: Application, task: TaskRecord, ended: EffectRecord): void {
+/** Updates the warnings of open approvals when an equal call begins, ends or is undone (Q1). */
+export function updateOpenApprovals(
+  app: Application,
+  task: TaskRecord,
+  changed: EffectRecord,
+): void {
   const { tx } = app;
-  const digest = (ended.inTool ?? ended.equality)?.digest;
+  const digest = (changed.inTool ?? changed.equality)?.digest;
   if (digest === undefined) return;
   const root = findRootTask(tx, task);
   for (const branch of listBranches(tx, root.conversation))
