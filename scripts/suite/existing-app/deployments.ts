@@ -25,6 +25,14 @@ const toUrl = (port: number): string => `http://127.0.0.1:${port}`;
 const readVariables = (...files: readonly string[]): Variables =>
   Object.assign({}, ...files.map((file) => parseEnv(readFileSync(file, "utf8"))));
 
+/** The users of a nats.conf and the blocks that they name, without its addresses and routes. */
+function extractUsers({ config, env }: Cluster["nats"]): string {
+  const blocks = config.match(/^(?:authorization|[A-Z_]+:) \{.*?^\}/gms);
+  assert(blocks !== null, "nats.conf has no users");
+  // nats-server resolves the file's own variables, and refuses an unknown one.
+  return blocks.join("\n").replaceAll(/\$(\w+)/g, (variable, name) => env[name] ?? variable);
+}
+
 export async function checkDeployments(
   machine: Machine,
   postgres: Postgres,
@@ -106,10 +114,7 @@ class Deployments {
       readFileSync(identity, "utf8").replaceAll(/http:[^"]+/g, () => toUrl(next++)),
     );
     const { containers, nats } = await read(this.machine);
-    const [users = ""] = /^authorization \{.*?^\}/ms.exec(nats.config) ?? [];
-    await using bus = await NatsServer.start({
-      config: users.replaceAll(/\$(\w+)/g, (_, name) => nats.env[name] ?? ""),
-    });
+    await using bus = await NatsServer.start({ config: extractUsers(nats) });
     const servers = containers.map((container, n) =>
       this.image.start(container, {
         TRIAD_NATS_URL:
