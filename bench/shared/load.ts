@@ -148,7 +148,10 @@ export class Load implements Disposable {
       if (view.status === "running") continue;
       if (view.status !== "completed")
         throw new Error(`task ${task} ended as ${view.status}: ${answer.text.slice(0, 300)}`);
-      return view.steps.map((step) => BigInt(step.output));
+      // A round that hands off has no output, so the last step lists the starts of such a chain.
+      return view.steps.flatMap(({ output }) =>
+        output === "" ? [] : output.split(" ").map(BigInt),
+      );
     }
   }
 

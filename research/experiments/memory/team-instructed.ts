@@ -1,6 +1,6 @@
 /**
  * The team of team.ts, as agents with `instructions` that stand in a ring. Their simulated model
- * waits, says when it was called, and hands off to the next agent.
+ * waits, says when it was called, and hands off to the next agent. The last one lists all times.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
@@ -18,6 +18,9 @@ const USAGE = {
 
 const nameNext = (number: number): string => nameOf((number + 1) % COUNT);
 
+const listStarts = (prompt: unknown): readonly string[] =>
+  JSON.stringify(prompt).match(/(?<=Began at )\d+/g) ?? [];
+
 /** The AI SDK's mock would keep every request, which would count as the workers' memory. */
 function simulateModel(number: number): LanguageModel {
   const model: LanguageModel = {
@@ -27,7 +30,7 @@ function simulateModel(number: number): LanguageModel {
     supportedUrls: {},
     doStream: () => Promise.reject(new Error("the middleware makes the stream")),
     doGenerate: async ({ prompt, abortSignal }) => {
-      const start = { type: "text", text: String(process.hrtime.bigint()) } as const;
+      const start = process.hrtime.bigint();
       const input = prompt.find((message) => message.role === "user")?.content[0];
       if (input?.type !== "text") throw new Error("the request lacks the task's input");
       const { first, hops } = JSON.parse(input.text) as MemoryOrder;
@@ -40,7 +43,9 @@ function simulateModel(number: number): LanguageModel {
         input: "{}",
       } as const;
       return {
-        content: isLast ? [start] : [start, handoff],
+        content: isLast
+          ? [{ type: "text", text: [...listStarts(prompt), start].join(" ") }]
+          : [{ type: "text", text: `Began at ${start}.` }, handoff],
         finishReason: { unified: isLast ? "stop" : "tool-calls", raw: undefined },
         usage: USAGE,
         warnings: [],

@@ -44,4 +44,5 @@ test("agents with instructions complete all steps, and wait for their model in e
   );
   expect(values["steps"]).toBe(4 * 3);
   expect(values["stepMs"]).toBeGreaterThanOrEqual(50);
+  expect(values["stepMs"]).toBeLessThan(RUN_MS);
 });
