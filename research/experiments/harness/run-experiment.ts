@@ -2,6 +2,7 @@
  * Runs the cells of an experiment's plan that have no rows yet, then summarises all of them. Cells
  * run one after the other, so that they do not disturb each other's measurements.
  */
+import { setImmediate } from "node:timers/promises";
 import type { Cell, Experiment, Measurement, Plan, PlanOptions, Row } from "./experiment.ts";
 import { ProgressBar } from "./progress-bar.ts";
 import { hashOf, type Provenance, provenanceOfThisRun } from "./provenance.ts";
@@ -99,6 +100,8 @@ async function runCells(
     plan,
   );
   for (const cell of left) {
+    // Cells that only compute never reach the event loop, where Ctrl-C is handled.
+    await setImmediate();
     if (signal.aborted) return;
     const measurements = await runner.run(cell);
     raw.append(
