@@ -55,8 +55,24 @@ export function checkStoredChat(
     );
   if (!isFinished(streamed)) return;
   const stored = describeMessage(messages.find(({ id }) => id === streamed.id));
-  if (stored !== describeMessage(streamed))
-    trace.fail("page/differs-from-stored", `${describeMessage(streamed)}, but stored: ${stored}`);
+  const shown = describeMessage(streamed);
+  if (stored !== shown && stored !== describeMessage(removeEarlierCalls(streamed, messages)))
+    trace.fail("page/differs-from-stored", `${shown}, but stored: ${stored}`);
+}
+
+/**
+ * A typed message repeats the open calls in the next piece of the answer. If one of them ends
+ * before the question does, the stored chat has it only in its first piece.
+ */
+function removeEarlierCalls(streamed: UIMessage, stored: readonly UIMessage[]): UIMessage {
+  const first = stored.find(({ id }) => id !== streamed.id && streamed.id.startsWith(id));
+  const earlier = first?.parts.filter(isToolUIPart) ?? [];
+  const isEarlier = (part: UIMessage["parts"][number]): boolean =>
+    isToolUIPart(part) &&
+    earlier.some(
+      ({ toolCallId, state }) => part.toolCallId.startsWith(toolCallId) && part.state === state,
+    );
+  return { ...streamed, parts: streamed.parts.filter((part) => !isEarlier(part)) };
 }
 
 function checkCallsHaveEnded({ trace }: Play, message: UIMessage | undefined): void {

@@ -4,7 +4,9 @@
  */
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
+import { findDisruption } from "../script/story.ts";
 import { keepsWork } from "../task-list.ts";
+import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
 import { listResults } from "./reading.ts";
 
@@ -17,7 +19,10 @@ function checkPayment(play: Play, payment: Payment): void {
   const { tasks, trace } = play;
   const { receipt, undos, tries, traits, call } = payment;
   if (new Set(undos.map(({ key }) => key)).size > 1) trace.fail("undo/twice", receipt);
-  if (tries.some(({ at }) => !stands(payment, at + 1)))
+  // An undo that was cut off runs again, and so does the repeat that gets it a missing result.
+  const isInRepeatedUndo = (at: Moment): boolean =>
+    findDisruption(play.story) !== undefined && undos.some((undo) => undo.at > at);
+  if (tries.some(({ at }) => !stands(payment, at + 1) && !isInRepeatedUndo(at)))
     trace.fail("undo/key-used-afterwards", receipt);
   // A repeat with a new key leaves the first payment behind, as its author has chosen.
   if (traits.onDoubt === "repeat") return;
@@ -39,10 +44,13 @@ function checkPayment(play: Play, payment: Payment): void {
     trace.fail("undo/missing", receipt);
 }
 
-/** The tasks that have made a payment, or have got its result for an equal call of their own. */
+/**
+ * The task that has made a payment, and those that have got its result for an equal call. An earlier
+ * try got no result, and has passed on its key and its undo.
+ */
 function listHolders({ world }: Play, { receipt, tries, call }: Payment): readonly string[] {
   const borrowers = world.model.requests
     .flatMap((request) => listResults(world.model, request))
     .filter((result) => result.call.tool === call.tool && result.text.includes(receipt));
-  return [...new Set([...tries, ...borrowers].map((holder) => holder.call.task))];
+  return [...new Set([...tries.slice(-1), ...borrowers].map((holder) => holder.call.task))];
 }
