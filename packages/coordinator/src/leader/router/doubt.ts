@@ -1,7 +1,11 @@
 /**
- * Who gets a text when the router is not sure, in a team with `routing`. Coordinators can ask
- * neither a model nor a person. So the task's first step goes to the team's routing agent, which
- * does that on a worker, and hands off.
+ * Decides who gets a message when the router's confidence is low, in a team with `routing`. For
+ * example, "It doesn't work" fits several agents equally. It may go to the team's `fallback` agent.
+ * Or the choice is deferred: a coordinator can ask neither a model nor a person, so the built-in
+ * routing agent does that on a worker, and then hands off.
+ *
+ * Affinity is how well the message fits an agent. The incumbent is the agent that answered last,
+ * and its score has a bonus.
  */
 import {
   type DispatchBody,

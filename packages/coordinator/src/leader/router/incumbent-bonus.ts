@@ -1,7 +1,10 @@
 /**
- * By how much another agent must fit a text better than the one that answered last. Most messages
- * of a conversation, such as "8th of March.", are for that one. `experiment routing` measures gain
- * and price.
+ * Keeps a conversation with the agent that answered last, the incumbent. Another agent takes over
+ * only if its affinity (similarity to the message) is higher by more than this bonus. A short reply
+ * such as "8th of March." gets a large bonus. A whole sentence may change the subject, and gets a
+ * smaller one. `experiment routing` measures the effect.
+ *
+ * `Readability` says how well the word table of the built-in embedding covers the message.
  */
 import { type Readability, scaleToUnit } from "@triad/protocol/meaning";
 
@@ -16,10 +19,13 @@ const SENTENCE_BONUS = 0.31;
 /** Outside English, the built-in vectors give all agents about half the affinity. */
 const WEAKLY_READ_BONUS = 0.12;
 
-/** From a short reply to a sentence that can have a subject of its own. */
+/**
+ * The ranges over which a short reply becomes a sentence: by its letters, and by how much its words
+ * say.
+ */
 const LETTERS = [10, 25] as const;
 const CONTENT = [0.67, 1.17] as const;
-/** From another language to English. */
+/** The range over which a text goes from another language to English. */
 const ENGLISH = [0.3, 0.8] as const;
 /** If the table knows less of a text, it can't tell how much the text says. */
 const KNOWN_MIN = 0.1;

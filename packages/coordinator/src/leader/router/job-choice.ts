@@ -1,7 +1,11 @@
 /**
- * The second half of a routing decision. The text or the skills have chosen a job. If several agents
- * do it, their rows of the capability matrix and the places of their models choose among them. So
- * a slow or absent model never sends a text to an agent with another job.
+ * The second half of a routing decision. The message or the required skills have chosen a job, such
+ * as billing. Several agents may do that job, for example one with a cheap model and one with a
+ * strong one. This chooses among them, by their statistics and by their models' capacity
+ * (`places`).
+ *
+ * The halves are separate so that a slow or unavailable model never sends a billing question to an
+ * agent with another job.
  */
 
 import { getDefaults } from "@triad/protocol";
@@ -20,7 +24,10 @@ export interface ModelStates {
   readLoad(model: string): ModelLoad | undefined;
 }
 
-/** If only their names tell two agents apart, a text that fits one this much better means that one. */
+/**
+ * Agents that differ only in their names have the same job, unless the message's similarity
+ * (affinity) to them differs by this much.
+ */
 const NAME_AFFINITY_MIN = 0.05;
 
 export function chooseWithinJob(

@@ -1,7 +1,10 @@
 /**
- * Finds the lessons that are nearest to a text, by the vectors of the team's embedding model. Only
- * a worker has that model, and only a coordinator has the lessons. So the worker sends one vector,
- * and gets the few lessons that matter for it.
+ * A nearest-neighbour search over lessons: the vectors of past messages that were right for an
+ * agent (`fits`), wrong for it (`misfits`), or rated by a user.
+ *
+ * It serves teams that route with their own embedding model. Only a worker has that model, and only
+ * a coordinator has the lessons. So the worker sends the vector of a new message, and gets the few
+ * lessons that are nearest to it.
  */
 import { hash } from "node:crypto";
 import { type LessonQuery, limits, type NearLessons, type TextRating } from "@triad/protocol";

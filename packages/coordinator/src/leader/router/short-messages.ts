@@ -1,6 +1,10 @@
 /**
- * Greetings and short replies need no decision, and must spoil no later one. They are told by their
- * length and by how much their words say, so no language needs a list of them.
+ * Recognises messages that say too little to be routed by their meaning. "Yes, please" should stay
+ * with the agent that answered last (the incumbent). "Hi" may go to any agent, but that guess must
+ * not keep the real question after it from the right one.
+ *
+ * They are recognised by their length and by `content`: how much their words say, according to the
+ * word table of the built-in embedding. So no language needs a list of greetings.
  */
 import { getDefaults, type RoutingDecision } from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";

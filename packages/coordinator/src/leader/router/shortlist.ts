@@ -57,7 +57,7 @@ export class Shortlist {
     return { names: [...names], next: at };
   }
 
-  /** Records the best agents of the decision made after this look. */
+  /** Remembers a decision's best agents for the next shortlist, and advances the rotation. */
   recordDecision(
     able: readonly string[],
     { next }: ShortlistSelection,

@@ -1,6 +1,8 @@
 /**
- * Notices when many messages are in a language that the built-in vectors can't read. Each
- * coordinator counts the choices that it applies, in its memory.
+ * Warns the operator if routing can't understand the users' language. The built-in embedding looks
+ * words up in a table. A message with mostly unknown words is "unread", and its agent is little
+ * more than a guess. The warning begins when 20 of the last 100 routed messages were unread. Each
+ * coordinator counts in its own memory.
  */
 import { type Assignment, type ClusterView, getDefaults } from "@triad/protocol";
 import { describeUnreadTexts } from "@triad/protocol/words";
