@@ -1,15 +1,15 @@
 /**
- * Estimates how long a step takes and what it costs at an agent, from few measurements of many
- * agents and skills.
+ * Estimates how long a step takes and what it costs at an agent, even from few measurements. If a
+ * new agent's only step took 10 s and the other candidates (the pool) take 1 s, its estimate stays
+ * well below 10 s until more steps confirm that.
  *
  * A skill's mean is pulled towards the agent's mean over its other skills, and that towards the
  * pool's mean. Each upper level counts like `poolWeight` additional measurements. That weight is
  * the variance of a single step divided by the variance between agents (empirical Bayes). By the
- * same argument, an agent with n steps counts n / (n + weight) in the pool's mean. If agents were
- * weighted by their steps instead, the fast ones that get most steps would determine the estimate
- * for unknown agents.
+ * same argument, an agent with n steps counts n / (n + weight) in the pool's mean. Weighted by
+ * their steps, the fast agents that get most work would determine the estimate for unknown ones.
  *
- * Apply does not call this.
+ * This does not run while the log is applied.
  */
 import type { SkillStatistics } from "@triad/protocol";
 import type { RoutingCandidate } from "./candidate.ts";

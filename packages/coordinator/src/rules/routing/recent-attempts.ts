@@ -1,7 +1,8 @@
 /**
- * An agent's latest attempts. The rows of the capability matrix remember hundreds of steps, which is
- * too slow when a model breaks or comes back. So among agents with the same job, these say how often
- * each succeeds, how long it takes and what it costs.
+ * Short-term statistics of an agent: success rate, latency and cost of its latest attempts, with
+ * exponential decay. The long-term ones (the capability matrix) average hundreds of steps, and
+ * react too slowly when a model breaks or comes back. So the router uses these to choose among
+ * agents that do the same job. A committed attempt is a successful one.
  */
 import { CUSTOMER_MAX } from "../variants/evidence.ts";
 

@@ -7,6 +7,9 @@
  * loaded of those close to the best. The incumbent stays unless the choice leads by more than the
  * incumbent's bonus. Now and then a new agent is tried instead.
  *
+ * Affinity is how well the message fits an agent. The incumbent is the agent of the conversation's
+ * last step.
+ *
  * - The same arguments give the same decision. On a tie, the candidate that was given first wins.
  * - The parts of a candidate's score add up to the score. The chosen candidate is always among
  *   those shown.
@@ -190,7 +193,7 @@ export function rankCandidates(
 export function chooseCandidate(
   request: RoutingRequest,
   ranked: readonly ScoredCandidate[],
-  comparable: boolean,
+  hasRequiredSkills: boolean,
   settings: RouterSettings,
 ): { readonly picked: ScoredCandidate; readonly reason: RouteReason } | null {
   const best = ranked[0];
@@ -198,7 +201,9 @@ export function chooseCandidate(
   if (ranked.length === 1) return { picked: best, reason: "only" };
   const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
   const newcomer =
-    incumbent === undefined && comparable ? pickNewcomer(request, ranked, settings) : undefined;
+    incumbent === undefined && hasRequiredSkills
+      ? pickNewcomer(request, ranked, settings)
+      : undefined;
   if (newcomer !== undefined)
     return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
 
@@ -209,8 +214,10 @@ export function chooseCandidate(
   // The incumbent's score includes its bonus, so it stays unless the choice leads by more than
   // that.
   if (incumbent !== undefined && incumbent.score >= least.score) {
-    const bare = incumbent.score - incumbent.parts.incumbent;
-    const bestAnyway = ranked.every((scored) => scored === incumbent || scored.score <= bare);
+    const scoreWithoutBonus = incumbent.score - incumbent.parts.incumbent;
+    const bestAnyway = ranked.every(
+      (scored) => scored === incumbent || scored.score <= scoreWithoutBonus,
+    );
     return { picked: incumbent, reason: bestAnyway ? "best" : "incumbent" };
   }
   return { picked: least, reason: least === best ? "best" : "nearTie" };
@@ -241,11 +248,11 @@ function pickNewcomer(
   if (request.explore === undefined || request.explore >= settings.exploreShare) return undefined;
   if (ranked.every((scored) => scored.samples < settings.newBelowSamples)) return undefined;
   const [best] = ranked as readonly [ScoredCandidate];
-  const worthIt = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
+  const isWorthTrying = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
     sumMeasurements(candidate).steps < settings.newBelowSamples ||
     expectedMs <= settings.exploreSlowdown * best.expectedMs;
   const newest = ranked.reduce(
-    (least, scored) => (scored.samples < least.samples && worthIt(scored) ? scored : least),
+    (least, scored) => (scored.samples < least.samples && isWorthTrying(scored) ? scored : least),
     best,
   );
   return newest.samples < settings.newBelowSamples ? newest : undefined;

@@ -1,7 +1,8 @@
 /**
- * Chooses among agents that do the same job. Each is scored as usual, but by its latest attempts.
- * Then one is drawn, as a variant is: by its chance of being the best, and one time in twenty the
- * one about which least is known. So an agent that has lost can win its work back.
+ * Chooses among agents that do the same job, such as two billing agents with different models. This
+ * is a multi-armed bandit. Each is scored by its latest attempts, and one is drawn by its chance of
+ * being the best. One draw in twenty goes to the agent about which least is known. So an agent
+ * whose model was down for a while can win its work back.
  */
 import type { Requirements, SkillStatistics } from "@triad/protocol";
 import { sharesOf } from "../variants/beliefs.ts";
@@ -29,7 +30,7 @@ export interface JobCandidate extends RoutingCandidate {
   readonly attempts: readonly RecentAttempt[];
 }
 
-/** `updateRows` has weighed the agents' figures against each other already. */
+/** No pull towards the candidates' mean, and no exploration: this file does both in its own way. */
 const SETTINGS = { ...ROUTER_DEFAULTS, poolWeight: 0, exploreShare: 0 };
 /** A draw costs the square of this number. */
 const DRAWN_MAX = 8;
@@ -46,7 +47,7 @@ export function routeWithinJob(
   const summaries = candidates.map(({ attempts }) => summarizeAttempts(attempts, halfLifeMs, now));
   const [bestKnown] = summaries.toSorted((a, b) => b.committed - a.committed);
   const updated = candidates.map((candidate, i) =>
-    updateRows(candidate, summaries[i]!, bestKnown!),
+    applyRecentAttempts(candidate, summaries[i]!, bestKnown!),
   );
   const required = toSkillShares(request.requires);
   const ranked = rankCandidates(request, required, updated, SETTINGS);
@@ -54,7 +55,8 @@ export function routeWithinJob(
   if (choice === null) return undefined;
 
   const { explore = 1, incumbent } = request;
-  // A conversation is no experiment, and at first the declared qualities decide.
+  // There is no draw if one of them has the conversation already, or before any has enough
+  // attempts.
   const isDrawn =
     explore < 1 &&
     candidates.every(({ agent }) => agent !== incumbent) &&
@@ -68,8 +70,11 @@ export function routeWithinJob(
   );
 }
 
-/** Before its own attempts, an agent is credited with one success, as fast as the best known agent. */
-function updateRows(
+/**
+ * Replaces the agent's long-term statistics with its recent ones. The prior is one success, as fast
+ * as the agent with the most successes.
+ */
+function applyRecentAttempts(
   candidate: RoutingCandidate,
   { weight, committed, serviceMs, costUsd }: RecentSummary,
   bestKnown: RecentSummary,
@@ -111,10 +116,10 @@ function drawCandidate(
       neighbours: [0, 0],
     })),
   );
-  let below = 0;
+  let cumulativeShare = 0;
   for (let i = entrants.length - 1; i > 0; i--) {
-    below += shares[i] ?? 0;
-    if (random < below) return entrants[i]!;
+    cumulativeShare += shares[i] ?? 0;
+    if (random < cumulativeShare) return entrants[i]!;
   }
   return best;
 }

@@ -1,6 +1,8 @@
 /**
- * Rows of the capability matrix M: how well an agent did at a skill, as discounted means. Apply
- * calls this, so it uses only + − × ÷ and comparisons.
+ * Updates an agent's statistics for one skill, which are a row of the capability matrix: its
+ * success rate (`done`), judged quality, latency and cost. They are moving averages over about 200
+ * steps. Every coordinator must get the same bits when it applies the log, so this uses only + − ×
+ * ÷ and comparisons.
  *
  * - `done` changes only when an attempt was committed, threw or timed out. Lost, cancelled and
  *   expired attempts teach nothing.

@@ -1,7 +1,10 @@
 /**
- * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's
- * section 4.4). It stays the same step, so the other agent sees the whole conversation. The check
- * of a message goes on with the model of the other agent.
+ * Gives the step of an agent that has failed for good to the most similar agent (the paper's
+ * section 4.4). For example, a second billing agent with another model takes over. It stays the
+ * same step, so that agent sees the whole conversation. A step that runs input guardrails continues
+ * with that agent's model.
+ *
+ * A member is an agent's part in a step, and effects are its recorded calls.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
  * - R2: An agent that has done more than ask models and read since it got the task is not replaced,
@@ -34,7 +37,7 @@ import { clearWaits } from "./assignment.ts";
 const REPLACEMENTS_MAX = 2;
 
 /** A call of a model, or a read that needs no undo. */
-function isLookUp(effect: EffectRecord): boolean {
+function isSafeToRepeat(effect: EffectRecord): boolean {
   const { work } = effectKind(effect);
   return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
 }
@@ -129,7 +132,7 @@ export function routeAgain(
 function hasOnlyRead(tx: StateReader, task: TaskRecord, step: number): boolean {
   return tx
     .effects(task.id, step, 0)
-    .every((effect) => isLookUp(effect) || effectKind(effect).work === "note");
+    .every((effect) => isSafeToRepeat(effect) || effectKind(effect).work === "note");
 }
 
 function replaceAgent(
@@ -142,7 +145,7 @@ function replaceAgent(
   // The other agent must not get this one's answers. Its tool of the same name may read something
   // else.
   for (const effect of tx.effects(task.id, step.n, 0))
-    if (effect.outcome !== null && isLookUp(effect))
+    if (effect.outcome !== null && isSafeToRepeat(effect))
       tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
     ...clearWaits(failed),
@@ -232,7 +235,7 @@ function findMostSimilarAgent(
   const skills = listRequiredSkills(step.requires ?? {});
   const readManifests = (names: readonly string[]): readonly AgentManifest[] =>
     names.flatMap((name) => tx.agent(name)?.manifest ?? []);
-  // R3
+  // Without required skills, agents to which no message is routed are left out (R3).
   const noTexts = new Set(
     skills.length > 0
       ? []
