@@ -233,7 +233,7 @@ export const keys = {
   /** The conversations in which a called agent has acted for a user. */
   actingTasks: (name: string, agent: string): string => `acted/${name} ${agent}/`,
   /** What a conversation's model was last told of earlier calls. Append the conversation's id. */
-  toldCalls: "told/",
+  toldCalls: "toldCalls/",
   /** Leads from a conversation to its record in one of these lists. */
   listing: (conversation: string, list: string): string =>
     `listed/${conversation}/${list.replaceAll("/", " ")}`,
