@@ -119,6 +119,11 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { setsFacts: true }, pay2: { setsFacts: true, undo: "works" } },
     actions: [say(failing(job(["pay1", "pay2"]))), { do: "retry" }],
   },
+  "an edit is told of a payment that the undo of a called agent has left": {
+    channel: "storedChat",
+    tools: { pay1: {}, pay2: { undo: "works" } },
+    actions: [say(failing(job([job(["pay1", "pay2"])]))), { do: "edit", job: job() }],
+  },
   "three parallel additions to a cart give three items": {
     channel: "tasks",
     tools: { pay1: { setsFacts: true } },
