@@ -7,6 +7,6 @@ import team from "./team.ts";
 test("the team answers a message", async () => {
   const chat = testConversation(team, { model: ["How can I help?"] });
   const reply = await chat.say("Hello");
-  assert.equal(reply.status, "completed", reply.error?.message);
+  assert.equal(reply.status, "completed", reply.error?.message ?? reply.status);
   assert.equal(reply.output, "How can I help?");
 });

@@ -224,7 +224,7 @@ export class MemoryCluster {
     const key = `${dispatch.task} ${dispatch.member}`;
     const cache = owner.isStillKept && new KeptSteps(1, () => 0);
     const resumed =
-      changes && owner.isStillKept?.() ? this.kept.get(key)?.resume(changes) : undefined;
+      changes && owner.isStillKept?.() ? this.kept.get(key)?.resume?.(changes) : undefined;
     const start =
       resumed ?? this.startApart(dispatch, this.sink, (text) => owner.warn(text), cache);
     if (cache !== undefined) this.kept.set(key, start);

@@ -18,7 +18,7 @@ export interface StepStart {
   /** Stops to watch the step's time, so that a step that never ends keeps no process alive. */
   leave(): void;
   /** Resumes a kept step as its next start. Returns undefined if it must be replayed. */
-  resume(next: Dispatch): StepStart | undefined;
+  resume?(next: Dispatch): StepStart | undefined;
 }
 
 export function startStep(
