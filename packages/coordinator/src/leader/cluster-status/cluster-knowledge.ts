@@ -33,6 +33,7 @@ interface ReceivedStatus {
 
 /** A status older than this no longer tells a coordinator's role. */
 const STATUS_FRESH_MS = 1_500;
+/** Stands in for the report of the first release, which knew no feature levels. */
 const FIRST_RELEASE: LevelStatus = { supports: 0, holds: false, asks: false };
 /** Limits the workers whose lag is remembered, because worker ids come from outside. */
 const LAGS_KEPT = 1_024;
@@ -175,11 +176,11 @@ export class ClusterKnowledge {
       .filter(({ atMs }) => nowMs - atMs <= STATUS_FRESH_MS)
       .map(({ status }) => status);
     const term = Math.max(0, ...fresh.map((status) => status.term));
-    const newest = fresh.filter((status) => status.term === term);
+    const ofNewestTerm = fresh.filter((status) => status.term === term);
     // A paused leader of an older term still believes that it leads. Only the highest term counts.
     const leader =
-      newest.find((status) => status.role === "leader")?.id ??
-      newest.find((status) => status.leader !== "")?.leader ??
+      ofNewestTerm.find((status) => status.role === "leader")?.id ??
+      ofNewestTerm.find((status) => status.leader !== "")?.leader ??
       "";
     const { state } = this.ports;
     const team = state.team()?.name;
@@ -190,7 +191,7 @@ export class ClusterKnowledge {
     const { awaitingSignals } = this.ports.index.open;
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
-    const leaderStatus = newest.find((status) => status.id === leader);
+    const leaderStatus = ofNewestTerm.find((status) => status.id === leader);
     const { models = [] } = leaderStatus ?? {};
     return {
       cluster: this.ports.cluster,
@@ -228,6 +229,7 @@ export class ClusterKnowledge {
   ): CoordinatorView {
     const { status, atMs = this.startedMs } = heard ?? {};
     const isFresh = heard !== undefined && nowMs - atMs <= STATUS_FRESH_MS;
+    // A deposed leader that still claims to lead is shown as a follower.
     const role = !isFresh
       ? "down"
       : peer.id === leader

@@ -46,6 +46,7 @@ const SETTLE_MS = 2_000;
 
 export interface LevelKeeperPorts {
   readonly clock: Clock;
+  /** Whether the operator has told this coordinator to hold the level. */
   readonly holds: boolean;
   readonly level: () => number;
   /**
@@ -100,11 +101,11 @@ export class LevelKeeper {
     const { level, coordinators } = this.ports;
     if (!this.isUnserved) return undefined;
     const silent = coordinators().flatMap(({ id, levels }) => (levels === undefined ? [id] : []));
-    const way =
+    const advice =
       silent.length === 0
         ? "Try again in a moment."
         : `That needs every coordinator, so start ${silent.join(" and ")} with this version. If a coordinator is lost, run \`triad level raise\`, and then replace it.`;
-    const message = `The cluster is at feature level ${level()}, and takes commands once it has risen to level ${SERVED_LEVEL_MIN} or higher. ${way}`;
+    const message = `The cluster is at feature level ${level()}, and takes commands once it has risen to level ${SERVED_LEVEL_MIN} or higher. ${advice}`;
     return new TriadError("TRIAD_NO_LEADER", message, { level: level(), silent });
   }
 
@@ -158,15 +159,16 @@ export class LevelKeeper {
   /** The level that the cluster may have now. */
   private chooseTargetLevel(): number {
     const { level, isEmpty, coordinators } = this.ports;
-    const heard = this.listReportedLevels();
-    const all = coordinators().length;
-    const supported = Math.min(...heard.map(({ supports }) => supports));
-    if (supported < SERVED_LEVEL_MIN || heard.length * 2 <= all) return level();
-    const isAsked = heard.some(({ asks }) => asks);
-    const isHeld = heard.some(({ holds }) => holds) && !isAsked;
+    const reports = this.listReportedLevels();
+    const memberCount = coordinators().length;
+    const supported = Math.min(...reports.map(({ supports }) => supports));
+    const lacksMajority = reports.length * 2 <= memberCount;
+    if (supported < SERVED_LEVEL_MIN || lacksMajority) return level();
+    const isAsked = reports.some(({ asks }) => asks);
+    const isHeld = reports.some(({ holds }) => holds) && !isAsked;
     if (level() === 0 && isEmpty()) return isHeld ? SERVED_LEVEL_MIN : supported;
     if (isHeld) return level();
-    if (heard.length === all) return supported;
+    if (reports.length === memberCount) return supported;
     return isAsked ? SERVED_LEVEL_MIN : level();
   }
 

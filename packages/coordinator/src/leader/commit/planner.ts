@@ -95,16 +95,15 @@ export class Planner {
   }
 
   plan(proposed: Command, nowMs: number): Plan {
-    const early = tooEarly(proposed, this.state.level());
-    if (early !== undefined) return { kind: "answer", result: early };
+    const levelRefusal = tooEarly(proposed, this.state.level());
+    if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
     const command = this.attachQuestion(this.resolveTimes(proposed, nowMs));
-    const { result, events, after } = this.rules().rehearse(
-      this.state,
-      attachPicks(command, []),
-      nowMs,
-      this.sha256,
-    );
-    const tx = after instanceof Transaction ? after : new Transaction(after);
+    const {
+      result,
+      events,
+      after: stateAfter,
+    } = this.rules().rehearse(this.state, attachPicks(command, []), nowMs, this.sha256);
+    const tx = stateAfter instanceof Transaction ? stateAfter : new Transaction(stateAfter);
     if (result.outcome !== "ok") {
       const needsLogEntry =
         result.outcome === "refused"
@@ -160,6 +159,9 @@ export class Planner {
     const picks: Assignment[] = [];
     let bytes = 0;
     const at = Math.max(tx.meta().at, nowMs);
+    // `asleep` takes a task out of the queue. `full` keeps it there, grouped by what it `wants`,
+    // and names the agent that has no room, if any. Its party is its tenant and user, who take
+    // turns.
     const tryOne = (id: string): TryResult => {
       const task: TaskRecord | undefined = tx.task(id);
       if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
@@ -168,31 +170,33 @@ export class Planner {
         return { kind: "full", agent: "", wants: `money of ${party.space}`, party };
       if (this.router.newTasks?.holdsBack(task) === true)
         return { kind: "full", agent: "", wants: LEADER, party };
-      const line = outages.has(id) && isProbeDue(task, at) ? outages.holdBack(id, at) : undefined;
-      if (line !== undefined) return { kind: "full", agent: "", wants: `service ${line}`, party };
-      const { picks: found, full } = this.router.placeTask(tx, task, at, picks);
-      if (full && tx.team()?.pools !== undefined)
-        this.router.newTasks?.notePool(id, getPool(tx.agent(full)?.manifest));
-      for (const pick of found) {
+      const unavailableService =
+        outages.has(id) && isProbeDue(task, at) ? outages.holdBack(id, at) : undefined;
+      if (unavailableService !== undefined)
+        return { kind: "full", agent: "", wants: `service ${unavailableService}`, party };
+      const { picks: taskPicks, full: fullAgent } = this.router.placeTask(tx, task, at, picks);
+      if (fullAgent && tx.team()?.pools !== undefined)
+        this.router.newTasks?.notePool(id, getPool(tx.agent(fullAgent)?.manifest));
+      for (const pick of taskPicks) {
         picks.push(pick);
         bytes += estimateBytes(pick);
       }
-      if (found.length > 0) {
+      if (taskPicks.length > 0) {
         outages.noteStart(id);
         return { kind: "placed" };
       }
-      if (full !== undefined)
-        return { kind: "full", agent: full, wants: getQueueGroupKey(task), party };
+      if (fullAgent !== undefined)
+        return { kind: "full", agent: fullAgent, wants: getQueueGroupKey(task), party };
       // A member that is due but was not tried is part of an entry in flight. Keep the task queued
       // until that entry is applied.
-      const due =
+      const isDue =
         task.step?.members.some((member) => member.state === "waiting" && member.retryAt <= at) ??
         false;
-      return due ? { kind: "full", agent: "", wants: IN_FLIGHT, party } : { kind: "asleep" };
+      return isDue ? { kind: "full", agent: "", wants: IN_FLIGHT, party } : { kind: "asleep" };
     };
-    const enough = (): boolean =>
+    const isCommandFull = (): boolean =>
       picks.length > limits.ASSIGNMENTS_MAX - limits.ENSEMBLE_MAX || bytes > limits.ENTRY_BYTES_MAX;
-    const placed = waiting.tryTasks(tryOne, enough, this.router.running(tx, picks));
+    const placed = waiting.tryTasks(tryOne, isCommandFull, this.router.running(tx, picks));
     return {
       placed,
       plan:
@@ -240,13 +244,13 @@ export class Planner {
     const task = result.task === command.task ? tx.task(command.task) : undefined;
     if (task === undefined) return undefined;
     return this.router.newTasks?.checkWaitLimit(command, nowMs, () => {
-      const { picks, full = picks[0]?.agent ?? task.to } = this.router.placeTask(
+      const { picks, full: likelyAgent = picks[0]?.agent ?? task.to } = this.router.placeTask(
         tx,
         task,
         nowMs,
         [],
       );
-      return getPool(tx.agent(full ?? "")?.manifest);
+      return getPool(tx.agent(likelyAgent ?? "")?.manifest);
     });
   }
 
@@ -322,11 +326,11 @@ const LEADER = "time of the leader";
 function getQueueGroupKey(task: TaskRecord): string {
   const { step } = task;
   if (step === null) return "";
-  const kept = step.members.flatMap(({ state, agent }) =>
+  const reservedAgents = step.members.flatMap(({ state, agent }) =>
     state === "waiting" && agent !== null ? [agent] : [],
   );
   return JSON.stringify([
-    kept,
+    reservedAgents,
     Object.keys(step.requires ?? {}).sort(),
     step.members.length,
     getAsker(task),
@@ -337,6 +341,7 @@ function getQueueGroupKey(task: TaskRecord): string {
 
 function estimateBytes(pick: Assignment): number {
   let bytes = PICK_BYTES;
+  // Up to 3 bytes for each character, and 12 for the weight and the framing.
   for (const skill of Object.keys(pick.requires)) bytes += skill.length * 3 + 12;
   return bytes;
 }
@@ -351,6 +356,7 @@ function attachPicks(command: Command, picks: readonly Assignment[]): Command {
  * valid.
  */
 function hasFenceFromLaterEntry(tx: StateReader, command: Command): boolean {
-  // This copy already counts the command itself.
+  // Command number `seq` issues the fences from seq * FENCE_STRIDE on. This copy of the state
+  // already counts the command itself.
   return "fence" in command && command.fence >= tx.meta().seq * limits.FENCE_STRIDE;
 }

@@ -48,6 +48,7 @@ interface Proposal {
 }
 
 interface PlannedProposal extends Proposal {
+  /** The command as it enters the log, with its picks and times. */
   readonly planned: Command;
   readonly picks: readonly Assignment[];
   /**
@@ -102,6 +103,9 @@ export class ProposalQueue {
   private readonly newTasks: QueuedProposal[] = [];
   /** A sliding-window maximum of the recent batches' waiting times. The first is the longest. */
   private waits: readonly { readonly waitedMs: number; readonly atMs: number }[] = [];
+  /**
+   * The entries that are appended but not applied, by log index. `inFlight` counts their commands.
+   */
   private readonly pending = new Map<number, PendingEntry>();
   private inFlight = 0;
   private scheduled = false;
@@ -191,12 +195,12 @@ export class ProposalQueue {
         continue;
       }
       const isPlain = isPlainCommand(plan.command as unknown);
-      const flaw = isPlain ? undefined : findSchemaError(plan.command);
-      if (flaw !== undefined) {
+      const schemaError = isPlain ? undefined : findSchemaError(plan.command);
+      if (schemaError !== undefined) {
         item.resolve({
           outcome: "refused",
           code: "TRIAD_BAD_REQUEST",
-          ...flaw,
+          ...schemaError,
           index: this.ports.appliedIndex(),
         });
         continue;
@@ -256,6 +260,10 @@ export class ProposalQueue {
     }
   }
 
+  /**
+   * An entry's timestamp. It stands still until a longer retention of this leader is in the log, or
+   * the old retention would remove records first.
+   */
   private logTime(nowMs: number): number {
     const at = this.ports.heldLogTime();
     if (at === undefined) return nowMs;

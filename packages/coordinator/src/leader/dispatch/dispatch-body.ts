@@ -76,6 +76,7 @@ export function buildDispatch(
   const [step, agent] = [task.step.n, member.agent ?? ""];
   const view = getPinnedView(tx, task, memberIndex);
   const { conversation } = view;
+  // A worker that has kept the suspended step in memory needs only the new results.
   const resumes = mayResume && isResumed(member);
   const { effects, openEffects, undos } = resumes
     ? readJournalChanges(tx, { task: id, step, member: memberIndex }, member)
@@ -138,11 +139,11 @@ function describeUndo(
   tx: StateReader,
   effects: readonly JournalEntry[],
 ): Pick<DispatchBody, "undoes" | "callsWithoutUndo"> {
-  const callsWithoutUndo = effects.flatMap(({ n, call }) => {
-    const called = call === undefined ? undefined : tx.task(call);
+  const callsWithoutUndo = effects.flatMap(({ n, call: calledTaskId }) => {
+    const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
     // The search through a task without an index has no bound.
-    const isKnown = called?.status === "completed" && called.isIndexed === true;
-    return isKnown && findStepToUndo(tx, called) === undefined ? [n] : [];
+    const canSearch = called?.status === "completed" && called.isIndexed === true;
+    return canSearch && findStepToUndo(tx, called) === undefined ? [n] : [];
   });
   return {
     undoes: true,
@@ -210,12 +211,12 @@ function buildBudgetFields(
 export function readLastEvents(
   tx: StateReader,
   conversation: string,
-  total: number,
+  lastEvent: number,
   eventsMax: number,
 ): readonly TranscriptEvent[] {
   const events: TranscriptEvent[] = [];
   let bytes = 0;
-  for (let seq = total; seq > 0 && events.length < eventsMax; seq--) {
+  for (let seq = lastEvent; seq > 0 && events.length < eventsMax; seq--) {
     const event = tx.event(conversation, seq);
     if (event === undefined) break;
     bytes += eventBytes(event);

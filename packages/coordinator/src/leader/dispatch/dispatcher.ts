@@ -31,6 +31,7 @@ import {
 import { SentTranscripts } from "./sent-transcripts.ts";
 
 interface SentDispatch {
+  /** Dispatches to a worker are numbered from 1 in each term. */
   readonly no: number;
   readonly atMs: number;
 }
@@ -69,6 +70,7 @@ export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
   private readonly lastMessageNumbers = new Map<string, number>();
+  /** By fence. */
   private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
   private readonly queuedFences = new Map<string, Set<number>>();
@@ -141,18 +143,20 @@ export class Dispatcher {
    * whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
-    const held = this.ports.index.getAssignedSteps(heartbeat.worker);
+    const assigned = this.ports.index.getAssignedSteps(heartbeat.worker);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
     const sameTerm = heartbeat.echoTerm === this.ports.term();
-    for (const [fence, entry] of held) {
+    for (const [fence, entry] of assigned) {
       if (running.has(fence) || entry.token !== heartbeat.token) continue;
       const sent = this.sent.get(fence);
+      // A heartbeat echoes the number of the latest dispatch that the worker got. If that covers
+      // this one, it is no longer on its way, so there is no reason to wait.
       const arrived = sent !== undefined && sameTerm && sent.no <= heartbeat.echoNo;
       if (sent === undefined || arrived || nowMs - sent.atMs >= limits.REDISPATCH_MS)
         this.enqueue(heartbeat.worker, fence);
     }
-    const fences = heartbeat.fences.filter((fence) => fence < fenceMax && !held.has(fence));
+    const fences = heartbeat.fences.filter((fence) => fence < fenceMax && !assigned.has(fence));
     this.abort(heartbeat.worker, fences);
   }
 
@@ -166,7 +170,7 @@ export class Dispatcher {
   }
 
   private flushWorker(worker: string, fences: ReadonlySet<number>, endMs: number): void {
-    const held = this.ports.index.getAssignedSteps(worker);
+    const assigned = this.ports.index.getAssignedSteps(worker);
     let isOutOfTime = false;
     let items: DispatchItem[] = [];
     let bytes = 0;
@@ -176,7 +180,7 @@ export class Dispatcher {
       bytes = 0;
     };
     for (const fence of fences) {
-      const entry = held.get(fence);
+      const entry = assigned.get(fence);
       if (entry === undefined) continue;
       if (isOutOfTime) {
         this.enqueue(worker, fence);
@@ -222,16 +226,16 @@ export class Dispatcher {
 
   private buildItem(
     worker: string,
-    held: AssignedStep,
+    assigned: AssignedStep,
     fence: number,
     no: number,
   ): DispatchItem | undefined {
     const tx = this.ports.state;
     const dispatch = buildDispatch(
       tx,
-      held.task,
-      held.member,
-      (member, view) => this.selectTranscript(tx, worker, held, fence, member, view),
+      assigned.task,
+      assigned.member,
+      (member, view) => this.selectTranscript(tx, worker, assigned, fence, member, view),
       !this.sent.has(fence),
     );
     return dispatch && { no, ...dispatch.head, body: encodeDispatchBody(dispatch.body) };
@@ -245,32 +249,34 @@ export class Dispatcher {
   private selectTranscript(
     tx: StateReader,
     worker: string,
-    held: AssignedStep,
+    assigned: AssignedStep,
     fence: number,
     member: Member,
     view: PinnedView,
   ): SentTranscript {
     const { id, factBytes } = view.conversation;
-    const total = view.sees;
-    const actor = keys.context(id, held.agent);
-    const isApart = member.alone || held.step === CHECK_STEP;
-    const isInRounds = tx.task(held.task)?.rounds !== undefined;
+    const lastEvent = view.sees;
+    const actor = keys.context(id, assigned.agent);
+    const bypassesCache = member.alone || assigned.step === CHECK_STEP;
+    const isInRounds = tx.task(assigned.task)?.rounds !== undefined;
+    // The last event that the worker has, or 0 to send all. A mixed view, which follows an undo,
+    // has facts that don't follow from its events.
     const since =
-      isApart || view.isMixed || this.sent.has(fence)
+      bypassesCache || view.isMixed || this.sent.has(fence)
         ? 0
         : this.transcripts.getLastSentEvent(
             worker,
-            held.token,
+            assigned.token,
             actor,
             isInRounds && member.start === 1,
           );
     const newEvents =
-      since > 0 && since <= total ? readEventsSince(tx, id, since, total) : undefined;
+      since > 0 && since <= lastEvent ? readEventsSince(tx, id, since, lastEvent) : undefined;
     const sent =
       newEvents === undefined
         ? readWholeTranscript(tx, view)
         : { since, facts: {}, events: newEvents };
-    if (!isApart) {
+    if (!bypassesCache) {
       const bytes =
         ACTOR_BYTES +
         factBytes +
@@ -279,7 +285,14 @@ export class Dispatcher {
           limits.DISPATCH_EVENTS_MAX * estimateSize(sent.events),
         );
       // No later dispatch may build on facts that don't follow from the events.
-      this.transcripts.note(worker, held.token, actor, view.isMixed ? 0 : total, bytes, isInRounds);
+      this.transcripts.note(
+        worker,
+        assigned.token,
+        actor,
+        view.isMixed ? 0 : lastEvent,
+        bytes,
+        isInRounds,
+      );
     }
     return sent;
   }

@@ -42,7 +42,11 @@ const PASS_MS = 50;
  */
 const STALL_MS = 500;
 const SILENCE_CHECK_MS = 250;
+/** The time between ticks while expired records are left. */
 const CATCH_UP_MS = 1000;
+const PROPOSE_AGAIN_MS = 1000;
+/** The token in the heartbeats of a worker that is not registered yet. */
+const NO_TOKEN = 0;
 /** The pause after a tick of a long removal, as a multiple of the time that the tick took. */
 const PAUSE_BY_TICK = 2;
 const PAUSE_MS_MAX = 100;
@@ -93,10 +97,12 @@ export class LeaderDuties {
   private lastPassMs = 0;
   private lastCheckMs = 0;
   private lastTickAt = 0;
+  /** When the current month began, as of the last pass. */
   private month = 0;
   private isCleanupBehind = false;
   private isTicking = false;
   private connected = false;
+  /** A `SetConfig` is in flight. */
   private configuring = false;
 
   constructor(ports: LeaderPorts) {
@@ -194,9 +200,9 @@ export class LeaderDuties {
   /** Call this after each entry applied while this coordinator leads. */
   applied(writes: Writes, events: readonly StateEvent[]): void {
     if (!this.leading) return;
-    let freed = false;
+    let mayHaveFreedCapacity = false;
     for (const event of events) {
-      freed ||= CAPACITY_EVENTS.has(event.kind);
+      mayHaveFreedCapacity ||= CAPACITY_EVENTS.has(event.kind);
       if (event.kind === "routed") this.ports.dispatcher.enqueue(event.pick.worker, event.fence);
       else if (event.kind === "reached") this.ports.index.outages.noteAnswer(event.service);
       else if (event.kind === "takenBack") {
@@ -219,6 +225,7 @@ export class LeaderDuties {
       const task = record as TaskRecord;
       this.assigner.changed(task.id);
       if (task.phase === "ended") return;
+      // A resting task only waits for a person, a signal or a time.
       if (task.rests !== undefined) {
         if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
         return;
@@ -228,7 +235,7 @@ export class LeaderDuties {
         this.timers.add({ at: task.deadlineAt, task: task.id });
     });
     this.schedules.applied(writes);
-    this.assigner.applied(freed);
+    this.assigner.applied(mayHaveFreedCapacity);
   }
 
   private setTimers(task: TaskRecord): void {
@@ -240,6 +247,10 @@ export class LeaderDuties {
     if (this.ports.directory.noteReport(message)) this.assigner.applied(true);
   }
 
+  /**
+   * Compares a worker's view with the state. A token is the number (`seq`) of the command that
+   * registered the worker, so a lower one is older. `bootId` identifies its process.
+   */
   heartbeat(message: Heartbeat): void {
     if (!this.leading) return;
     const tx = this.ports.state;
@@ -248,7 +259,7 @@ export class LeaderDuties {
     // The answer to its registration may be on its way.
     if (worker?.bootId === message.bootId && message.token < worker.token)
       this.noteWorkerAlive(worker.id);
-    if (message.token === 0) return;
+    if (message.token === NO_TOKEN) return;
     if (worker === undefined) {
       if (message.token <= tx.meta().seq)
         dispatcher.tell(message.worker, { kind: "reregister", token: message.token });
@@ -273,7 +284,8 @@ export class LeaderDuties {
     const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
     if ((message.isVersionFailing ?? isFailing) !== isFailing)
       dispatcher.tell(worker.id, { kind: "versionVerdict", isFailing });
-    dispatcher.compare(message, (tx.meta().seq + 1) * limits.FENCE_STRIDE);
+    const firstUnissuedFence = (tx.meta().seq + 1) * limits.FENCE_STRIDE;
+    dispatcher.compare(message, firstUnissuedFence);
   }
 
   private noteWorkerAlive(worker: string): void {
@@ -293,8 +305,8 @@ export class LeaderDuties {
    */
   private completeRegistration(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
     const { id: worker, bootId, digest, pid, threads, http } = record;
-    const checks = checksMessages !== undefined && !canRunGuardrails(record);
-    if (version === undefined || (record.version !== undefined && !checks)) return;
+    const addsGuardrails = checksMessages !== undefined && !canRunGuardrails(record);
+    if (version === undefined || (record.version !== undefined && !addsGuardrails)) return;
     this.proposeOwnCommand({
       type: "RegisterWorker",
       worker,
@@ -304,7 +316,7 @@ export class LeaderDuties {
       threads,
       http,
       version,
-      ...(checks ? { checksMessages } : {}),
+      ...(addsGuardrails ? { checksMessages } : {}),
     });
   }
 
@@ -388,7 +400,9 @@ export class LeaderDuties {
   private continueBatchedWork(): boolean {
     const { clock, state, propose, warn } = this.ports;
     const meta = state.meta();
-    const hasWork = meta.isRemoving === true || meta.oldestTask === 0 || waitsForTicks(meta);
+    // A deletion on request backdates the ends of its tasks to 0 (forget.ts).
+    const hasDeletedTasks = meta.oldestTask === 0;
+    const hasWork = meta.isRemoving === true || hasDeletedTasks || waitsForTicks(meta);
     if (this.isTicking || !this.leading || !hasWork) return this.isTicking;
     this.isTicking = true;
     const sinceMs = clock.monotonicMs();
@@ -423,7 +437,7 @@ export class LeaderDuties {
       const due = listDueCommands(this.ports.state, task, at);
       // The task stays due until these entries are applied. If a proposal is lost, a later pass
       // makes another.
-      if (due.length > 0) this.timers.add({ at: at + 1000, task: task.id });
+      if (due.length > 0) this.timers.add({ at: at + PROPOSE_AGAIN_MS, task: task.id });
       for (const command of due) this.proposeOwnCommand(command);
       if (due.some(({ type }) => type !== "EffectResolved")) continue;
       this.assigner.changed(task.id);

@@ -58,6 +58,7 @@ const HOUR_MS = 3_600_000;
 function isEveryHour(cron: string): boolean {
   const [, hour] = cron.trim().split(/\s+/);
   if (hour === undefined) return cron.trim().toLowerCase() === "@hourly";
+  // The field covers all hours if its 24th run after midnight is the next midnight.
   return (
     parseCron(`0 ${hour} * * *`, "UTC").nextRuns(24, new Date(0)).at(-1)?.getTime() === 24 * HOUR_MS
   );
@@ -71,6 +72,7 @@ function createSlotFinder(cron: string, zone: string): (afterMs: number) => numb
   }
   const pattern = parseCron(cron, "UTC");
   return (afterMs) => {
+    // `localOf` gives the zone's wall-clock time as if it were UTC, and `momentOf` converts back.
     let local = pattern.nextRun(new Date(localOf(afterMs, zone)));
     while (local !== null && momentOf(local.getTime(), zone) <= afterMs)
       local = pattern.nextRun(local);
@@ -85,39 +87,44 @@ export function findNextSlot(cron: string, zone: string, afterMs: number): numbe
 
 /** The due slots of a schedule whose next slot was `first`, which must not be after `nowMs`. */
 export function findDueSlots(cron: string, zone: string, first: number, nowMs: number): DueSlots {
-  const after = createSlotFinder(cron, zone);
-  let due = [first, ...listSlotsUntil(after, first, nowMs, COUNTED_MAX)];
-  const count = due.length - 1;
+  const findSlotAfter = createSlotFinder(cron, zone);
+  let due = [first, ...listSlotsUntil(findSlotAfter, first, nowMs, COUNTED_MAX)];
+  const missedCount = due.length - 1;
   // There are more. The latest two are looked for in a period before now, which becomes longer
   // until it has them.
-  if (count === COUNTED_MAX) {
+  if (missedCount === COUNTED_MAX) {
     for (let periodMs = HOUR_MS / 60; ; periodMs *= 2) {
-      const late = listSlotsUntil(after, nowMs - periodMs, nowMs, Number.POSITIVE_INFINITY);
-      if (late.length < 2) continue;
-      due = late;
+      const recent = listSlotsUntil(
+        findSlotAfter,
+        nowMs - periodMs,
+        nowMs,
+        Number.POSITIVE_INFINITY,
+      );
+      if (recent.length < 2) continue;
+      due = recent;
       break;
     }
   }
   const slot = due.at(-1) ?? first;
-  const next = after(slot);
+  const next = findSlotAfter(slot);
   return {
     slot,
-    ...(count === 0 ? {} : { passed: { count, last: due.at(-2) ?? first } }),
+    ...(missedCount === 0 ? {} : { passed: { count: missedCount, last: due.at(-2) ?? first } }),
     ...(next === undefined ? {} : { nextAt: next }),
   };
 }
 
 function listSlotsUntil(
-  after: (atMs: number) => number | undefined,
+  findSlotAfter: (atMs: number) => number | undefined,
   fromMs: number,
   endMs: number,
-  most: number,
+  countMax: number,
 ): number[] {
   const found: number[] = [];
   for (
-    let next = after(fromMs);
-    next !== undefined && next <= endMs && found.length < most;
-    next = after(next)
+    let next = findSlotAfter(fromMs);
+    next !== undefined && next <= endMs && found.length < countMax;
+    next = findSlotAfter(next)
   )
     found.push(next);
   return found;

@@ -38,11 +38,11 @@ export class TimerQueue {
   }
 
   /** Removes and returns the timers that are due, earliest first. */
-  takeDue(nowMs: number, most: number = Number.POSITIVE_INFINITY): readonly Timer[] {
+  takeDue(nowMs: number, countMax: number = Number.POSITIVE_INFINITY): readonly Timer[] {
     const due: Timer[] = [];
     for (
       let first = this.heap[0];
-      first !== undefined && first.at <= nowMs && due.length < most;
+      first !== undefined && first.at <= nowMs && due.length < countMax;
       first = this.heap[0]
     ) {
       due.push(first);

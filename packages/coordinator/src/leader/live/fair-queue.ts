@@ -47,13 +47,13 @@ const COMPARED_MAX = 16;
 /** Returns the name with the fewest places among the first few. Those with Infinity are skipped. */
 function findLeastServed(
   names: Iterable<string>,
-  held: (name: string) => number,
+  countPlaces: (name: string) => number,
 ): string | undefined {
   let best: string | undefined;
   let fewest = Number.POSITIVE_INFINITY;
   let compared = 0;
   for (const name of names) {
-    const places = held(name);
+    const places = countPlaces(name);
     if (places < fewest) [best, fewest] = [name, places];
     if (places === 0 || (Number.isFinite(places) && ++compared >= COMPARED_MAX)) break;
   }
@@ -68,6 +68,7 @@ export function moveToEnd<V>(map: Map<string, V>, key: string): void {
 }
 
 export class FairQueue {
+  /** Space → user → items. The order of each map is the order of the turns. */
   private readonly spaces = new Map<string, Map<string, Set<string>>>();
   private readonly parties = new Map<string, Party>();
 

@@ -3,8 +3,8 @@
  * burst, every decision would see the same idle agent and choose it.
  *
  * So the load has three parts: assignments in the state, picks (assignments that this leader has
- * proposed but not yet applied), and tasks that wait for capacity. The argument `extra` adds the
- * picks of the entry that is being planned.
+ * proposed but not yet applied), and tasks that wait for capacity. The argument `entryPicks` adds
+ * the picks of the entry that is being planned.
  *
  * A space is a tenant, and a party is a space with one of its users. A place is capacity for one
  * step.
@@ -29,6 +29,7 @@ export class Load {
   private readonly waiting: WaitingQueue;
   /** Picks of entries in flight by task, at most one for a member of a step. */
   private readonly picked = new Map<string, readonly Assignment[]>();
+  /** These two count only the picks in `picked`. `index` counts the assignments in the state. */
   private readonly counts = new StepCounts();
   private readonly bySpace = new Map<string, number>();
   /**
@@ -53,10 +54,10 @@ export class Load {
       this.picked.set(pick.task, [...this.listPicks(pick.task), pick]);
       this.counts.add(pick.agent, pick.worker, 1);
       addTo(this.bySpace, spaceOf(pick.task), 1);
-      const before = this.findPreviousWorker(pick);
-      if (before === undefined) continue;
-      this.workersBefore.set(pick, before);
-      addTo(this.endedByWorker, before, 1);
+      const previousWorker = this.findPreviousWorker(pick);
+      if (previousWorker === undefined) continue;
+      this.workersBefore.set(pick, previousWorker);
+      addTo(this.endedByWorker, previousWorker, 1);
     }
   }
 
@@ -73,8 +74,8 @@ export class Load {
       if (!all.includes(pick)) continue;
       this.counts.add(pick.agent, pick.worker, -1);
       addTo(this.bySpace, spaceOf(pick.task), -1);
-      const before = this.workersBefore.get(pick);
-      if (before !== undefined) addTo(this.endedByWorker, before, -1);
+      const previousWorker = this.workersBefore.get(pick);
+      if (previousWorker !== undefined) addTo(this.endedByWorker, previousWorker, -1);
       this.workersBefore.delete(pick);
       if (all.length === 1) this.picked.delete(pick.task);
       else this.picked.set(pick.task, all.toSpliced(all.indexOf(pick), 1));
@@ -100,11 +101,11 @@ export class Load {
     return this.listPicks(task).some((pick) => pick.step === step && pick.member === member);
   }
 
-  countAgentSteps(agent: string, extra: readonly Assignment[]): number {
+  countAgentSteps(agent: string, entryPicks: readonly Assignment[]): number {
     return (
       this.index.countAgentSteps(agent) +
       this.counts.ofAgent(agent) +
-      countPicks(extra, (pick) => pick.agent === agent)
+      countPicks(entryPicks, (pick) => pick.agent === agent)
     );
   }
 
@@ -119,29 +120,31 @@ export class Load {
   }
 
   /** Whether the worker has a step that may kill it (suspects.ts). */
-  hasSuspect(tx: StateReader, worker: string, extra: readonly Assignment[]): boolean {
-    const picks = [...this.picked.values(), extra].flat().filter((pick) => pick.worker === worker);
+  hasSuspect(tx: StateReader, worker: string, entryPicks: readonly Assignment[]): boolean {
+    const picks = [...this.picked.values(), entryPicks]
+      .flat()
+      .filter((pick) => pick.worker === worker);
     return [...this.index.getAssignedSteps(worker).values(), ...picks].some(({ task, member }) =>
       isSuspect(tx.task(task)?.step?.members[member] ?? {}),
     );
   }
 
   /** How many more steps the space may run. */
-  countFreePlaces(tx: StateReader, space: string, extra: readonly Assignment[]): number {
-    const most = space === "" ? undefined : tx.space(space)?.limits.steps;
-    if (most === undefined) return Number.POSITIVE_INFINITY;
+  countFreePlaces(tx: StateReader, space: string, entryPicks: readonly Assignment[]): number {
+    const stepsMax = space === "" ? undefined : tx.space(space)?.limits.steps;
+    if (stepsMax === undefined) return Number.POSITIVE_INFINITY;
     return (
-      most -
+      stepsMax -
       this.index.countSpaceSteps(space) -
       (this.bySpace.get(space) ?? 0) -
-      countPicks(extra, ({ task }) => spaceOf(task) === space)
+      countPicks(entryPicks, ({ task }) => spaceOf(task) === space)
     );
   }
 
-  running(tx: StateReader, extra: readonly Assignment[]): RunningSteps {
+  running(tx: StateReader, entryPicks: readonly Assignment[]): RunningSteps {
     return {
       steps: this.index.parties,
-      isFull: (space) => this.countFreePlaces(tx, space, extra) <= 0,
+      isFull: (space) => this.countFreePlaces(tx, space, entryPicks) <= 0,
     };
   }
 
@@ -162,12 +165,17 @@ export class Load {
     );
   }
 
-  countAgentStepsOnWorker(agent: string, worker: string, extra: readonly Assignment[]): number {
-    const there = (pick: Assignment): boolean => pick.agent === agent && pick.worker === worker;
+  countAgentStepsOnWorker(
+    agent: string,
+    worker: string,
+    entryPicks: readonly Assignment[],
+  ): number {
+    const isOnWorker = (pick: Assignment): boolean =>
+      pick.agent === agent && pick.worker === worker;
     return (
       this.index.countAgentStepsOnWorker(agent, worker) +
       this.counts.ofBoth(agent, worker) +
-      countPicks(extra, there)
+      countPicks(entryPicks, isOnWorker)
     );
   }
 
@@ -175,11 +183,13 @@ export class Load {
    * A task counts once. If its ended step counted too, a worker that reports many ends at once
    * would look twice as busy, and lose its conversations.
    */
-  countWorkerSteps(worker: string, extra: readonly Assignment[]): number {
+  countWorkerSteps(worker: string, entryPicks: readonly Assignment[]): number {
     const running =
       this.index.getAssignedSteps(worker).size - (this.endedByWorker.get(worker) ?? 0);
     return (
-      running + this.counts.ofWorker(worker) + countPicks(extra, (pick) => pick.worker === worker)
+      running +
+      this.counts.ofWorker(worker) +
+      countPicks(entryPicks, (pick) => pick.worker === worker)
     );
   }
 }

@@ -30,6 +30,7 @@ export interface NewTaskPorts {
 
 /** A called task belongs to running work, and so does a message that steers or interrupts. */
 function isNew({ steps, step, parent, steers, check, undoing }: TaskRecord): boolean {
+  // `check` is the step of the input guardrails. It has an `agent` once it has begun.
   if (steps > 0 || (parent ?? steers ?? check?.interrupts ?? check?.agent ?? undoing) !== undefined)
     return false;
   return step?.members.every(({ start }) => start === 0) === true;

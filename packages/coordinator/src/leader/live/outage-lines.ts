@@ -37,6 +37,7 @@ export interface LineSummary
 export class OutageLines {
   /** By the services that their tasks wait for. */
   private readonly lines = new Map<string, OutageLine>();
+  /** Task → the key of its line. */
   private readonly lineNames = new Map<string, string>();
 
   get size(): number {
@@ -148,9 +149,9 @@ export class OutageLines {
 function refillAllowance(line: OutageLine, at: number): number {
   const returnsPerSecond = Math.max(RETURNS_PER_SECOND, line.tasks.size * RETURNING_SHARE);
   const perSecond = line.earned > 0 ? returnsPerSecond : PROBES_PER_SECOND;
-  const most = Math.max(1, Math.min(line.earned, perSecond * BURST_SECONDS));
+  const allowanceMax = Math.max(1, Math.min(line.earned, perSecond * BURST_SECONDS));
   const seconds = Math.max(0, at - line.filledAt) / 1_000;
-  line.allowance = Math.min(most, line.allowance + seconds * perSecond);
+  line.allowance = Math.min(allowanceMax, line.allowance + seconds * perSecond);
   line.filledAt = at;
   return line.allowance;
 }

@@ -135,6 +135,7 @@ export class MemberChanges {
     }
   }
 
+  /** `id` is a coordinator's name, and `node` identifies its data folder. */
   private planJoin({
     id,
     node,
@@ -171,6 +172,7 @@ export class MemberChanges {
     if (member.role === "voter") return undefined;
     this.outputsLeft.set(member.raftId, outputsLeft);
     const progress = this.findProgress(member);
+    // `match` is the last entry that the learner is known to have.
     const isClose =
       progress !== undefined &&
       this.ports.driver.status().lastIndex - progress.match <= CLOSE_ENTRIES;
@@ -185,17 +187,19 @@ export class MemberChanges {
     if (leaving === undefined) throw createNotFoundError(id);
     if (leaving.role === "learner") return { kind: "leave", raftId: leaving.raftId };
     if (leaving !== this.findReplacedMember()) this.assertNothingUnderWay();
-    const rest = members.filter((member) => member.role === "voter" && member !== leaving);
-    if (rest.length === 0)
+    const remainingVoters = members.filter(
+      (member) => member.role === "voter" && member !== leaving,
+    );
+    if (remainingVoters.length === 0)
       throw new TriadError(
         "TRIAD_LAST_COORDINATOR",
         `${id} is the last coordinator that votes, so it can't be removed`,
       );
-    if (!force && !this.hasLiveMajority(rest)) {
-      const up = rest.filter((member) => this.isUp(member)).map((member) => member.id);
+    if (!force && !this.hasLiveMajority(remainingVoters)) {
+      const up = remainingVoters.filter((member) => this.isUp(member)).map((member) => member.id);
       throw new TriadError(
         "TRIAD_MAJORITY_AT_RISK",
-        `without ${id}, ${rest.length} coordinators vote and ${majoritySize(rest.length)} of them must be up, but only ${up.length} would be (${up.join(", ") || "none"})`,
+        `without ${id}, ${remainingVoters.length} coordinators vote and ${majoritySize(remainingVoters.length)} of them must be up, but only ${up.length} would be (${up.join(", ") || "none"})`,
       );
     }
     return leaving.raftId === this.ports.raftId
@@ -280,9 +284,12 @@ export class MemberChanges {
    */
   private async confirmChange(): Promise<boolean> {
     const { replica, directory } = this.ports;
-    const { change } = directory.applied;
+    const { change: changeCount } = directory.applied;
     const { term } = replica.softState;
-    if (change === 0 || (this.confirmed.change === change && this.confirmed.term === term))
+    if (
+      changeCount === 0 ||
+      (this.confirmed.change === changeCount && this.confirmed.term === term)
+    )
       return replica.leads;
     try {
       await replica.propose({ type: "Tick" });
@@ -290,7 +297,7 @@ export class MemberChanges {
       if (error instanceof ProposalError) return false;
       throw error;
     }
-    this.confirmed = { change, term };
+    this.confirmed = { change: changeCount, term };
     return replica.leads;
   }
 

@@ -21,6 +21,7 @@ export interface MembersClientPorts {
   /** The id of the leader, or "" if unknown. */
   readonly leader: () => string;
   readonly isMember: (id: string) => boolean;
+  /** Answers in this process, if this coordinator leads. */
   readonly here: (question: MembersQuestion) => Promise<MembersAnswer>;
   /** Undefined if the coordinator does not answer in time. */
   readonly there: (

@@ -21,6 +21,7 @@ import type { MembersAnswer } from "./member-changes.ts";
 import type { MemberDirectory } from "./member-directory.ts";
 
 export interface OwnMembershipPorts {
+  /** This coordinator's name, such as "c2". `node` identifies its data folder. */
   readonly self: string;
   readonly node: string;
   /** The HTTP address that this coordinator was started with. */
@@ -111,6 +112,7 @@ export class OwnMembership {
   private missesLeader(): boolean {
     const { leader, term } = this.ports.replica.softState;
     const isFresh = this.ports.clock.monotonicMs() - this.claimedLeader.atMs < 2 * ASK_MS;
+    // Raft reports the leader 0 if it knows none.
     const isUnknownLeader =
       leader === 0 ||
       term < this.claimedLeader.term ||

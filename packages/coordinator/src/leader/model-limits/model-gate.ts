@@ -71,6 +71,7 @@ export class ModelGate {
     };
     this.gates.set(model, gate);
     gate.places.hear(request, nowMs);
+    // Ends the worker's previous request, if that is still held.
     this.answer(gate, worker);
     return new Promise((resolve) => {
       const answer = (reply: GateReply): void => {

@@ -25,6 +25,7 @@ const TRY_MORE_MS = 5_000;
 const MORE_GROWTH = 4;
 
 interface WorkerCalls {
+  /** The running calls, by the numbers that the worker has given them. */
   calls: ReadonlySet<number>;
   /** Calls that may begin but have not been reported as running yet. */
   readonly begun: Set<number>;
@@ -46,11 +47,11 @@ class TokenBucket {
 
   /** @param reserved the part of `left` that is given away already, and so takes no room */
   refill(perMinute: number = Number.POSITIVE_INFINITY, nowMs: number, reserved = 0): void {
-    const back =
+    const refilled =
       perMinute === Number.POSITIVE_INFINITY
         ? perMinute
         : ((nowMs - this.atMs) * perMinute) / MINUTE_MS;
-    this.left = Math.min(perMinute + reserved, this.left + back);
+    this.left = Math.min(perMinute + reserved, this.left + refilled);
     this.atMs = nowMs;
   }
 
@@ -83,6 +84,7 @@ export class ModelPlaces {
    * it has refused nothing.
    */
   private learned: number | undefined;
+  /** When `learned` last changed. 0 after a refusal, until `learned` has been lowered. */
   private triedMoreAtMs = 0;
   private nextIncrease = 1;
   /** Calls that ended since the endpoint last refused one. */
@@ -112,12 +114,22 @@ export class ModelPlaces {
   }
 
   hear(request: GateRequest, nowMs: number): void {
-    const { worker, limits, calls, waiting, spaces, users, tokens, lately, pauseMs } = request;
+    const {
+      worker,
+      limits,
+      calls,
+      waiting,
+      spaces,
+      users,
+      tokens: newlyUsedTokens,
+      lately: lastMinute,
+      pauseMs,
+    } = request;
     this.limits = limits;
     this.heardAtMs = nowMs;
     this.refill(nowMs);
     this.dropSilentWorkers(nowMs);
-    const known: WorkerCalls = this.workers.get(worker) ?? {
+    const workerCalls: WorkerCalls = this.workers.get(worker) ?? {
       calls: new Set(),
       begun: new Set(),
       waiting: new Map(),
@@ -126,28 +138,28 @@ export class ModelPlaces {
     };
     const running = new Set(calls);
     const waits = new Set(waiting);
-    for (const call of known.calls)
+    for (const call of workerCalls.calls)
       if (!running.has(call) && !waits.has(call)) this.endedSincePause++;
     // A call that began but neither runs nor waits any more was given up.
-    for (const call of known.begun) if (!waits.has(call)) known.begun.delete(call);
-    for (const call of known.waiting.keys())
+    for (const call of workerCalls.begun) if (!waits.has(call)) workerCalls.begun.delete(call);
+    for (const call of workerCalls.waiting.keys())
       if (!waits.has(call)) this.order.delete(`${worker} ${call}`);
     for (const [i, call] of waiting.entries())
-      if (!known.begun.has(call))
+      if (!workerCalls.begun.has(call))
         this.order.add(`${worker} ${call}`, {
           space: String(spaces?.[i] ?? 0),
           user: String(users?.[i] ?? 0),
         });
-    known.calls = running;
-    known.waiting = new Map(waiting.map((call, i) => [call, request.estimates?.[i] ?? 0]));
-    known.runningTokens = request.runningTokens ?? 0;
-    known.heardAtMs = nowMs;
+    workerCalls.calls = running;
+    workerCalls.waiting = new Map(waiting.map((call, i) => [call, request.estimates?.[i] ?? 0]));
+    workerCalls.runningTokens = request.runningTokens ?? 0;
+    workerCalls.heardAtMs = nowMs;
     if (running.size + waits.size === 0) this.workers.delete(worker);
-    else this.workers.set(worker, known);
-    const isNew = !this.knownWorkers.has(worker);
+    else this.workers.set(worker, workerCalls);
+    const isFirstReport = !this.knownWorkers.has(worker);
     this.knownWorkers.add(worker);
-    this.perMinute.left -= isNew ? lately.calls : 0;
-    this.tokens.left -= isNew ? lately.tokens : tokens;
+    this.perMinute.left -= isFirstReport ? lastMinute.calls : 0;
+    this.tokens.left -= isFirstReport ? lastMinute.tokens : newlyUsedTokens;
     if (pauseMs > 0) this.noteRefusal(pauseMs, nowMs);
   }
 
@@ -243,6 +255,7 @@ export class ModelPlaces {
   private adaptConcurrency(nowMs: number): void {
     if (this.learned === undefined || nowMs < this.pausedUntilMs) return;
     if (this.triedMoreAtMs === 0) {
+      // The old limit was refused, so the new one is lower by at least one.
       this.learned = Math.max(1, Math.min(this.learned - 1, this.underWay + this.endedSincePause));
       this.triedMoreAtMs = nowMs;
     }

@@ -24,10 +24,14 @@ const TASKS_LOOKED_AT = 8;
  * does not allow as an answer.
  */
 export function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
-  const { opened = 0 } = tx.conversation(command.conversation) ?? {};
-  if (opened === 0 || !isPlainMessage(command)) return undefined;
-  for (let place = opened; place > Math.max(0, opened - TASKS_LOOKED_AT); place--) {
-    const record = tx.get(keys.conversationTask(command.conversation, place)) as
+  const { opened: taskCount = 0 } = tx.conversation(command.conversation) ?? {};
+  if (taskCount === 0 || !isPlainMessage(command)) return undefined;
+  for (
+    let taskNumber = taskCount;
+    taskNumber > Math.max(0, taskCount - TASKS_LOOKED_AT);
+    taskNumber--
+  ) {
+    const record = tx.get(keys.conversationTask(command.conversation, taskNumber)) as
       | ConversationTaskRecord
       | undefined;
     const task = record === undefined ? undefined : tx.task(record.task);
@@ -64,8 +68,9 @@ function findChatQuestion(
     return { task, step: step.n, member: own.member.member, effect: own.effect };
   for (const { member } of step.members) {
     if ((tx.journal(task, step.n, member)?.calls ?? 0) === 0) continue;
-    for (const { call, outcome } of tx.effects(task, step.n, member)) {
-      const called = call === undefined || outcome !== null ? undefined : tx.task(call);
+    for (const { call: calledTaskId, outcome } of tx.effects(task, step.n, member)) {
+      const called =
+        calledTaskId === undefined || outcome !== null ? undefined : tx.task(calledTaskId);
       const question = called === undefined ? undefined : findChatQuestion(tx, called);
       if (question !== undefined) return question;
     }

@@ -22,6 +22,12 @@ import { computeIncumbentBonus } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import { isBareReply, needsNoDecision } from "./short-messages.ts";
 
+/**
+ * A model is asked if the confidence (0 to 1) is below the setting `modelBelow`. This value means
+ * always. A team with an embedding model has it.
+ */
+const ALWAYS_ASK_MODEL = 1;
+
 /** Undefined if the router's own choice stands. */
 export function chooseFallbackAgent(
   tx: StateReader,
@@ -34,20 +40,24 @@ export function chooseFallbackAgent(
   if (confidence === undefined || routing === undefined) return undefined;
   const { minConfidence, modelBelow, fallback } = routing;
   const deferred = mayHandOff ? ({ agent: ROUTING_AGENT, reason: "deferred" } as const) : undefined;
-  // The fallback is no candidate, so no bonus keeps the replies to its questions.
+  // A reply such as "By e-mail" stays with the fallback agent if that answered last. The bonus
+  // can't see to that, because only the router's candidates get it.
   if (fallback !== undefined && incumbent === fallback && isBareReply(input, decision))
     return { agent: fallback, reason: "fallback" };
-  // An embedding model ranks every text. It may read a word that the built-in vectors can't.
-  if (needsNoDecision(input, decision)) return modelBelow === 1 ? deferred : undefined;
+  // A bare "Hi", or a short reply to the incumbent, goes to the best agent. An embedding model
+  // still gets to rank it, because it may know a word that the built-in embedding does not.
+  if (needsNoDecision(input, decision))
+    return modelBelow === ALWAYS_ASK_MODEL ? deferred : undefined;
   if (confidence < modelBelow && mayHandOff) return deferred;
   if (decision.textKind === "greeting") return undefined;
-  // "Yes, please" fits no agent, but it belongs to the conversation.
-  if (confidence >= minConfidence || candidates.some(({ parts }) => parts.incumbent > 0))
-    return undefined;
+  if (confidence >= minConfidence) return undefined;
+  // In a running conversation, a message that fits no agent is normal, such as "Yes, please".
+  const hasIncumbent = candidates.some(({ parts }) => parts.incumbent > 0);
+  if (hasIncumbent) return undefined;
   return fallback === undefined ? deferred : { agent: fallback, reason: "fallback" };
 }
 
-/** What the routing agent is told. It comes from the log, so it is the same in every start. */
+/** What the routing agent is told. It comes from the log, so a replay of its step gets the same. */
 export function describeChoice(
   tx: StateReader,
   task: string,
@@ -55,6 +65,8 @@ export function describeChoice(
 ): Pick<DispatchBody, "choice"> {
   if (decision?.reason !== "deferred") return {};
   const { confidence = 0, lessons = 0 } = decision;
+  // A score is the weighted affinity plus other parts, such as the incumbent's bonus. The routing
+  // agent gets the two apart and in units of affinity, so that it can put in a model's affinity.
   const candidates = decision.candidates.map(({ agent, score, parts }) => ({
     agent,
     affinity: parts.affinity / ROUTER_DEFAULTS.textAffinityWeight,
@@ -72,6 +84,9 @@ export function describeChoice(
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
   if (incumbent === undefined || !getDefaults(tx.team()).adaptsIncumbentBonus) return { choice };
   const readability = VECTORS.measureReadability(input);
-  const given = computeIncumbentBonus(readability, "built-in");
-  return { choice: { ...choice, extraBonus: computeIncumbentBonus(readability, "model") - given } };
+  // An embedding model's affinities may need a larger bonus. `bonus` above includes the one for the
+  // built-in embedding, so only the difference is sent.
+  const builtInBonus = computeIncumbentBonus(readability, "built-in");
+  const modelBonus = computeIncumbentBonus(readability, "model");
+  return { choice: { ...choice, extraBonus: modelBonus - builtInBonus } };
 }

@@ -40,14 +40,15 @@ export function chooseWithinJob(
   if (candidates.length < 2 || !getDefaults(tx.team()).drawsAmongAgents) return routed;
   const skills = listRequiredSkills(request.requires ?? {});
   const allowed = candidates.filter(({ agent }) => request.exclude?.includes(agent) !== true);
-  const able =
+  const sameJob =
     skills.length === 0
       ? listSameJob(tx, routed.agent, allowed)
       : allowed.filter((one) => skills.every((skill) => Object.hasOwn(one.skills, skill)));
-  if (able.length < 2) return routed;
+  if (sameJob.length < 2) return routed;
 
   const job = hashJob(routed.requires);
-  const available = able.flatMap((one) => toJobCandidate(tx, one, job, models) ?? []);
+  const available = sameJob.flatMap((one) => toJobCandidate(tx, one, job, models) ?? []);
+  // An agent without skills has its statistics under the placeholder skill OWN_JOB.
   const requires = Object.keys(routed.requires).length > 0 ? routed.requires : { [OWN_JOB]: 1 };
   const chosen = routeWithinJob({ ...request, requires }, available);
   if (chosen === undefined) return routed;
@@ -94,7 +95,7 @@ function toJobCandidate(
   return {
     ...candidate,
     skills: readMatrixRows(tx, agent),
-    attempts: attempts.filter((attempt) => attempt[2] === job),
+    attempts: attempts.filter(([, , attemptJob]) => attemptJob === job),
     // Other agents may use the model too.
     ...(places < candidate.capacity && {
       capacity: places,

@@ -25,6 +25,7 @@ interface Lesson {
 interface Embedding extends Lesson {
   readonly model: string;
   readonly vector: Uint8Array;
+  /** The bytes of `vector` as signed numbers. `norm` is their Euclidean length. */
   readonly values: Int8Array;
   readonly norm: number;
 }
@@ -61,6 +62,8 @@ export class ModelLessons {
       return {
         agent,
         ...splitByKind(near),
+        // Right lessons that are not sent are counted: too far away, or without this model's
+        // vector.
         distant: countRight(comparable) - countRight(near),
         unembedded: right - countRight(comparable),
       };

@@ -86,16 +86,18 @@ export function computePoolMean(
   candidates: readonly RoutingCandidate[],
   poolWeight: number,
 ): Expectation | undefined {
-  let [total, serviceMs, costUsd] = [0, 0, 0];
+  let [totalWeight, serviceMs, costUsd] = [0, 0, 0];
   for (const candidate of candidates) {
     const own = sumMeasurements(candidate);
     if (own.steps === 0) continue;
     const weight = own.steps / (own.steps + poolWeight);
-    total += weight;
+    totalWeight += weight;
     serviceMs += weight * own.serviceMs;
     costUsd += weight * own.costUsd;
   }
-  return total === 0 ? undefined : { serviceMs: serviceMs / total, costUsd: costUsd / total };
+  return totalWeight === 0
+    ? undefined
+    : { serviceMs: serviceMs / totalWeight, costUsd: costUsd / totalWeight };
 }
 
 /**

@@ -157,14 +157,14 @@ function listEligible(
   candidates: readonly RoutingCandidate[],
 ): readonly RoutingCandidate[] {
   const excluded = new Set(request.exclude);
-  const left = candidates.filter((candidate) => !excluded.has(candidate.agent));
+  const allowed = candidates.filter((candidate) => !excluded.has(candidate.agent));
   if (required.length > 0) {
-    return left.filter((candidate) =>
+    return allowed.filter((candidate) =>
       required.every(({ skill }) => Object.hasOwn(candidate.skills, skill)),
     );
   }
-  const withExamples = request.hasText ? left.filter((candidate) => candidate.hasExamples) : [];
-  return withExamples.length > 0 ? withExamples : left;
+  const withExamples = request.hasText ? allowed.filter((candidate) => candidate.hasExamples) : [];
+  return withExamples.length > 0 ? withExamples : allowed;
 }
 
 /** The eligible candidates, best first. */
@@ -174,8 +174,8 @@ export function rankCandidates(
   candidates: readonly RoutingCandidate[],
   settings: RouterSettings,
 ): readonly ScoredCandidate[] {
-  const able = listEligible(request, required, candidates);
-  const pool = computePoolMean(able, settings.poolWeight) ?? {
+  const eligible = listEligible(request, required, candidates);
+  const poolMean = computePoolMean(eligible, settings.poolWeight) ?? {
     serviceMs: settings.serviceMsPrior,
     costUsd: 0,
   };
@@ -183,9 +183,9 @@ export function rankCandidates(
     agent: request.incumbent,
     bonus: request.incumbentBonus ?? settings.incumbentBonus,
   };
-  return able
+  return eligible
     .map((candidate, order) =>
-      scoreCandidate(candidate, order, required, incumbent, pool, settings),
+      scoreCandidate(candidate, order, required, incumbent, poolMean, settings),
     )
     .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
 }
@@ -207,20 +207,20 @@ export function chooseCandidate(
   if (newcomer !== undefined)
     return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
 
-  const least = findLeastLoaded(
+  const leastLoaded = findLeastLoaded(
     best,
     ranked.filter((scored) => best.score - scored.score <= settings.nearTie),
   );
   // The incumbent's score includes its bonus, so it stays unless the choice leads by more than
   // that.
-  if (incumbent !== undefined && incumbent.score >= least.score) {
+  if (incumbent !== undefined && incumbent.score >= leastLoaded.score) {
     const scoreWithoutBonus = incumbent.score - incumbent.parts.incumbent;
     const bestAnyway = ranked.every(
       (scored) => scored === incumbent || scored.score <= scoreWithoutBonus,
     );
     return { picked: incumbent, reason: bestAnyway ? "best" : "incumbent" };
   }
-  return { picked: least, reason: least === best ? "best" : "nearTie" };
+  return { picked: leastLoaded, reason: leastLoaded === best ? "best" : "nearTie" };
 }
 
 /**

@@ -39,6 +39,7 @@ export function routeWithinJob(
   request: RoutingRequest & { readonly requires: Requirements },
   candidates: readonly JobCandidate[],
 ): RoutedAgent | undefined {
+  // An attempt's first element is its time. The newest attempt serves as the clock.
   const now = Math.max(0, ...candidates.map(({ attempts }) => attempts.at(-1)?.[0] ?? 0));
   const halfLifeMs = computeHalfLifeMs(
     candidates.map(({ attempts }) => attempts),
@@ -54,6 +55,7 @@ export function routeWithinJob(
   const choice = chooseCandidate(request, ranked, true, SETTINGS);
   if (choice === null) return undefined;
 
+  // `explore` is a random number below 1. A request without one wants no draw.
   const { explore = 1, incumbent } = request;
   // There is no draw if one of them has the conversation already, or before any has enough
   // attempts.
@@ -84,6 +86,7 @@ function applyRecentAttempts(
   const latest: Partial<SkillStatistics> = {
     done: (committed + 1) / (weight + 1),
     ...(committed > 0 && {
+      // The geometric mean of its `committed` successes and of the prior.
       latencyMs: usualMs * (serviceMs / usualMs) ** (committed / (committed + 1)),
       costUsd,
     }),
@@ -108,6 +111,7 @@ function drawCandidate(
   );
   const leastKnown = others.toSorted((a, b) => getEvidence(a) - getEvidence(b)).slice(0, 1);
   const entrants = [...new Set([best, ...leastKnown, ...others])].slice(0, DRAWN_MAX);
+  // The bandit of prompt variants turns scores into chances. Its other inputs are not used here.
   const shares = sharesOf(
     entrants.map((entrant) => ({
       gain: entrant.score,

@@ -127,10 +127,10 @@ function updateDiscountedMean(
   share: number,
   outcome: number,
 ): { mean: number; weight: number } {
-  const sixteenths = share >= 1 ? 16 : share > 0.0625 ? Math.floor(share * 16 + 0.5) : 1;
+  const sixteenths = share >= 1 ? 16 : share > 1 / 16 ? Math.floor(share * 16 + 0.5) : 1;
   const r = sixteenths / 16;
-  const after = (DISCOUNT_BY_SIXTEENTHS[sixteenths] ?? 1) * weight + r;
-  return { mean: clampToUnit(mean + (r / after) * (outcome - mean)), weight: after };
+  const newWeight = (DISCOUNT_BY_SIXTEENTHS[sixteenths] ?? 1) * weight + r;
+  return { mean: clampToUnit(mean + (r / newWeight) * (outcome - mean)), weight: newWeight };
 }
 
 /** NaN counts as 0, so that no input can spread NaN through the state. */
