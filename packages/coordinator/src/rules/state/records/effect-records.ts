@@ -23,6 +23,9 @@ export interface EffectRecord {
   readonly n: number;
   readonly name: string;
   readonly inputDigest: string;
+  /**
+   * What follows a doubt: a call with the `sameKey`, a `repeat` with a new one, or `ask` a person.
+   */
   readonly onDoubt: OnDoubt;
   /** The question to a person, if this effect is a question and not a call. */
   readonly question: string | null;
@@ -94,6 +97,7 @@ export interface EffectRecord {
    * fields below.
    */
   readonly equality?: NonNullable<EffectIntended["equality"]>;
+  /** The tool with `effect: false` inside which this call was made. */
   readonly inTool?: NonNullable<EffectIntended["inTool"]>;
   readonly signal?: NonNullable<EffectIntended["signal"]>;
   /** The idempotency key that it has taken over from an equal call. It holds while `round` is 0. */
@@ -238,6 +242,7 @@ export interface WatchedTask {
   /** The task has ended, and event `seq` has told all. Unless it `isFinal`, it may be retried. */
   readonly settled?: {
     readonly seq: number;
+    /** The task's count of events at that time. Another count means that it has run again. */
     readonly taskEvents: number;
     readonly isFinal: boolean;
   };

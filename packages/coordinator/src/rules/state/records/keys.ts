@@ -21,6 +21,7 @@ const padNumber = (value: number): string => {
 const KEYS_KEPT = 2_048;
 
 interface CachedKey<A, B> {
+  /** The arguments after the id from which `key` was built. */
   readonly a: A;
   readonly b: B;
   readonly key: string;
@@ -306,6 +307,7 @@ export function compareKeys(a: string, b: string): number {
   return a.length - b.length;
 }
 
+/** Moves the surrogates (0xd800 to 0xdfff) above all other code units. */
 function rankCodeUnit(unit: number): number {
   return unit < 0xd800 ? unit : unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
 }

@@ -13,15 +13,19 @@ export interface WorkBudget {
   records: number;
 }
 
-/** What is left of a task whose own record is gone. Each number counts down to 0. */
+/**
+ * What is left of a task whose own record is gone. From `steps` on, each number counts down to 0.
+ */
 export interface TaskRemains {
   readonly id: string;
   readonly person: string;
+  /** The agents in each step: 1, or the size of the ensemble. */
   readonly members: number;
   readonly steps: number;
   /** The last step that may have a journal. */
   readonly journals: number;
   readonly events: number;
+  /** Its notes about its user's facts. */
   readonly notes: number;
 }
 
@@ -80,6 +84,7 @@ export interface SearchRecord {
 export interface FactsWalk {
   readonly from: number;
   readonly left: number;
+  /** The values to restore. Null: the fact did not exist. */
   readonly earlier: readonly (readonly [name: string, fact: Fact | null])[];
   /** Changed by a later step. If the name has no value now, that step has removed it. */
   readonly touched: readonly string[];

@@ -91,11 +91,11 @@ function applyMove(
         "ConfChangeUpdateNode",
       ];
     case "leave": {
-      const left = before.members.find(({ raftId }) => raftId === move.raftId);
-      const rest = before.members.filter((member) => member !== left);
+      const leaving = before.members.find(({ raftId }) => raftId === move.raftId);
+      const rest = before.members.filter((member) => member !== leaving);
       // The member's replacement has nobody to replace any more.
       const settled = rest.map((member) =>
-        member.replaces === left?.id ? clearReplaces(member) : member,
+        member.replaces === leaving?.id ? clearReplaces(member) : member,
       );
       return [settled, move.raftId, "ConfChangeRemoveNode"];
     }
@@ -172,16 +172,16 @@ function isMember(value: unknown): value is ClusterMember {
   const { id, raftId, node, http, role, replaces } = value as Partial<
     Record<keyof ClusterMember, unknown>
   >;
-  const named =
+  const hasValidNames =
     typeof id === "string" &&
     isToken(id) &&
     typeof node === "string" &&
     isToken(node) &&
     typeof http === "string";
-  const known =
+  const hasValidRole =
     (role === "voter" || role === "learner") &&
     (replaces === undefined || (typeof replaces === "string" && isToken(replaces)));
-  return named && known && isNumber(raftId, 1);
+  return hasValidNames && hasValidRole && isNumber(raftId, 1);
 }
 
 /** Raft's configuration according to this record. */

@@ -91,6 +91,7 @@ export type { TaskEventRecord };
 
 export interface ConfigRecord {
   readonly retentionMs: number;
+  /** How long an idempotency key is remembered. */
   readonly keyTtlMs: number;
   /**
    * Marks the cluster as an experiment, which accepts teams with stepPolicy `unsafe`. Can only be
@@ -196,6 +197,7 @@ export interface Member {
   /** The fence of the assignment, or 0 while it waits. */
   readonly fence: number;
   readonly worker: string;
+  /** Tells this registration of the worker from earlier ones under the same name. */
   readonly workerToken: number;
   readonly assignedAt: number;
   readonly requires: Requirements;
@@ -220,6 +222,7 @@ export interface Member {
 export interface OpenStep {
   readonly n: number;
   readonly requires: Requirements | null;
+  /** The agent that was asked for by name. null: the router chooses. */
   readonly named: string | null;
   readonly members: readonly Member[];
   /** From level 1 on: this step joins the answers of the previous one. */
@@ -245,6 +248,7 @@ export interface TaskRecord extends Labels {
   readonly conversation: string;
   /** Its number among the conversation's tasks, from 1. */
   readonly place: number;
+  /** The request's idempotency key. A repeat with this key must have the same `requestDigest`. */
   readonly key: string | null;
   readonly requestDigest: string;
   readonly openedAt: number;
@@ -272,6 +276,7 @@ export interface TaskRecord extends Labels {
   readonly quality?: number;
   readonly strategy: Strategy;
   readonly requires: Requirements | null;
+  /** Its place in the conversation's order. `status` is what clients see. */
   readonly phase: "queued" | "open" | "ended";
   readonly status: TaskStatus;
   readonly step: OpenStep | null;
@@ -302,6 +307,7 @@ export interface TaskRecord extends Labels {
    * computed when it is read.
    */
   readonly agreement: number | null;
+  /** The members of an ensemble that gave no answer. */
   readonly missing: readonly number[] | null;
   /** The last feedback requests, so that a repeated one counts only once. */
   readonly feedback: readonly string[];
@@ -408,6 +414,7 @@ export interface ConversationRecord {
   /** All tasks ever opened in it, and those that retention has not removed. */
   readonly opened: number;
   readonly tasks: number;
+  /** The size of its facts, and how many there are. */
   readonly factBytes: number;
   readonly factNames: number;
   /** How often its facts have changed, from level 3 on. */

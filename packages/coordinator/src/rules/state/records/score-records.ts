@@ -9,8 +9,11 @@
 import type { Evidence } from "../../variants/evidence.ts";
 
 export interface Rating {
+  /** From 0 (bad) to 1 (good). */
   readonly quality: number;
+  /** The number of the rated step. */
   readonly step: number;
+  /** In milliseconds since 1970, like every `at` in this file. */
   readonly at: number;
 }
 
@@ -18,31 +21,35 @@ export interface ScoreResult {
   readonly name: string;
   /** The task that computes it. Absent if it was skipped. */
   readonly task?: string;
-  /** Absent until that task has ended. Null: the score does not apply, or has failed. */
+  /**
+   * From 0 to 1. Absent until that task has ended. Null: the score does not apply, or has failed.
+   */
   readonly score?: number | null;
   readonly reason?: string;
   readonly error?: string;
 }
 
-/**
- * A variant that a conversation has drawn for an agent. `since` tells it from an earlier one of the
- * same name.
- */
+/** A variant that was picked at random (drawn) for an agent in a conversation. */
 export interface VariantDraw {
   readonly agent: string;
   readonly variant: string;
+  /** The `since` of its `Arm`, which tells it from an earlier variant of the same name. */
   readonly since: number;
-  /** The score that it learns from. */
+  /** The name of the score by which the variants are compared, such as "helpful". */
   readonly from: string;
   /** Only in a task: the agent has failed for good, and another one took over. */
   readonly isReplaced?: true;
 }
 
-/** Whose evidence a score belongs to: the score of a version, or the variant of an agent. */
+/**
+ * The statistics to which a score is added. `["version", "a1b2", "helpful", 40]` is the score
+ * "helpful" of a version. `["agent", "billing", "brief", 57]` is the variant "brief" of an agent.
+ * `since` is the number of the command that began these statistics.
+ */
 export type ScoreSubject = readonly [
   kind: "version" | "agent",
-  of: string,
-  name: string,
+  versionOrAgent: string,
+  scoreOrVariant: string,
   since: number,
 ];
 
@@ -54,7 +61,7 @@ export interface OutcomeRecord {
   /** Of the agents that had a step in it, or in a task that it called. */
   readonly draws: readonly VariantDraw[];
   /** What it has added to the means of its conversation. */
-  readonly counted: readonly (readonly [ScoreSubject, number])[];
+  readonly counted: readonly (readonly [subject: ScoreSubject, score: number])[];
 }
 
 /** The scores of a conversation's tasks for one subject. */
@@ -63,13 +70,13 @@ export interface ConversationMean {
   readonly sum: number;
   readonly count: number;
   /**
-   * Its number in the subject's evidence. 0: it does not count, because its customer has reached
-   * the daily limit of ratings.
+   * Its position among the subject's values, from 1, by which a new mean replaces it. 0: it does
+   * not count, because its customer has reached the daily limit of ratings.
    */
   readonly serial: number;
 }
 
-/** It is removed with the conversation. */
+/** The variants that a conversation uses, and its scores. It is removed with the conversation. */
 export interface ConversationTrialRecord {
   readonly draws: readonly VariantDraw[];
   readonly means: readonly ConversationMean[];
@@ -78,11 +85,15 @@ export interface ConversationTrialRecord {
 /** What an agent has learned about a variant. */
 export interface Arm {
   readonly name: string;
+  /** Changes with the variant's content, so that an edited variant gets a new arm. */
   readonly id: string;
   /** The number of the command with which it began. */
   readonly since: number;
   readonly evidence: Evidence;
-  /** How much the agent believes that this variant improves the score. */
+  /**
+   * The estimated effect on the score, which runs from 0 to 1. With 0.05, the variant scores that
+   * much above the agent's usual level. Negative if it does harm, and 0 at first.
+   */
   readonly gain: number;
   /** The conversations that drew it, and the sums of their committed steps. */
   readonly conversations: number;
@@ -91,29 +102,37 @@ export interface Arm {
   readonly stopped?: { readonly at: number; readonly reason: string };
 }
 
-/** The shares of the variants, by name, when the agent had this many conversations. */
+/**
+ * How new conversations were split when the agent had had this many. A variant with the share 0.2
+ * got one in five.
+ */
 export type SharePoint = readonly [
   conversations: number,
   at: number,
-  shares: readonly (readonly [string, number])[],
+  shares: readonly (readonly [variant: string, share: number])[],
 ];
 
 export interface VariantsRecord {
   /** Also those of other versions, the latest last. */
   readonly arms: readonly Arm[];
+  /** The number of draws so far, over all variants. */
   readonly conversations: number;
   readonly history: readonly SharePoint[];
 }
 
-/** What the agents that were scored last believe about the team's variants, the latest last. */
+/**
+ * Lets agents that try the same team-wide variant learn from each other. Each publishes its `gain`
+ * (see `Arm`), which counts by the number of scores behind it. The agent scored last comes last.
+ */
 export interface OpinionsRecord {
   readonly opinions: readonly (readonly [
     agent: string,
-    beliefs: readonly (readonly [shared: string, count: number, gain: number])[],
+    beliefs: readonly (readonly [teamVariant: string, scoreCount: number, gain: number])[],
   ])[];
 }
 
 export interface VersionScoresRecord {
+  /** The number of the command that created this record. */
   readonly since: number;
   readonly scores: readonly (readonly [name: string, Evidence])[];
 }

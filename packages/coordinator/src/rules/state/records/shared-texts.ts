@@ -30,20 +30,20 @@ export function shareTexts(
   effects: readonly EffectRecord[],
 ): void {
   const { task, step, seq } = event;
-  const search = { text: toEventJson(event), left: SEARCHES_MAX };
+  const search = { text: toEventJson(event), searchesLeft: SEARCHES_MAX };
   for (const effect of effects) {
     const { outcome, input: given, ...rest } = effect;
     if (outcome?.kind !== "returned") continue;
-    const [value, input] = [
+    const [valuePieces, inputPieces] = [
       findSharedPieces(outcome.value, search),
       findSharedPieces(given ?? "", search),
     ];
-    if (value === undefined && input === undefined) continue;
+    if (valuePieces === undefined && inputPieces === undefined) continue;
     tx.put(keys.effect(task, step, 0, effect.n), {
       ...rest,
-      ...(input === undefined && given !== undefined ? { input: given } : {}),
-      outcome: value === undefined ? outcome : { ...outcome, value: "" },
-      shares: [conversation, seq, value ?? null, input ?? null],
+      ...(inputPieces === undefined && given !== undefined ? { input: given } : {}),
+      outcome: valuePieces === undefined ? outcome : { ...outcome, value: "" },
+      shares: [conversation, seq, valuePieces ?? null, inputPieces ?? null],
     });
   }
 }
@@ -54,25 +54,29 @@ export function shareTexts(
  */
 function findSharedPieces(
   json: string,
-  search: { readonly text: string; left: number },
+  search: { readonly text: string; searchesLeft: number },
 ): TextPieces | undefined {
   const find = (text: string): number =>
-    text.length < LENGTH_MIN || search.left-- <= 0 ? -1 : search.text.indexOf(text);
-  const whole = find(json);
-  if (whole !== -1) return [[whole, json.length]];
+    text.length < LENGTH_MIN || search.searchesLeft-- <= 0 ? -1 : search.text.indexOf(text);
+  const wholeOffset = find(json);
+  if (wholeOffset !== -1) return [[wholeOffset, json.length]];
   const pieces: TextPieces[number][] = [];
-  let done = 0;
-  for (let from = json.indexOf('"'); from !== -1 && search.left > 0; ) {
-    let to = from + 1;
-    while (to < json.length && json[to] !== '"') to += json[to] === "\\" ? 2 : 1;
-    const at = find(json.slice(from, to + 1));
-    if (at !== -1) {
-      pieces.push(json.slice(done, from), [at, Math.min(to + 1, json.length) - from]);
-      done = to + 1;
+  let coveredLength = 0;
+  for (let openingQuote = json.indexOf('"'); openingQuote !== -1 && search.searchesLeft > 0; ) {
+    let closingQuote = openingQuote + 1;
+    while (closingQuote < json.length && json[closingQuote] !== '"')
+      closingQuote += json[closingQuote] === "\\" ? 2 : 1;
+    const offset = find(json.slice(openingQuote, closingQuote + 1));
+    if (offset !== -1) {
+      pieces.push(json.slice(coveredLength, openingQuote), [
+        offset,
+        Math.min(closingQuote + 1, json.length) - openingQuote,
+      ]);
+      coveredLength = closingQuote + 1;
     }
-    from = json.indexOf('"', to + 1);
+    openingQuote = json.indexOf('"', closingQuote + 1);
   }
-  return pieces.length === 0 ? undefined : [...pieces, json.slice(done)];
+  return pieces.length === 0 ? undefined : [...pieces, json.slice(coveredLength)];
 }
 
 /** The effect with its whole texts. */

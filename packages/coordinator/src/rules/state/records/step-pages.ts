@@ -17,6 +17,12 @@ interface RecordStore {
 
 const PAGE_STEPS = 8;
 
+/** Positions in a `StepRow`. */
+const STEP_NUMBER = 0;
+const VERSION = 15;
+const RARE_PARTS = 16;
+const TERMS = 17;
+
 const getPageKey = (task: string, n: number): string =>
   keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
 const readPage = (state: Pick<RecordStore, "get">, key: string): StepPage | undefined =>
@@ -88,7 +94,7 @@ export function readStep(
   n: number,
 ): Step | undefined {
   const page = n < 1 ? undefined : readPage(state, getPageKey(task, n));
-  const row = page?.rows.find((one) => one[0] === n);
+  const row = page?.rows.find((one) => one[STEP_NUMBER] === n);
   if (page === undefined || row === undefined)
     return state.get(keys.step(task, n)) as Step | undefined;
   const [
@@ -132,9 +138,9 @@ export function readStep(
     finishedAt,
     members: null,
   };
-  if (row[15] !== null) step.version = row[15];
-  if (row[17]) step.terms = row[17];
-  return row[16] === null ? step : { ...step, ...row[16] };
+  if (row[VERSION] !== null) step.version = row[VERSION];
+  if (row[TERMS]) step.terms = row[TERMS];
+  return row[RARE_PARTS] === null ? step : { ...step, ...row[RARE_PARTS] };
 }
 
 /** The number of steps before the page of this one. */
@@ -157,17 +163,17 @@ export function removeSteps(
   for (let n = first; n <= last; ) {
     const key = getPageKey(task, n);
     const page = readPage(tx, key);
-    const gone = page?.rows.filter((row) => row[0] >= first) ?? [];
-    for (const row of gone) removed.push(row[16] ?? {});
-    if (page?.rows.length === gone.length) tx.remove(key);
+    const removedRows = page?.rows.filter((row) => row[STEP_NUMBER] >= first) ?? [];
+    for (const row of removedRows) removed.push(row[RARE_PARTS] ?? {});
+    if (page?.rows.length === removedRows.length) tx.remove(key);
     else if (page !== undefined)
-      tx.put(key, { ...page, rows: page.rows.filter((row) => row[0] < first) });
+      tx.put(key, { ...page, rows: page.rows.filter((row) => row[STEP_NUMBER] < first) });
     for (const end = Math.min(last, getPageEnd(n)); n <= end; n++) {
-      const own = gone.some((row) => row[0] === n)
+      const unpagedStep = removedRows.some((row) => row[STEP_NUMBER] === n)
         ? undefined
         : (tx.get(keys.step(task, n)) as Step | undefined);
-      if (own === undefined) continue;
-      removed.push(own);
+      if (unpagedStep === undefined) continue;
+      removed.push(unpagedStep);
       tx.remove(keys.step(task, n));
     }
   }

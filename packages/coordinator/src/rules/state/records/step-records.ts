@@ -21,7 +21,9 @@ export interface StepMember {
   readonly agent: string;
   readonly worker: string;
   readonly fence: number;
+  /** How much its vote counts. */
   readonly weight: number;
+  /** `answered`: another agent joins the answers. `voided`: the vote ended without this member. */
   readonly outcome: "won" | "agreed" | "differed" | "answered" | "failed" | "voided";
   readonly output: Body | null;
   /** From level 1 on; absent if it set none. */
@@ -36,6 +38,7 @@ export interface StepRecord {
   readonly agent: string;
   readonly worker: string;
   readonly attempt: number;
+  /** How often its code was started. A new `attempt` follows only a failure. */
   readonly start: number;
   /**
    * The fencing tokens of the assignments whose results it contains. A repeated result with one of
@@ -47,9 +50,12 @@ export interface StepRecord {
   readonly facts: FactsDelta;
   readonly requires: Requirements;
   readonly routing: RoutingDecision;
-  /** Stored for a vote, and until level 1. Otherwise it is computed when it is read. */
+  /**
+   * For a vote, the winner's share, from 0 to 1. Otherwise how far the agents' context vectors
+   * agree, which is stored only until level 1, and since then computed when it is read.
+   */
   readonly agreement: number | null;
-  /** From level 2 on. */
+  /** The parameters of that computation. From level 2 on. */
   readonly terms?: NegotiationTerms;
   readonly usage: Usage;
   readonly view: ViewReport | null;

@@ -7,14 +7,17 @@ import type { EndStatus } from "@triad/protocol";
 import { keys } from "./keys.ts";
 
 export interface TaskEventRecord {
+  /** Its number among the task's events, from 1. */
   readonly n: number;
   readonly event: "accepted" | "routed" | "step" | "waiting" | "retried" | EndStatus;
   readonly at: number;
   readonly step: number;
+  /** Which agent of an ensemble, from 0. Fields that don't apply to an event are 0 or "". */
   readonly member: number;
   readonly agent: string;
   readonly worker: string;
   readonly attempt: number;
+  /** The fencing token of the step's assignment to `worker`. */
   readonly fence: number;
   readonly text: string;
   /** For `waiting`, from level 1 on: the number of the effect. */
@@ -102,9 +105,9 @@ export function readTaskEvent(
 
 /** Removes the page with the task's last event. Returns the number of events that are left. */
 export function removeLastEvents(tx: RecordStore, task: string, count: number): number {
-  const left = Math.floor((count - 1) / PAGE_EVENTS) * PAGE_EVENTS;
-  for (let n = left + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++)
+  const countBeforePage = Math.floor((count - 1) / PAGE_EVENTS) * PAGE_EVENTS;
+  for (let n = countBeforePage + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++)
     tx.remove(keys.taskEvent(task, n));
   tx.remove(getPageKey(task, count));
-  return left;
+  return countBeforePage;
 }
