@@ -82,8 +82,9 @@ function sumSpentAtLevel3(tx: StateReader, task: TaskRecord): number {
   if (step === null) return usd;
   for (const { member } of step.members) {
     if ((tx.journal(task.id, step.n, member)?.calls ?? 0) === 0) continue;
-    for (const { call, outcome } of tx.effects(task.id, step.n, member)) {
-      const called = call === undefined || outcome !== null ? undefined : tx.task(call);
+    for (const { call: calledTaskId, outcome } of tx.effects(task.id, step.n, member)) {
+      const called =
+        calledTaskId === undefined || outcome !== null ? undefined : tx.task(calledTaskId);
       if (called !== undefined)
         usd += readSpentUsd(tx, called) - (called.parent?.paid?.costUsd ?? 0);
     }

@@ -32,6 +32,7 @@ export function noteCallOutcome(
   // Views show the calls of guardrails with those of the first step.
   const step = command.step === CHECK_STEP ? 1 : command.step;
   const target = findTarget(effect, command);
+  // A tool that has only asked a person has not ended yet.
   if (target === undefined || (outcome.kind === "returned" && hasOnlyAsked(outcome.value))) return;
   const agent = member.agent ?? "";
   const note = (called: CallTarget, error: string | undefined): void => {

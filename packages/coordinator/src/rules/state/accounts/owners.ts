@@ -116,13 +116,15 @@ function releaseQuotaIfUnowned(tx: Transaction, list: string): void {
 export const ownsFile = (tx: StateReader, user: string, file: string): boolean =>
   tx.first(getFileListKey(user, file), 1).size > 0;
 
-/** The conversation is removed. Takes it out of at most `most` lists, and returns their number. */
+/**
+ * The conversation is removed. Takes it out of at most `countMax` lists, and returns their number.
+ */
 export function unlistConversation(
   { tx }: Application,
   conversation: string,
-  most: number,
+  countMax: number,
 ): number {
-  const listings = tx.first(keys.listings(conversation), most);
+  const listings = tx.first(keys.listings(conversation), countMax);
   for (const [key, record] of listings) {
     const { list } = record as ListingRecord;
     tx.remove(list + conversation);

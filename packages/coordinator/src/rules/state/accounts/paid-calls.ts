@@ -27,11 +27,11 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
     command.effect === undefined ? undefined : tx.effect(task.id, step, member, command.effect);
   const journal = readJournal(tx, command);
   const { reported = [] } = journal;
-  const report = `${fence} ${command.n}`;
+  const reportId = `${fence} ${command.n}`;
   // The answer was recorded after all, and only the reply was lost.
-  if (reported.includes(report) || (effect?.fence === fence && effect.outcome !== null))
+  if (reported.includes(reportId) || (effect?.fence === fence && effect.outcome !== null))
     return { outcome: "duplicate", task: task.id };
-  putJournal(app, command, { ...journal, reported: [...reported, report].slice(-REPORTS_KEPT) });
+  putJournal(app, command, { ...journal, reported: [...reported, reportId].slice(-REPORTS_KEPT) });
   // This reports no new call. Failed tries that were reported before now count against the budget.
   if (command.kind === "blame") {
     chargeBudgets(app, task.id, usage.costUsd);
@@ -40,6 +40,7 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   }
   const open = [task.step, task.failedStep].find((one) => one?.n === step);
   const agent = open?.members[member]?.agent ?? tx.step(task.id, step)?.agent ?? null;
+  // A model's label may begin with its server and "#", which the sums leave out.
   const model = command.model?.replace(/^.*#/s, "") ?? modelName(effect?.input) ?? "";
   addUsageOfUnrecorded(app, { agent }, model, command);
   // The estimated cost of an unanswered call is not taken from the budget. A silent model would use

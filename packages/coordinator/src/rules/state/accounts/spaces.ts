@@ -41,28 +41,29 @@ export function checkSpaceLimits(
   at: number,
 ): CommandResult | undefined {
   const space = spaceOf(id);
+  // The default space has the empty name, and no limits.
   if (space === "") return undefined;
   const { limits, tasks, minute, month } = readSpace(tx, space, at);
-  const stop = (message: string, details: object): CommandResult =>
+  const refuse = (message: string, details: object): CommandResult =>
     refuseCommand("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
   if (limits.tasks !== undefined && tasks >= limits.tasks)
-    return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
+    return refuse(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
   if (
     limits.activeTasks !== undefined &&
     tasks - readShare(tx, space).forPeople >= limits.activeTasks
   )
-    return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, {
+    return refuse(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, {
       activeTasks: limits.activeTasks,
     });
   if (limits.tasksPerMinute !== undefined && minute.tasks >= limits.tasksPerMinute) {
     const retryAt = minute.from + MINUTE_MS;
-    return stop(`may open ${limits.tasksPerMinute} tasks a minute`, {
+    return refuse(`may open ${limits.tasksPerMinute} tasks a minute`, {
       tasksPerMinute: limits.tasksPerMinute,
       retryAt,
     });
   }
   if (limits.usdPerMonth !== undefined && isSpent(month.usd, limits.usdPerMonth)) {
-    return stop(`has spent its ${limits.usdPerMonth} dollars of this month`, {
+    return refuse(`has spent its ${limits.usdPerMonth} dollars of this month`, {
       usdPerMonth: limits.usdPerMonth,
       retryAt: getMonthStart(month.from + 31 * DAY_MS),
     });
@@ -103,15 +104,15 @@ export function waitsForBudget(
   at: number,
 ): boolean {
   const space = spaceOf(id);
-  const most =
+  const limitUsd =
     space === "" || (undoing ?? scores) !== undefined
       ? undefined
       : tx.space(space)?.limits.usdPerMonth;
-  return most !== undefined && isSpent(readSpace(tx, space, at).month.usd, most);
+  return limitUsd !== undefined && isSpent(readSpace(tx, space, at).month.usd, limitUsd);
 }
 
 /** Ten calls of 0.10 dollars add up to a little less than 1. */
-const isSpent = (usd: number, most: number): boolean => usd >= most * (1 - 1e-12);
+const isSpent = (usd: number, limitUsd: number): boolean => usd >= limitUsd * (1 - 1e-12);
 
 export function limitSpace(app: Application, { space, limits }: LimitSpace): CommandResult {
   app.tx.put(keys.space(space), { ...readSpace(app.tx, space, app.at), limits });
@@ -134,12 +135,18 @@ export function getMonthStart(at: number): number {
 
 /** Years begin in March here, so that a leap day is the last day of its year. */
 function getDayOfMonth(days: number): number {
-  const day = days - Math.floor(days / ERA_DAYS) * ERA_DAYS;
-  const year = Math.floor(
-    (day - Math.floor(day / 1_460) + Math.floor(day / 36_524) - Math.floor(day / (ERA_DAYS - 1))) /
+  const dayOfEra = days - Math.floor(days / ERA_DAYS) * ERA_DAYS;
+  // Takes out the leap days: one in 4 years, but none in 100, but one in 400.
+  const yearOfEra = Math.floor(
+    (dayOfEra -
+      Math.floor(dayOfEra / 1_460) +
+      Math.floor(dayOfEra / 36_524) -
+      Math.floor(dayOfEra / (ERA_DAYS - 1))) /
       365,
   );
-  const dayOfYear = day - (365 * year + Math.floor(year / 4) - Math.floor(year / 100));
+  const dayOfYear =
+    dayOfEra - (365 * yearOfEra + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100));
+  // From March on, every five months have 153 days.
   const month = Math.floor((5 * dayOfYear + 2) / 153);
   return dayOfYear - Math.floor((153 * month + 2) / 5) + 1;
 }

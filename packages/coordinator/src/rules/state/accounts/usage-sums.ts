@@ -83,6 +83,7 @@ export function addUsageOfCall(
   effect: EffectRecord,
   { task, usage, outcome, fallback, failedModels = [] }: EffectDone,
 ): void {
+  // The models that failed before a fallback model answered. Billed tries are reported separately.
   for (const failed of failedModels.filter(({ isBilled }) => !isBilled))
     addUsage(app, task, member, shortenName(withoutServer(failed.model)), ONE_FAILED_CALL);
   const model =

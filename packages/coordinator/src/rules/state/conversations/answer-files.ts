@@ -76,21 +76,22 @@ export function dropEffectFiles(task: TaskRecord, effects: readonly EffectRecord
 
 /** Without the files of the steps from `first` on. */
 export function dropFilesFromStep(tx: StateReader, task: TaskRecord, first: number): TaskRecord {
-  const steps = new Map(task.fileSteps);
-  let left = dropFiles(task, ({ name }) => (steps.get(name) ?? 0) >= first);
+  const stepByFile = new Map(task.fileSteps);
+  let trimmedTask = dropFiles(task, ({ name }) => (stepByFile.get(name) ?? 0) >= first);
   // Level 3 has not noted the steps of its files.
-  const isUnknown = (): boolean =>
-    task.isIndexed !== true && left.outputFiles?.some(({ name }) => !steps.has(name)) === true;
-  for (let step = task.steps; step >= first && isUnknown(); step--)
-    for (let k = 0; k < countMembers(task); k++)
-      left = dropEffectFiles(left, tx.effects(task.id, step, k));
-  return left;
+  const hasFileOfUnknownStep = (): boolean =>
+    task.isIndexed !== true &&
+    trimmedTask.outputFiles?.some(({ name }) => !stepByFile.has(name)) === true;
+  for (let step = task.steps; step >= first && hasFileOfUnknownStep(); step--)
+    for (let member = 0; member < countMembers(task); member++)
+      trimmedTask = dropEffectFiles(trimmedTask, tx.effects(task.id, step, member));
+  return trimmedTask;
 }
 
 function dropFiles(
   { outputFiles = [], ...rest }: TaskRecord,
   isLost: (file: FileView) => boolean,
 ): TaskRecord {
-  const left = outputFiles.filter((file) => !isLost(file));
-  return left.length === 0 ? rest : { ...rest, outputFiles: left };
+  const keptFiles = outputFiles.filter((file) => !isLost(file));
+  return keptFiles.length === 0 ? rest : { ...rest, outputFiles: keptFiles };
 }

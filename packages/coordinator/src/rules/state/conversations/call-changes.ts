@@ -22,6 +22,7 @@ import { appendNote, createNoteMessage, formatList, truncateText } from "./notes
 
 export interface CallChanges {
   readonly task: TaskRecord;
+  /** How the task relates to the conversation, such as `otherVersion` after an edit of the chat. */
   readonly origin: WatchedTask["origin"];
   readonly calls: readonly FoundCall[];
   /** False if the search has left out older calls. */
@@ -84,6 +85,7 @@ export function appendChanges(
 function chooseHeading({ task, origin }: CallChanges, { state }: FoundCall): string {
   if (origin === "otherVersion") return OF_OTHER_VERSIONS;
   if (origin === "earlierRequest") return OF_EARLIER_TASKS;
+  // During an undo, `undoing` has the status with which the task will end.
   const { status } = task.undoing ?? task;
   const hasEndedEarly = status === "cancelled" || status === "failed" || status === "expired";
   if (!isInUndo(state) || !hasEndedEarly) return OF_THIS_BRANCH;

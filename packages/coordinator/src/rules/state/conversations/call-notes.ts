@@ -81,10 +81,10 @@ export function toToolCall(
     const beginning = jsonBeginning(input.slice(0, INPUT_LENGTH_MAX).toWellFormed());
     return { toolName: name, input: beginning ?? {} };
   }
-  const { call: called = "" } = effect;
+  const { call: calledTaskId = "" } = effect;
   return {
-    toolName: ASK + (tx.task(called)?.to ?? "agent"),
-    input: { input: truncateText(tx.input(called)?.input ?? "", INPUT_LENGTH_MAX) },
+    toolName: ASK + (tx.task(calledTaskId)?.to ?? "agent"),
+    input: { input: truncateText(tx.input(calledTaskId)?.input ?? "", INPUT_LENGTH_MAX) },
   };
 }
 
@@ -178,6 +178,7 @@ function describeOutcome(agent: string, call: Call, lengthMax: number): Describe
   return describe(`Result: ${result}`, parsedJson(result) ?? result);
 }
 
+/** The answer is JSON text. A denial is `"no"`, or `{"no": …}` with a reason. */
 function describeApproval({ outcome }: EffectRecord, isWaiting: boolean): string {
   const yet = isWaiting ? " yet" : "";
   if (outcome?.kind !== "returned") return `There is no answer${yet}, so the tool was not called.`;

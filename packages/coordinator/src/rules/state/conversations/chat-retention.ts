@@ -37,14 +37,16 @@ export const EXPIRED = 1;
  * the longer setting of the two versions counts.
  */
 function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
-  const { share = 1, before } = tx.rollout() ?? {};
-  const versions = share < 1 ? [undefined, before] : [undefined];
+  const { share: newVersionShare = 1, before: previousVersion } = tx.rollout() ?? {};
+  // Undefined stands for the current version.
+  const versions = newVersionShare < 1 ? [undefined, previousVersion] : [undefined];
   return Math.max(
     ...versions.map((version) => {
       const settings = readTeamSettings(tx, version);
-      const stays = of === "chat" && getDefaults(settings).keepsChats;
+      const isKeptForEver = of === "chat" && getDefaults(settings).keepsChats;
       return (
-        settings.chats?.retentionMs ?? (stays ? Number.MAX_SAFE_INTEGER : tx.config().retentionMs)
+        settings.chats?.retentionMs ??
+        (isKeptForEver ? Number.MAX_SAFE_INTEGER : tx.config().retentionMs)
       );
     }),
   );
@@ -71,12 +73,13 @@ export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
 export function expireChat(app: Application, key: string): void {
   const chat = readChat(app.tx, key);
   if (chat === undefined) return;
-  const dueAt = addRetention(app.tx, chat.updatedAt, chat.open > 0 ? "wait" : "chat");
+  const hasOpenTasks = chat.open > 0;
+  const dueAt = addRetention(app.tx, chat.updatedAt, hasOpenTasks ? "wait" : "chat");
   if (dueAt > app.at) {
     putChat(app, { ...chat, dueAt }); // Follows R2.
     return;
   }
-  if (chat.open > 0) {
+  if (hasOpenTasks) {
     app.overdueChats.push(key);
     return;
   }

@@ -49,17 +49,18 @@ export function checkChatPlace(
   tx: StateReader,
   { conversation, sender }: OpenTask,
 ): CommandResult | undefined {
-  const own = tx.conversation(conversation);
-  if (own?.chat !== undefined && findConversationChat(tx, own) === undefined)
+  const target = tx.conversation(conversation);
+  if (target?.chat !== undefined && findConversationChat(tx, target) === undefined)
     return refuseCommand(
       "TRIAD_NOT_READY",
       `conversation ${conversation} is being removed; repeat the request in a moment`,
     );
+  // `place` has the chat's key, the head that the sender saw, and for an edit the task to follow.
   const { place } = sender ?? {};
   if (place === undefined) return undefined;
   const chat = readChat(tx, place.key);
   const source = tx.conversation(tx.task(place.after?.task ?? "")?.conversation ?? "");
-  const isOfOtherChat = [own, source].some(
+  const isOfOtherChat = [target, source].some(
     (one) => one !== undefined && findConversationChat(tx, one)?.key !== place.key,
   );
   if (
@@ -68,11 +69,12 @@ export function checkChatPlace(
     (place.after !== undefined && source === undefined)
   )
     return refuseCommand("TRIAD_TASK_CONFLICT", "The chat has changed meanwhile.");
-  if (own === undefined && (chat?.branches.length ?? 0) >= limits.CHAT_BRANCHES_MAX)
+  if (target === undefined && (chat?.branches.length ?? 0) >= limits.CHAT_BRANCHES_MAX)
     return refuseCommand(
       "TRIAD_CHAT_LIMIT",
       `A chat may have ${limits.CHAT_BRANCHES_MAX} branches. Write a new message, or begin a new chat.`,
     );
+  // A branch gets its facts by going back through all changes since, so their number is limited.
   const { id = "", factChanges = 0 } = source ?? {};
   const changeBeyondLimit = tx.get(
     keys.factChange(id, Math.max(0, factChanges - limits.CHAT_FACT_CHANGES_MAX)),
@@ -190,6 +192,7 @@ export function adoptChat(app: Application, command: AdoptChat): CommandResult {
   if (readChat(tx, command.key) !== undefined) return { outcome: "duplicate" };
   const task = tx.task(command.task);
   const conversation = task && tx.conversation(task.conversation);
+  // An `endedAt` of 0 marks a task that is being deleted.
   if (
     task === undefined ||
     conversation === undefined ||
@@ -219,19 +222,22 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
     shownAgain,
     reply,
   } = command;
-  const named = [command.head, shownAgain?.task, reply?.task].filter((task) => task !== undefined);
-  if (named.some((task) => findTaskChat(tx, tx.task(task))?.key !== chat.key))
+  const namedTasks = [command.head, shownAgain?.task, reply?.task].filter(
+    (task) => task !== undefined,
+  );
+  if (namedTasks.some((task) => findTaskChat(tx, tx.task(task))?.key !== chat.key))
     return refuseCommand("TRIAD_BAD_REQUEST", "The chat has no such message.");
   if (shownAgain !== undefined) {
     const { task, ...notice } = shownAgain;
     const { replies: _replies, notice: _notice, ...rest } = readChatMessage(tx, task);
     tx.put(keys.chatMessage(task), { ...rest, ...notice });
   }
+  // A reply is what the user has typed in answer to a question of the task.
   if (reply !== undefined) {
-    const { task, ...said } = reply;
+    const { task, ...newReply } = reply;
     const { replies: earlier = [], ...rest } = readChatMessage(tx, task);
-    const at = earlier.findIndex(({ message }) => message === said.message);
-    const replies = at < 0 ? [...earlier, said] : earlier.with(at, said);
+    const replyIndex = earlier.findIndex(({ message }) => message === newReply.message);
+    const replies = replyIndex < 0 ? [...earlier, newReply] : earlier.with(replyIndex, newReply);
     if (utf8Length(JSON.stringify(replies)) > limits.CHAT_REPLIES_BYTES_MAX)
       return refuseCommand(
         "TRIAD_CHAT_LIMIT",

@@ -41,12 +41,13 @@ function findOverlaps(
     .filter((name) => !isMergedElsewhere(name))
     .sort();
   if (names.length === 0) return [];
-  const ofUser = listUserFactNames(tx, task, delta);
-  const person = ofUser.length === 0 ? undefined : findTaskPerson(tx, task);
+  const userFactNames = listUserFactNames(tx, task, delta);
+  const person = userFactNames.length === 0 ? undefined : findTaskPerson(tx, task);
   const view = getPinnedView(tx, task, member);
+  // If the step has seen the newest event, no other task has changed the conversation's facts.
   const seen = view.sees < view.conversation.events ? view.facts() : undefined;
   const overlaps = names.flatMap((name): Overlap[] => {
-    if (person !== undefined && ofUser.includes(name)) {
+    if (person !== undefined && userFactNames.includes(name)) {
       const base = getField(readUserFactsAt(tx, task, task.step.n) ?? {}, name);
       return [{ name, base, earlier: readUser(tx, person)?.facts[name]?.value ?? null }];
     }
@@ -73,25 +74,27 @@ export function mergeConcurrentFacts(
   const mayMerge = mergesFacts && isInRounds(tx, task, agent ?? "");
   const facts = { ...delta };
   const lost: string[] = [];
-  let room = limits.INLINE_BODY_BYTES_MAX - countDeltaBytes(delta);
+  let bytesLeft = limits.INLINE_BODY_BYTES_MAX - countDeltaBytes(delta);
   for (const { name, base, earlier } of overlaps) {
     const later = getField(delta, name);
     const merged = mergeFact({ base, earlier, later });
     if (merged !== undefined && isSameJson(merged, later)) continue;
     const growth =
       countDeltaBytes({ [name]: merged ?? later }) - countDeltaBytes({ [name]: later });
-    if (merged === undefined || !mayMerge || growth > room) lost.push(name);
+    if (merged === undefined || !mayMerge || growth > bytesLeft) lost.push(name);
     else {
       facts[name] = merged;
-      room -= growth;
+      bytesLeft -= growth;
     }
   }
   if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
   if (lost.length === 0 || !mergesFacts) return { facts, conversation };
 
-  // Other users may read the conversation.
-  const ofUser = listUserFactNames(tx, task, delta);
-  const names = new Set(lost.map((name) => (ofUser.includes(name) ? "a fact of the user" : name)));
+  // The note does not name a user's facts, because other users may read the conversation.
+  const userFactNames = listUserFactNames(tx, task, delta);
+  const names = new Set(
+    lost.map((name) => (userFactNames.includes(name) ? "a fact of the user" : name)),
+  );
   const text = `The work on two messages has changed the same facts, and the changes could not be joined. Only the later change is kept: ${formatNames([...names])}.`;
   return {
     facts,

@@ -68,13 +68,14 @@ export function readSeenEvents(
   { task, step }: FromStep,
 ): SeenEvents | TaskError {
   const source = spaceOf(task) === spaceOf(reader) ? tx.task(task) : undefined;
-  const missing = {
+  const notFound = {
     code: "TRIAD_TASK_NOT_FOUND",
     message: `fromStep: there is no step ${step} of task ${task}`,
   };
   // An `endedAt` of 0 marks a task that is being deleted.
-  if (source === undefined || source.endedAt === 0) return missing;
-  if (step > source.steps && step !== (source.step ?? source.failedStep)?.n) return missing;
+  if (source === undefined || source.endedAt === 0) return notFound;
+  // Beyond the committed steps, there is only the one that is open or has failed.
+  if (step > source.steps && step !== (source.step ?? source.failedStep)?.n) return notFound;
 
   const journal = tx.journal(task, step, 0);
   // The number of the last event that the step saw, if that was recorded.
@@ -84,10 +85,10 @@ export function readSeenEvents(
   for (let seq = 1; seq <= (pinned ?? Number.POSITIVE_INFINITY); seq++) {
     const event = tx.event(source.conversation, seq);
     if (event === undefined) break;
-    const isOver =
+    const isAfterStepBegan =
       event.task === task &&
       (event.step >= step || (event.type === "ended" && event.at === source.endedAt));
-    if (pinned === undefined && isOver) break;
+    if (pinned === undefined && isAfterStepBegan) break;
     bytes += countEventBytes(event);
     events.push(event.task === task ? { ...event, task: reader } : event);
     if (events.length > limits.COPIED_EVENTS_MAX || bytes > limits.COPIED_BYTES_MAX) {
@@ -95,11 +96,18 @@ export function readSeenEvents(
       return { code: "TRIAD_BODY_TOO_LARGE", message };
     }
   }
-  const at = events.findIndex((event) => event.task === reader && event.type === "opened");
-  const opened = events[at];
+  const messageIndex = events.findIndex(
+    (event) => event.task === reader && event.type === "opened",
+  );
+  const opened = events[messageIndex];
   return opened === undefined
-    ? missing
-    : { source, before: events.slice(0, at), opened, after: events.slice(at + 1) };
+    ? notFound
+    : {
+        source,
+        before: events.slice(0, messageIndex),
+        opened,
+        after: events.slice(messageIndex + 1),
+      };
 }
 
 /** Returns why the task can't begin like the step that it names. */

@@ -66,8 +66,8 @@ export function mergeFacts(
   origins?: ReadonlyMap<string, Fact | null>,
 ): ConversationRecord | undefined {
   let bytes = conversation.factBytes;
-  let names = conversation.factNames;
-  const changes: [string, Fact | undefined][] = [];
+  let nameCount = conversation.factNames;
+  const writes: [string, Fact | undefined][] = [];
   const replaced: [string, Fact | null][] = [];
   for (const name of Object.keys(delta).sort()) {
     const value = delta[name] as Json;
@@ -76,39 +76,41 @@ export function mergeFacts(
     replaced.push([name, before ?? null]);
     if (before !== undefined) {
       bytes -= countFactBytes(name, before.value);
-      names--;
+      nameCount--;
     }
     if (value === null) {
-      if (before !== undefined) changes.push([key, undefined]);
+      if (before !== undefined) writes.push([key, undefined]);
       continue;
     }
     bytes += countFactBytes(name, value);
-    names++;
-    changes.push([
+    nameCount++;
+    writes.push([
       key,
       { ...provenance, ...origins?.get(name), value, version: (before?.version ?? 0) + 1 },
     ]);
   }
-  if (bytes > limits.FACTS_BYTES_MAX || names > limits.FACT_NAMES_MAX) return undefined;
-  for (const [key, fact] of changes) {
+  if (bytes > limits.FACTS_BYTES_MAX || nameCount > limits.FACT_NAMES_MAX) return undefined;
+  for (const [key, fact] of writes) {
     if (fact === undefined) app.tx.remove(key);
     else app.tx.put(key, fact);
   }
   if (replaced.length === 0) return conversation;
   const factChanges = (conversation.factChanges ?? 0) + 1;
   const { task, step } = provenance;
+  // `after` is the number of the last event before the change. `before` has the replaced values.
   const change = { after: conversation.events, task, step, before: replaced };
   const span =
     factChanges % SPAN_CHANGES === 0 ? { span: joinChanges(app.tx, conversation, change) } : {};
   app.tx.put(keys.factChange(conversation.id, factChanges), { ...change, ...span });
-  return { ...conversation, factBytes: bytes, factNames: names, factChanges };
+  return { ...conversation, factBytes: bytes, factNames: nameCount, factChanges };
 }
 
 export const readFactChange = (
   tx: StateReader,
   conversation: string,
-  k: number,
-): FactChange | undefined => tx.get(keys.factChange(conversation, k)) as FactChange | undefined;
+  changeNumber: number,
+): FactChange | undefined =>
+  tx.get(keys.factChange(conversation, changeNumber)) as FactChange | undefined;
 
 const toSpan = ({ after, before, task, step }: FactChange): FactSpan => ({
   after,
@@ -127,12 +129,14 @@ function joinChanges(
     (_, i) => readFactChange(tx, id, factChanges - i) ?? [],
   ).flat();
   const spans = [newest, ...earlier].map(toSpan);
+  // For each task and fact, the earliest step that has set it.
   const setters = new Map<string, FactSpan["setters"][number]>();
   for (const setter of spans.flatMap((span) => span.setters)) {
     const [name, task, step] = setter;
     const key = `${task} ${name}`;
     if (step <= (setters.get(key)?.[2] ?? step)) setters.set(key, setter);
   }
+  // The oldest change comes last, so its replaced value wins.
   const before = [...new Map(spans.flatMap((span) => span.before))];
   return { after: earlier.at(-1)?.after ?? newest.after, before, setters: [...setters.values()] };
 }
@@ -147,14 +151,14 @@ export function* readChangesSince(
   seq: number,
   end: number = Number.POSITIVE_INFINITY,
 ): Generator<FactSpan> {
-  for (let k = factChanges; k > 0; ) {
-    const change = readFactChange(tx, id, k);
+  for (let changeNumber = factChanges; changeNumber > 0; ) {
+    const change = readFactChange(tx, id, changeNumber);
     if (change === undefined || change.after < seq) return;
     const { span } = change;
-    const isWhole =
+    const coversSpan =
       span !== undefined && span.after >= seq && (change.after < end || span.after >= end);
-    if (change.after < end) yield isWhole ? span : toSpan(change);
-    k -= isWhole ? SPAN_CHANGES : 1;
+    if (change.after < end) yield coversSpan ? span : toSpan(change);
+    changeNumber -= coversSpan ? SPAN_CHANGES : 1;
   }
 }
 

@@ -101,6 +101,7 @@ function checkUserQuota(
 
 function checkSpaceQuota(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
   const bytesMax = getSpaceLimit(tx, space);
+  // The default space has the empty name, and no quota.
   if (space === "" || readStoredBytes(tx, space) + bytes <= bytesMax) return undefined;
   return refuseCommand(
     "TRIAD_FILES_FULL",
@@ -113,6 +114,7 @@ function checkSpaceQuota(tx: StateReader, space: string, bytes: number): Command
 
 export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
   if (app.tx.get(keys.upload(object)) !== undefined) return { outcome: "duplicate" };
+  // The size is not known yet, so this only asks for room for one byte.
   const full = checkSpaceQuota(app.tx, space, 1);
   if (full !== undefined) return full;
   // The writer gives up after half of this time.
@@ -140,33 +142,38 @@ export function addFile(
   { object, file, made, replaces, user }: AddFile,
 ): CommandResult {
   const { tx } = app;
-  const known = readFileRecord(tx, file.id);
+  const existing = readFileRecord(tx, file.id);
   if (tx.get(keys.upload(object)) === undefined)
-    return known === undefined
+    return existing === undefined
       ? refuseCommand("TRIAD_FILE_UNAVAILABLE", "the upload took too long")
       : { outcome: "duplicate" };
-  const maker = made === undefined ? undefined : tx.task(made.task);
+  const creatingTask = made === undefined ? undefined : tx.task(made.task);
   const refusal =
-    (known === undefined ? checkSpaceQuota(tx, spaceOf(file.id), file.bytes) : undefined) ??
-    checkUserQuota(tx, user ?? maker?.user, file) ??
-    (made && checkCreatingTask(tx, maker, file, made.attach));
+    (existing === undefined ? checkSpaceQuota(tx, spaceOf(file.id), file.bytes) : undefined) ??
+    checkUserQuota(tx, user ?? creatingTask?.user, file) ??
+    (made && checkCreatingTask(tx, creatingTask, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
-  const keepsOldObject = known !== undefined && known.object !== replaces;
-  if (known === undefined) addStoredBytes(app, spaceOf(file.id), file.bytes);
-  else tx.put(keys.garbage(keepsOldObject ? object : known.object), { at: app.at, file: file.id });
+  // The same bytes are now stored twice. The new object goes, unless it is meant to replace the
+  // old.
+  const keepsOldObject = existing !== undefined && existing.object !== replaces;
+  if (existing === undefined) addStoredBytes(app, spaceOf(file.id), file.bytes);
+  else
+    tx.put(keys.garbage(keepsOldObject ? object : existing.object), { at: app.at, file: file.id });
   const { isShared: wasShared, ...record }: FileRecord = keepsOldObject
-    ? known
-    : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
+    ? existing
+    : { ...(existing ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   cancelExpiry(app, "file", file.id, record.until);
   scheduleExpiry(app, "file", file.id, until);
   const isSameUploader = wasShared !== true && user !== undefined && hasUploaded(tx, user, file.id);
+  // `until` is set while an upload waits to be used. If that may be somebody else's, neither
+  // uploader can delete the file (`forgetUploads`).
   const isShared = record.until !== undefined && !isSameUploader;
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
   if (user !== undefined) noteUploader(app, user, file, until);
   // A called agent makes its files for its callers too.
-  for (const task of maker === undefined ? [] : listCallChain(tx, maker)) {
+  for (const task of creatingTask === undefined ? [] : listCallChain(tx, creatingTask)) {
     holdFiles(app, task, [file]);
     if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
       app.putTask({ ...task, outputFiles: [...listOtherFiles(task, file), file] });
@@ -254,17 +261,17 @@ export function holdFiles(
 }
 
 /**
- * The conversation is removed. Releases at most `most` of its files, and returns their number.
+ * The conversation is removed. Releases at most `countMax` of its files, and returns their number.
  * @param isForgotten on request. Then a later upload of the same bytes does not keep a file either
  */
 export function releaseFiles(
   app: Application,
   conversation: string,
   isForgotten: boolean,
-  most: number,
+  countMax: number,
 ): number {
   const prefix = keys.heldFiles(conversation);
-  const held = [...app.tx.first(prefix, most).keys()];
+  const held = [...app.tx.first(prefix, countMax).keys()];
   for (const key of held) {
     app.tx.remove(key);
     const id = key.slice(prefix.length);

@@ -38,26 +38,31 @@ export interface PinnedView {
 export function getPinnedView(tx: StateReader, task: TaskRecord, member: number): PinnedView {
   const scored = task.scores === undefined ? undefined : tx.task(task.scores.task);
   const conversation = tx.conversation((scored ?? task).conversation);
-  const own = task.step?.members[member];
-  if (conversation === undefined || task.step === null || own === undefined)
+  const stepMember = task.step?.members[member];
+  if (conversation === undefined || task.step === null || stepMember === undefined)
     throw new Error(`task ${task.id} has no open step`);
   const { n } = task.step;
   // Once the step has recorded a call, the pin is in its journal, where an undo still finds it.
-  const journal = own.start <= 1 ? undefined : tx.journal(task.id, n, member);
+  const journal = stepMember.start <= 1 ? undefined : tx.journal(task.id, n, member);
   const pin =
-    task.scores?.sees ?? (journal === undefined || journal.count === 0 ? own.sees : journal.sees);
-  const first = pin ?? conversation.events;
-  const sees = journal?.redone ?? first;
+    task.scores?.sees ??
+    (journal === undefined || journal.count === 0 ? stepMember.sees : journal.sees);
+  const seenAtFirstStart = pin ?? conversation.events;
+  // `redone` is the last event at the time of a retry after an undo.
+  const sees = journal?.redone ?? seenAtFirstStart;
+  // The task lists the events of its questions. Each answer is the next event.
   const answered = (task.answered ?? []).flatMap((seq) => (seq > sees ? [seq, seq + 1] : []));
   const facts = (): Facts => {
-    if (sees === first) return readFactsAt(tx, conversation, first);
-    const setters = [...readChangesSince(tx, conversation, first, sees)].flatMap(
+    if (sees === seenAtFirstStart) return readFactsAt(tx, conversation, seenAtFirstStart);
+    const setters = [...readChangesSince(tx, conversation, seenAtFirstStart, sees)].flatMap(
       (change) => change.setters,
     );
     const ownNames = new Set(
-      setters.flatMap(([name, by, step]) => (by === task.id && step < n ? [name] : [])),
+      setters.flatMap(([name, setterTask, step]) =>
+        setterTask === task.id && step < n ? [name] : [],
+      ),
     );
-    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, first)).filter(
+    const pinnedFacts = Object.entries(readFactsAt(tx, conversation, seenAtFirstStart)).filter(
       ([name]) => !ownNames.has(name),
     );
     return Object.fromEntries([
@@ -68,7 +73,7 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
   return {
     conversation,
     isPinned: pin !== undefined,
-    isMixed: sees !== first,
+    isMixed: sees !== seenAtFirstStart,
     sees,
     answered,
     facts,
@@ -104,7 +109,8 @@ export function pinStart(
   if (isInGuardrailStep(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
   const place = { task: task.id, step: task.step.n, member };
   const call = findLastModelCall(app.tx, place);
-  if (call?.outcome?.kind === "returned" && call.again !== true) return sees ?? newest;
+  const replaysAnswer = call?.outcome?.kind === "returned" && call.again !== true;
+  if (replaysAnswer) return sees ?? newest;
   const { redone: _, ...journal } = readJournal(app.tx, place);
   if (journal.sees !== undefined) putJournal(app, place, { ...journal, sees: newest });
   return newest;

@@ -35,6 +35,13 @@ const SETTLED_KEPT = 256;
 /** The most records to read before one step. Tasks that are left over come first the next time. */
 const ALL_READS_MAX = 4 * READS_MAX;
 
+/**
+ * Whether the task's message is in this conversation's history. The other origins are a task in
+ * another version of an edited chat, and an earlier request to the same subagent.
+ */
+const isInHistory = (origin: WatchedTask["origin"]): boolean =>
+  origin === "own" || origin === "source";
+
 const readWatched = (tx: StateReader, conversation: string): readonly WatchedTask[] =>
   (tx.get(keys.toldCalls + conversation) as ToldCallsRecord | undefined)?.watched ?? [];
 
@@ -45,6 +52,7 @@ function writeWatched(
 ): void {
   const dropped = all.filter(({ settled }) => settled !== undefined).slice(0, -SETTLED_KEPT);
   const watched = all.filter((one) => !dropped.includes(one));
+  // By this entry, the record is found and removed with its conversation.
   const listing = keys.listing(conversation, keys.toldCalls);
   if (watched.length > 0) {
     tx.put(keys.toldCalls + conversation, { watched });
@@ -58,7 +66,7 @@ function writeWatched(
 /** From now on, the conversation learns what becomes of the calls of these tasks. */
 export function watchTasks(
   app: Application,
-  { id, events }: ConversationRecord,
+  { id, events: eventCount }: ConversationRecord,
   tasks: readonly string[],
   origin: WatchedTask["origin"],
 ): void {
@@ -66,7 +74,7 @@ export function watchTasks(
   const watched = readWatched(app.tx, id);
   const added = tasks
     .filter((task) => !watched.some((one) => one.task === task))
-    .map((task) => ({ task, origin, since: events, told: {} }));
+    .map((task) => ({ task, origin, since: eventCount, told: {} }));
   if (added.length > 0) writeWatched(app, id, [...watched, ...added]);
 }
 
@@ -80,19 +88,22 @@ export function inheritWatchedTasks(
   branch: ConversationRecord,
 ): void {
   if (app.rehearsal) return;
-  const isOnPath = (id: string): boolean => (app.tx.task(id)?.place ?? Infinity) <= branch.opened;
+  // `place` numbers the tasks of a conversation, and `since` and `seq` its events. The branch has
+  // the first `opened` tasks and the first `events` events.
+  const isBeforeEdit = (id: string): boolean =>
+    (app.tx.task(id)?.place ?? Infinity) <= branch.opened;
   const inherited = readWatched(app.tx, source.id).flatMap((one): WatchedTask[] => {
     const { task, origin, since, settled } = one;
-    const isKnown =
-      origin === "own" || origin === "source" ? isOnPath(task) : since < branch.events;
+    const isKnown = isInHistory(origin) ? isBeforeEdit(task) : since < branch.events;
     if (!isKnown) return [];
     const copy = { task, since, origin: origin === "own" ? "source" : origin } as const;
-    const isTold = settled !== undefined && settled.seq <= branch.events;
-    return [isTold ? { ...one, ...copy } : { ...copy, told: {}, isStale: true }];
+    const hasAllNotes = settled !== undefined && settled.seq <= branch.events;
+    // Stale: the branch may have some notes about the task, but it is not known which.
+    return [hasAllNotes ? { ...one, ...copy } : { ...copy, told: {}, isStale: true }];
   });
   if (inherited.length > 0) writeWatched(app, branch.id, inherited);
-  const open = [...(source.busy === null ? [] : [source.busy]), ...source.queue];
-  watchTasks(app, branch, open.filter(isOnPath), "source");
+  const openTasks = [...(source.busy === null ? [] : [source.busy]), ...source.queue];
+  watchTasks(app, branch, openTasks.filter(isBeforeEdit), "source");
 }
 
 /**
@@ -133,12 +144,12 @@ export function tellOpenStep(
   if (task.undoing !== undefined) return before;
   const watched = readWatched(app.tx, before.id);
   const told = { ...watched.find((one) => one.task === task.id)?.told };
-  const current = end === "committed" ? { ...task, steps: step.n } : task;
+  const taskAfterStep = end === "committed" ? { ...task, steps: step.n } : task;
   let conversation = before;
   for (const { member, agent } of step.members) {
     if (agent === null || !tellsItsCalls(app.tx, task, agent)) continue;
     const calls = new CallSearch(app.tx)
-      .findInStep(current, step.n, member, end === "waits" ? "active" : "stopped")
+      .findInStep(taskAfterStep, step.n, member, end === "waits" ? "active" : "stopped")
       .filter((call) => isToldAsCall(call) && (end === "committed" || !(call.id in told)));
     if (calls.length === 0) continue;
     conversation = appendCalls(app, conversation, agent, calls, end === "waits");
@@ -175,7 +186,8 @@ export function tellChanges(
     }
     const task = isCurrent ? current : tx.task(watched.task);
     if (task === undefined) continue;
-    if (task.phase === "ended" && task.events === watched.settled?.taskEvents) {
+    const isStillSettled = task.phase === "ended" && task.events === watched.settled?.taskEvents;
+    if (isStillSettled) {
       skipped.push(watched);
       continue;
     }
@@ -198,6 +210,7 @@ export function tellChanges(
 
 interface Comparison extends CallChanges {
   readonly watched: WatchedTask;
+  /** `watched` differs from the stored entry. */
   readonly hasChanged: boolean;
   /** Only a retry could change one of its calls. */
   readonly isSettled: boolean;
@@ -212,23 +225,24 @@ function compareCalls(
   startingStep: number | undefined,
 ): Comparison {
   const { settled, isStale, ...watched } = before;
-  const all = search.find(task);
-  const changed = all.filter(
+  const allCalls = search.find(task);
+  // A subagent's call counts for the step of its outermost caller, `callers[0]`.
+  const changed = allCalls.filter(
     (call) =>
       (call.callers[0] ?? call).step !== startingStep && toToldState(call) !== before.told[call.id],
   );
-  const calls = changed.filter((call) => needsReport(tx, before, call));
+  const toReport = changed.filter((call) => needsReport(tx, before, call));
   // A call that nobody has heard of is compared again. Its caller may be undone later.
-  const known = changed.filter((call) => call.id in before.told || calls.includes(call));
-  const told = Object.fromEntries(known.map((call) => [call.id, toToldState(call)]));
+  const toRemember = changed.filter((call) => call.id in before.told || toReport.includes(call));
+  const told = Object.fromEntries(toRemember.map((call) => [call.id, toToldState(call)]));
   return {
     task,
     origin: before.origin,
-    calls,
+    calls: toReport,
     isComplete: search.isComplete,
     watched: { ...watched, told: { ...before.told, ...told } },
-    hasChanged: known.length > 0 || (settled ?? isStale) !== undefined,
-    isSettled: task.phase === "ended" && all.every(({ state }) => state !== "undoing"),
+    hasChanged: toRemember.length > 0 || (settled ?? isStale) !== undefined,
+    isSettled: task.phase === "ended" && allCalls.every(({ state }) => state !== "undoing"),
   };
 }
 
@@ -241,20 +255,25 @@ function needsReport(
   call: FoundCall,
 ): boolean {
   const wasTold = call.id in told || isStale === true;
-  const isOnPath = origin === "own" || origin === "source";
+  // A repeat has taken this call over, and is reported in its place.
   if (isSuperseded(call)) return false;
   if (!wasTold && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
-  if (isAgentCall(call)) return isOnPath && call.callers.length === 0 && call.state === "undone";
-  if (isOnPath && isInUndo(call.state)) return true;
+  if (isAgentCall(call))
+    return isInHistory(origin) && call.callers.length === 0 && call.state === "undone";
+  if (isInHistory(origin) && isInUndo(call.state)) return true;
   if (origin !== "own") return wasTold || hasLastingEffect(call);
 
-  const [own = call] = call.callers;
-  if (!tellsItsCalls(tx, own.task, findAgent(tx, own))) return wasTold;
-  const isCommitted = own.step <= own.task.steps;
+  // What is left is a call of this conversation's own task. A committed step has put its calls into
+  // the history itself.
+  const [outermostCall = call] = call.callers;
+  if (!tellsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasTold;
+  const isCommitted = outermostCall.step <= outermostCall.task.steps;
   // A call without `input` was made by custom step code, so it is only corrected, never introduced.
-  if (own === call) return call.input === undefined ? wasTold : !isCommitted;
+  if (outermostCall === call) return call.input === undefined ? wasTold : !isCommitted;
   // The answer of a called agent comes with a report of its calls.
-  const hasAnswered = isAgentCall(own) && (own.state === "done" || own.state === "failed");
+  const hasAnswered =
+    isAgentCall(outermostCall) &&
+    (outermostCall.state === "done" || outermostCall.state === "failed");
   return wasTold || (hasLastingEffect(call) && !(isCommitted && hasAnswered));
 }
 
@@ -266,11 +285,13 @@ function isFromBeforeNotes(tx: StateReader, call: FoundCall): boolean {
 
 function updateWatchEntry(
   { watched, task, isSettled }: Comparison,
-  { chat, events }: ConversationRecord,
+  { chat, events: eventCount }: ConversationRecord,
 ): readonly WatchedTask[] {
   if (!isSettled) return [watched];
+  // A failed task may be retried, and a subagent's work may still be undone by its caller.
   const isFinal = task.status !== "failed" && task.parent === undefined;
   const told = isFinal ? {} : watched.told;
+  // Only a stored chat needs an empty entry, for its later branches.
   if (chat === undefined && Object.keys(told).length === 0) return [];
-  return [{ ...watched, told, settled: { seq: events, taskEvents: task.events, isFinal } }];
+  return [{ ...watched, told, settled: { seq: eventCount, taskEvents: task.events, isFinal } }];
 }

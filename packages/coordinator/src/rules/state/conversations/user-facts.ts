@@ -42,6 +42,10 @@ import {
   USER_FACTS_TOO_LARGE,
 } from "./user-memory.ts";
 
+/**
+ * A note has either `seen`, a snapshot of the facts, or `before`, the values that a step replaced.
+ * `task.known` has the number of notes, and the version of the facts in the last snapshot.
+ */
 function addNote(
   { tx }: Application,
   task: TaskRecord,
@@ -55,13 +59,19 @@ function addNote(
 
 /** Newest first. */
 function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRecord> {
-  for (let k = known?.count ?? 0; k > 0; k--) yield tx.get(keys.known(id, k)) as KnownRecord;
+  for (let noteNumber = known?.count ?? 0; noteNumber > 0; noteNumber--)
+    yield tx.get(keys.known(id, noteNumber)) as KnownRecord;
 }
 
-/** Removes the k-th note of a task that is gone. */
-export function removeNote(app: Application, task: string, person: string, k: number): void {
-  setHolder(app, task, person, app.tx.get(keys.known(task, k)) as KnownRecord, false);
-  app.tx.remove(keys.known(task, k));
+/** Removes one note of a task that is gone. */
+export function removeNote(
+  app: Application,
+  task: string,
+  person: string,
+  noteNumber: number,
+): void {
+  setHolder(app, task, person, app.tx.get(keys.known(task, noteNumber)) as KnownRecord, false);
+  app.tx.remove(keys.known(task, noteNumber));
 }
 
 /**
@@ -172,8 +182,8 @@ export function setFacts(
 ): FactsSet {
   const { tx } = app;
   const delta = selectAllowedFacts(tx, task, wanted);
-  const names = listUserFactNames(tx, task, delta);
-  if (names.length === 0) {
+  const userFactNames = listUserFactNames(tx, task, delta);
+  if (userFactNames.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);
     return conversation === undefined
       ? { error: FACTS_TOO_LARGE }
@@ -181,38 +191,41 @@ export function setFacts(
   }
   const person = findTaskPerson(tx, task);
   if (person === undefined) return { error: USER_MISSING };
-  const from = {
+  const provenance = {
     at: app.at,
     by: origin.agent,
     task: task.id,
     conversation: listCallChain(tx, task).at(-1)?.conversation ?? "",
   };
-  const changes: FactChanges = names.map((name) => [
+  const changes: FactChanges = userFactNames.map((name) => [
     name,
-    delta[name] == null ? null : { value: delta[name], ...from },
+    delta[name] == null ? null : { value: delta[name], ...provenance },
   ]);
   if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
   // The conversation may have such a name from a time without memory. Removing the fact removes
   // that one too.
-  const isOwn = (name: string): boolean =>
-    !names.includes(name) ||
+  const isForConversation = (name: string): boolean =>
+    !userFactNames.includes(name) ||
     (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
-  const facts = Object.fromEntries(Object.entries(delta).filter(([name]) => isOwn(name)));
+  const facts = Object.fromEntries(
+    Object.entries(delta).filter(([name]) => isForConversation(name)),
+  );
   const conversation = mergeFacts(app, before, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = readUser(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
   const replaced: KnownRecord = {
     step: origin.step,
-    before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
+    before: userFactNames.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
   };
+  // Lists the task as holding old values, so that a deletion of the user's data finds them.
   setHolder(app, task.id, person, replaced, true);
   return { task: addNote(app, task, replaced), conversation, facts };
 }
 
 /**
  * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
- * command's budget ends. The next command passes the result as `sofar`.
+ * command's budget ends. The next command passes the result as `progress`.
  * @param isUndone whether the step's change of this name is taken back
  */
 export function walkNotes(
@@ -220,20 +233,21 @@ export function walkNotes(
   task: TaskRecord,
   isUndone: (step: number, name: string) => boolean,
   budget: WorkBudget,
-  sofar: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
+  progress: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
 ): NotesWalk {
-  const earlier = new Map(sofar.earlier.map((one) => [one[0], one]));
-  const lasting = new Set(sofar.lasting);
-  let { left } = sofar;
-  for (; left > 0 && budget.records > 0; left--, budget.records--) {
-    const record = tx.get(keys.known(task.id, left)) as KnownRecord;
+  const earlier = new Map(progress.earlier.map((one) => [one[0], one]));
+  const keptNames = new Set(progress.lasting);
+  let { left: noteNumber } = progress;
+  for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
+    const record = tx.get(keys.known(task.id, noteNumber)) as KnownRecord;
     for (const [name, , isRemoved] of "before" in record ? record.before : []) {
-      if (!isUndone(record.step, name)) lasting.add(name);
-      if (!lasting.has(name))
-        earlier.set(name, [name, left, earlier.get(name)?.[2] ?? isRemoved === true]);
+      if (!isUndone(record.step, name)) keptNames.add(name);
+      // The oldest undone note has the value to restore. The newest tells if the fact was removed.
+      if (!keptNames.has(name))
+        earlier.set(name, [name, noteNumber, earlier.get(name)?.[2] ?? isRemoved === true]);
     }
   }
-  return { left, earlier: [...earlier.values()], lasting: [...lasting] };
+  return { left: noteNumber, earlier: [...earlier.values()], lasting: [...keptNames] };
 }
 
 /**
@@ -244,10 +258,13 @@ export function undoUserFacts(app: Application, task: TaskRecord, { earlier }: N
   if (task.user === undefined) return;
   // The notes tell what was set. The version that undoes it may have no memory.
   const person = toPersonKey(spaceOf(task.id), task.user);
-  const now = readUser(app.tx, person)?.facts ?? {};
-  const changes = earlier.flatMap(([name, k, isRemoved]): [string, UserFact | null][] => {
-    const isOwn = now[name] === undefined ? isRemoved : now[name].task === task.id;
-    const record = isOwn ? (app.tx.get(keys.known(task.id, k)) as KnownRecord) : undefined;
+  const currentFacts = readUser(app.tx, person)?.facts ?? {};
+  const changes = earlier.flatMap(([name, noteNumber, isRemoved]): [string, UserFact | null][] => {
+    const isLastWriter =
+      currentFacts[name] === undefined ? isRemoved : currentFacts[name].task === task.id;
+    const record = isLastWriter
+      ? (app.tx.get(keys.known(task.id, noteNumber)) as KnownRecord)
+      : undefined;
     return record !== undefined && "before" in record
       ? [[name, record.before.find(([one]) => one === name)?.[1] ?? null]]
       : [];

@@ -36,6 +36,10 @@ export const USER_FACTS_TOO_LARGE: {
   message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names`,
 };
 
+/**
+ * Exchanges are numbered from `first` up to `next` - 1. `lastAt` is when something was last added,
+ * and `keepMs` the retention. `version` is the number of the command that last changed a fact.
+ */
 const EMPTY_MEMORY: UserRecord = {
   facts: {},
   version: 0,
@@ -97,6 +101,10 @@ export function isInTranscript(tx: StateReader, { conversation, at }: Exchange):
   );
 }
 
+/**
+ * Adds or removes a trace. A fact that was set through the API has no conversation ("").
+ * @param item a fact's name, or an exchange's number
+ */
 function putTrace(
   { tx }: Application,
   conversation: string,
@@ -116,11 +124,11 @@ function putTrace(
  */
 function touchUser(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
   const before = readUser(app.tx, person) ?? EMPTY_MEMORY;
-  const own =
+  const configuredMs =
     task === undefined
       ? readProvenRetention(app.tx)
       : readMemoryRetention(app.tx, chooseVersion(app.tx, task));
-  const keepMs = own ?? (before.keepMs || (readMemoryRetention(app.tx, undefined) ?? 0));
+  const keepMs = configuredMs ?? (before.keepMs || (readMemoryRetention(app.tx, undefined) ?? 0));
   return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, computeMinimumRetention(app)) };
 }
 
@@ -133,10 +141,10 @@ function putUser(app: Application, person: string, given: UserRecord): void {
   let oldest: Exchange | undefined;
   for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
     oldest = readExchange(app.tx, person, user.first);
-    const isOver =
+    const isOverLimit =
       user.next - user.first > limits.EXCHANGES_MAX ||
       user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
-    if (oldest !== undefined && !isOver && oldest.at + user.keepMs > app.at) break;
+    if (oldest !== undefined && !isOverLimit && oldest.at + user.keepMs > app.at) break;
     if (oldest !== undefined) user = removeExchange(app, person, user, user.first);
     oldest = undefined;
   }
@@ -241,8 +249,14 @@ export function forgetItems(
   if (user === undefined) return;
   for (const item of items)
     if (typeof item === "number") user = removeExchange(app, person, user, item);
-  const names = items.flatMap((item) => (typeof item === "string" ? [[item, null] as const] : []));
-  putUser(app, person, names.length === 0 ? user : applyFactChanges(app, person, user, names));
+  const factRemovals = items.flatMap((item) =>
+    typeof item === "string" ? [[item, null] as const] : [],
+  );
+  putUser(
+    app,
+    person,
+    factRemovals.length === 0 ? user : applyFactChanges(app, person, user, factRemovals),
+  );
 }
 
 /** Forgets some of the messages that are remembered of a conversation. */
@@ -264,12 +278,12 @@ export const hasTraces = (tx: StateReader, conversation: string): boolean =>
   tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 
 /**
- * Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most `most`,
- * and returns their number.
+ * Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most
+ * `countMax`, and returns their number.
  */
-export function forgetTraces(app: Application, conversation: string, most: number): number {
+export function forgetTraces(app: Application, conversation: string, countMax: number): number {
   const items = new Map<string, TraceRecord["item"][]>();
-  const traces = app.tx.first(keys.traces(conversation), most);
+  const traces = app.tx.first(keys.traces(conversation), countMax);
   for (const record of traces.values()) {
     const { person, item } = record as TraceRecord;
     if (!items.has(person)) items.set(person, []);
@@ -301,11 +315,11 @@ export function setUserFacts(
       "TRIAD_BAD_REQUEST",
       "the team remembers nothing about users; give it `memory: true`",
     );
-  const other = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
-  if (other !== undefined)
+  const invalidName = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
+  if (invalidName !== undefined)
     return refuseCommand(
       "TRIAD_BAD_REQUEST",
-      `the name of a user's fact begins with "user:", and "${other}" does not`,
+      `the name of a user's fact begins with "user:", and "${invalidName}" does not`,
     );
   const origin = { at: app.at, by: who, task: "", conversation: "" };
   const changes = Object.entries(facts).map(

@@ -87,18 +87,24 @@ export function computeBeliefs(
   { list }: VariantsManifest,
   arms: readonly Arm[],
 ): readonly Belief[] {
-  const others =
+  // `shared` identifies a team-wide variant. An agent's own variants have none.
+  const neighbourBeliefs =
     list[0]?.shared === undefined
       ? []
       : readOpinions(tx).flatMap(([by, beliefs]) => (by === agent ? [] : beliefs));
   return arms.map(({ evidence, gain, stopped }, k) => {
-    let [count, gains] = [0, 0];
-    for (const [shared, scores, believed] of others) {
+    let [totalScores, weightedGains] = [0, 0];
+    for (const [shared, scoreCount, theirGain] of neighbourBeliefs) {
       if (shared !== list[k]?.shared) continue;
-      count += scores;
-      gains += scores * believed;
+      totalScores += scoreCount;
+      weightedGains += scoreCount * theirGain;
     }
-    return { evidence, gain, isStopped: stopped !== undefined, neighbours: [count, gains] };
+    return {
+      evidence,
+      gain,
+      isStopped: stopped !== undefined,
+      neighbours: [totalScores, weightedGains],
+    };
   });
 }
 
@@ -145,6 +151,7 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
   }
   const arms = advanceArms(tx, agent, declared, listArms(record, declared, app.seq));
   const asWritten = arms[0]?.evidence ?? NO_EVIDENCE;
+  // Harm is measured against the baseline, so a new score of the baseline rechecks every variant.
   const mayHarm = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
   const checked = arms.map((one) =>
     mayHarm(one)
@@ -178,7 +185,10 @@ export function applyStopReason(
   return { ...arm, stopped: { at: app.at, reason } };
 }
 
-export function setVariant(app: Application, { agent, variant, runs }: SetVariant): CommandResult {
+export function setVariant(
+  app: Application,
+  { agent, variant, runs: shouldRun }: SetVariant,
+): CommandResult {
   const { tx } = app;
   if (tx.agent(agent) === undefined)
     return refuseCommand("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`);
@@ -187,12 +197,13 @@ export function setVariant(app: Application, { agent, variant, runs }: SetVarian
   const arm = declared && listArms(record, declared, app.seq).find(({ name }) => name === variant);
   if (arm === undefined)
     return refuseCommand("TRIAD_VARIANT_NOT_FOUND", `agent "${agent}" has no variant "${variant}"`);
-  if (variant === AS_WRITTEN && !runs)
+  if (variant === AS_WRITTEN && !shouldRun)
     return refuseCommand("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
-  if (runs === (arm.stopped === undefined)) return { outcome: "duplicate" };
-  if (runs) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
+  const isRunning = arm.stopped === undefined;
+  if (shouldRun === isRunning) return { outcome: "duplicate" };
+  if (shouldRun) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
   // With its old scores, it would be stopped again at once.
-  const changed = runs
+  const changed = shouldRun
     ? createArm(arm, app.seq)
     : applyStopReason(app, agent, arm, "a person asked for it");
   tx.put(keys.variants(agent), replaceArms(record, [changed]));

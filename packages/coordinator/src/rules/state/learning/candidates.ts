@@ -43,6 +43,7 @@ export function countCandidates(
 /** Returns why the asker can't name this agent, or undefined if it can. */
 export function checkReachable(tx: StateReader, agent: string, asker: Asker): string | undefined {
   const manifest = tx.agent(agent)?.manifest;
+  // The built-in scoring agent, which has `scores`, is hidden from everybody.
   if (manifest === undefined || manifest.scores !== undefined)
     return `the team has no agent "${agent}"`;
   return manifest.internal === true && asker === "user"

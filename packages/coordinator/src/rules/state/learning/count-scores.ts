@@ -32,6 +32,10 @@ import { hashCustomer } from "./customer-hash.ts";
 
 /** Limits the means of one conversation, because a long one keeps meeting new versions. */
 const MEANS_KEPT = 256;
+/** A mean's `serial` is its position in the evidence, from 1. This says that it is not in there. */
+const NOT_COUNTED = 0;
+/** Ratings have a daily limit for each customer. Computed scores have none. */
+const NO_CUSTOMER = 0;
 
 /** The task's score of this name. The latest rating counts. */
 export function findScore({ ratings, scores }: OutcomeRecord, name: string): number | undefined {
@@ -49,10 +53,9 @@ const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
 /** Stores the outcome, and brings all that counts it up to date (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.rehearsal) return;
-  const counted =
-    task.parent === undefined && task.scores === undefined
-      ? listScoreValues(app, task, outcome)
-      : [];
+  // The tasks of subagents, and those that compute scores, don't count.
+  const isUserRequest = task.parent === undefined && task.scores === undefined;
+  const counted = isUserRequest ? listScoreValues(app, task, outcome) : [];
   for (const [subject, before] of outcome.counted)
     if (!counted.some(([other]) => isSameSubject(subject, other)))
       replaceScore(app, task, subject, before, undefined);
@@ -91,14 +94,14 @@ function listScoreValues(
     if (value !== undefined && version !== undefined)
       values.push([["version", version, name, ensureVersionScores(app, version)], value]);
   }
-  for (const { agent, variant, since, from, isReplaced } of outcome.draws) {
+  for (const { agent, variant, since, from: scoreName, isReplaced } of outcome.draws) {
     // Nobody rates a task without an answer. So a variant that makes tasks fail would never be
     // stopped.
     const countsAsZero =
       hasFailed(task) &&
-      (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
+      (scoreName === RATING_SCORE || outcome.scores.some(({ name }) => name === scoreName));
     const value =
-      isReplaced === true ? 0 : (findScore(outcome, from) ?? (countsAsZero ? 0 : undefined));
+      isReplaced === true ? 0 : (findScore(outcome, scoreName) ?? (countsAsZero ? 0 : undefined));
     if (value !== undefined) values.push([["agent", agent, variant, since], value]);
   }
   return values;
@@ -130,55 +133,72 @@ function replaceScore(
 ): void {
   const { tx } = app;
   const trial = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
-  const known = trial.means.find((one) => isSameSubject(one.subject, subject));
+  const storedMean = trial.means.find((one) => isSameSubject(one.subject, subject));
   const target = findEvidence(app, subject);
-  if (target === undefined || (known === undefined && before !== undefined)) return;
-  const sum = (known?.sum ?? 0) - (before ?? 0) + (after ?? 0);
-  const count = (known?.count ?? 0) - Number(before !== undefined) + Number(after !== undefined);
+  const wasMeanDropped = storedMean === undefined && before !== undefined;
+  if (target === undefined || wasMeanDropped) return;
+  const sum = (storedMean?.sum ?? 0) - (before ?? 0) + (after ?? 0);
+  const count =
+    (storedMean?.count ?? 0) - Number(before !== undefined) + Number(after !== undefined);
   const mean = count === 0 ? undefined : Math.min(1, Math.max(0, sum / count));
   const { evidence } = target;
-  let serial = known?.serial ?? 0;
-  if (known !== undefined && serial !== 0) {
+  let serial = storedMean?.serial ?? NOT_COUNTED;
+  if (storedMean !== undefined && serial !== NOT_COUNTED) {
     target.put(
-      withChange(evidence, serial, Math.min(1, Math.max(0, known.sum / known.count)), mean),
+      withChange(
+        evidence,
+        serial,
+        Math.min(1, Math.max(0, storedMean.sum / storedMean.count)),
+        mean,
+      ),
     );
   } else if (mean !== undefined) {
-    const by = isOfRatings(tx, task, subject) ? hashCustomer(task) : 0;
-    if (hasRoomFor(evidence, by, app.at)) {
+    const customer = isOfRatings(tx, task, subject) ? hashCustomer(task) : NO_CUSTOMER;
+    if (hasRoomFor(evidence, customer, app.at)) {
       serial = evidence.serial + 1;
-      target.put(withValue(evidence, mean, by, app.at));
+      target.put(withValue(evidence, mean, customer, app.at));
     }
   }
-  const others = trial.means.filter((one) => one !== known).slice(1 - MEANS_KEPT);
+  const others = trial.means.filter((one) => one !== storedMean).slice(1 - MEANS_KEPT);
   tx.put(keys.conversationTrial(task.conversation), {
     ...trial,
     means: count === 0 ? others : [...others, { subject, sum, count, serial }],
   });
 }
 
-function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: ScoreSubject): boolean {
+function isOfRatings(
+  tx: StateReader,
+  task: TaskRecord,
+  [kind, versionOrAgent, name]: ScoreSubject,
+): boolean {
   return (
     (kind === "version"
       ? name
-      : tx.outcome(task.id)?.draws.find(({ agent }) => agent === of)?.from) === RATING_SCORE
+      : tx.outcome(task.id)?.draws.find(({ agent }) => agent === versionOrAgent)?.from) ===
+    RATING_SCORE
   );
 }
 
 /** Undefined if the subject's statistics were reset or removed since. */
 function findEvidence(
   app: Application,
-  [kind, of, name, since]: ScoreSubject,
+  [kind, versionOrAgent, name, since]: ScoreSubject,
 ): { evidence: Evidence; put(next: Evidence): void } | undefined {
   const { tx } = app;
   if (kind === "agent") {
-    const arm = readVariants(tx, of).arms.find((one) => one.name === name && one.since === since);
-    return arm && { evidence: arm.evidence, put: (next) => learnVariant(app, of, arm, next) };
+    const arm = readVariants(tx, versionOrAgent).arms.find(
+      (one) => one.name === name && one.since === since,
+    );
+    return (
+      arm && { evidence: arm.evidence, put: (next) => learnVariant(app, versionOrAgent, arm, next) }
+    );
   }
-  const record = tx.versionScores(of);
+  const record = tx.versionScores(versionOrAgent);
   if (record?.since !== since) return undefined;
   const others = record.scores.filter((one) => one[0] !== name);
   return {
     evidence: record.scores.find((one) => one[0] === name)?.[1] ?? NO_EVIDENCE,
-    put: (next) => tx.put(keys.versionScores(of), { since, scores: [...others, [name, next]] }),
+    put: (next) =>
+      tx.put(keys.versionScores(versionOrAgent), { since, scores: [...others, [name, next]] }),
   };
 }

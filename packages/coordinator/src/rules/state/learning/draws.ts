@@ -36,6 +36,7 @@ import {
 /** The most points in the history of the shares. At this limit, every second one is dropped. */
 const HISTORY_MAX = 128;
 
+/** `since` tells an arm from an earlier one of the same name, whose statistics were reset. */
 const matchesArm = (draw: VariantDraw | undefined, { name, since }: Arm): boolean =>
   draw?.variant === name && draw.since === since;
 
@@ -62,11 +63,12 @@ export function chooseVariant(
   const { agent } = pick;
   const root = findRootTask(tx, task);
   const arms = listArms(readVariants(tx, agent), declared, app.seq);
+  // Draws are stored twice: in the task's outcome, for its scores, and in the conversation's trial.
   const outcome = tx.outcome(root.id) ?? NO_OUTCOME;
-  const earlier = outcome.draws.find((draw) => draw.agent === agent);
+  const taskDraw = outcome.draws.find((draw) => draw.agent === agent);
   // A replay must ask what it asked before, even if the variant was stopped meanwhile.
   const isReplay = member.start > 0 && member.because !== "retry";
-  if (isReplay && arms.some(({ name }) => name === earlier?.variant)) return earlier?.variant;
+  if (isReplay && arms.some(({ name }) => name === taskDraw?.variant)) return taskDraw?.variant;
   const trial = tx.conversationTrial(root.conversation) ?? NO_TRIAL;
   let draw = trial.draws.find((one) => one.agent === agent);
   if (
@@ -85,7 +87,7 @@ export function chooseVariant(
       draws: replaceDraw(trial.draws, draw),
     });
   }
-  if (earlier?.variant !== draw.variant || earlier.since !== draw.since)
+  if (taskDraw?.variant !== draw.variant || taskDraw.since !== draw.since)
     tx.put(keys.outcome(root.id), { ...outcome, draws: replaceDraw(outcome.draws, draw) });
   return draw.variant;
 }
@@ -108,31 +110,35 @@ function drawVariant(
   const arms = advanceArms(tx, agent, declared, known);
   const shares = sharesOf(computeBeliefs(tx, agent, declared, arms));
   let cumulativeShare = 0;
-  const k = shares.findIndex((share) => {
+  const drawnIndex = shares.findIndex((share) => {
     cumulativeShare += share;
     return random < cumulativeShare;
   });
-  const chosen = arms[Math.max(0, k)] as Arm;
+  // By rounding, the shares may add up to less than `random`. The first arm is taken then.
+  const chosen = arms[Math.max(0, drawnIndex)] as Arm;
   const counted = arms.map((arm) =>
     arm === chosen ? { ...arm, conversations: arm.conversations + 1 } : arm,
   );
-  const point = arms.map(
+  const roundedShares = arms.map(
     ({ name }, i) => [name, Math.floor((shares[i] ?? 0) * 1000 + 0.5) / 1000] as const,
   );
   tx.put(
     keys.variants(agent),
-    addSharePoint(replaceArms(readVariants(tx, agent), counted), app.at, point),
+    addSharePoint(replaceArms(readVariants(tx, agent), counted), app.at, roundedShares),
   );
   return { agent, variant: chosen.name, since: chosen.since, from: declared.from };
 }
 
 function addSharePoint(record: VariantsRecord, at: number, shares: SharePoint[2]): VariantsRecord {
   const { conversations, history } = record;
-  let every = 1;
-  while (conversations >= every * HISTORY_MAX) every *= 2;
-  const isDue = conversations % every === 0;
+  let conversationsPerPoint = 1;
+  while (conversations >= conversationsPerPoint * HISTORY_MAX) conversationsPerPoint *= 2;
+  const isDue = conversations % conversationsPerPoint === 0;
   const points = isDue
-    ? [...history.filter(([n]) => n % every === 0), [conversations, at, shares] as const]
+    ? [
+        ...history.filter(([n]) => n % conversationsPerPoint === 0),
+        [conversations, at, shares] as const,
+      ]
     : history;
   return { ...record, conversations: conversations + 1, history: points };
 }
@@ -155,6 +161,13 @@ export function chargeVariant(
     costUsd: before.costUsd + usage.costUsd,
     serviceMs: before.serviceMs + serviceMs,
   };
-  const excess = excessOf(arm.costUsd, arm.conversations, findDeclaration(tx, agent, arm) ?? {});
-  tx.put(keys.variants(agent), replaceArms(record, [applyStopReason(app, agent, arm, excess)]));
+  const costStopReason = excessOf(
+    arm.costUsd,
+    arm.conversations,
+    findDeclaration(tx, agent, arm) ?? {},
+  );
+  tx.put(
+    keys.variants(agent),
+    replaceArms(record, [applyStopReason(app, agent, arm, costStopReason)]),
+  );
 }

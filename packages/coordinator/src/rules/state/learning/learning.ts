@@ -40,7 +40,7 @@ function updateSkills(
   name: string,
   requires: Requirements,
   update: (stats: SkillStatistics, share: number) => SkillStatistics,
-  more: Partial<AgentRecord> = {},
+  otherFields: Partial<AgentRecord> = {},
 ): void {
   const agent = app.tx.agent(name);
   if (agent === undefined) return;
@@ -52,7 +52,7 @@ function updateSkills(
   const ownJob = hasOwnJob(app.tx, skills) ? readMatrixRows(app.tx, agent)[OWN_JOB] : undefined;
   app.tx.put(keys.agent(name), {
     ...agent,
-    ...more,
+    ...otherFields,
     skills,
     ...(ownJob && { ownJob: update(ownJob, 1) }),
   });
@@ -134,22 +134,23 @@ export function learnQuality(
   quality: number,
   version?: string,
 ): void {
-  const more = addVersionFigures(app, name, version, toQualityFigures(quality));
+  const versionFigures = addVersionFigures(app, name, version, toQualityFigures(quality));
   if (!getDefaults(app.tx.team()).drawsAmongAgents) {
     updateSkills(
       app,
       name,
       requires,
       (stats, share) => observeQuality(stats, share, quality),
-      more,
+      versionFigures,
     );
     return;
   }
   const { raters = [] } = app.tx.agent(name) ?? {};
   const customer = hashCustomer(task);
   const ratingsOfLastDay = raters.filter(([by, at]) => by === customer && at > app.at - DAY_MS);
+  // The hash 0 stands for a task without a known customer, which has no limit.
   if (customer !== 0 && ratingsOfLastDay.length >= CUSTOMER_MAX) {
-    updateSkills(app, name, requires, (stats) => stats, more);
+    updateSkills(app, name, requires, (stats) => stats, versionFigures);
     return;
   }
   const [, lastAt = app.at] = raters.at(-1) ?? [];
@@ -159,7 +160,7 @@ export function learnQuality(
     return observeQuality({ ...stats, qualityWeight }, share, quality);
   };
   updateSkills(app, name, requires, update, {
-    ...more,
+    ...versionFigures,
     raters: [...raters.slice(1 - WINDOW), [customer, app.at]],
   });
 }
@@ -174,7 +175,7 @@ function addVersionFigures(
   app: Application,
   name: string,
   version: string | undefined,
-  more: Partial<Omit<VersionFigures, "version">>,
+  added: Partial<Omit<VersionFigures, "version">>,
 ): Pick<AgentRecord, "versions"> {
   if (version === undefined) return {};
   const before = app.tx.agent(name)?.versions ?? [];
@@ -184,16 +185,16 @@ function addVersionFigures(
     failures = 0,
     serviceMs = 0,
     costUsd = 0,
-    judged: count = 0,
+    judged: judgedCount = 0,
     quality = 0,
-  } = more;
+  } = added;
   const sums: VersionFigures = {
     version,
     steps: (known?.steps ?? 0) + steps,
     failures: (known?.failures ?? 0) + failures,
     serviceMs: (known?.serviceMs ?? 0) + serviceMs,
     costUsd: (known?.costUsd ?? 0) + costUsd,
-    judged: (known?.judged ?? 0) + count,
+    judged: (known?.judged ?? 0) + judgedCount,
     quality: (known?.quality ?? 0) + quality,
   };
   if (known !== undefined) return { versions: before.map((one) => (one === known ? sums : one)) };

@@ -104,6 +104,7 @@ function changeLessons(
   change: (lessons: Required<LessonsRecord>, text: Uint8Array) => LessonsRecord,
 ): void {
   const { tx } = app;
+  // A vector of an older embedding can't be compared, and one of zeros says nothing.
   if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
   if (agent === ROUTING_AGENT || checkReachable(tx, agent, "user") !== undefined) return;
   const before = readLessons(tx, agent);

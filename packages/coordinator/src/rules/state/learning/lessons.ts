@@ -43,6 +43,7 @@ function isGreetingOrReply(tx: StateReader, { id }: TaskRecord): boolean {
 
 /** The settings of the current version of the team, if it has any. */
 export function readRoutingSettings(tx: StateReader): AgentManifest["routing"] {
+  // `extras` are the agents that only other versions have.
   return tx.team()?.extras?.includes(ROUTING_AGENT) === true
     ? undefined
     : tx.agent(ROUTING_AGENT)?.manifest.routing;
@@ -101,11 +102,11 @@ export function correctRouting(
 ): CommandResult {
   const task = app.tx.task(id);
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
-  const missing = checkReachable(app.tx, agent, "user");
-  if (missing !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
-  const wrong = findFirstWorkingStep(app.tx, task)?.agent ?? task.firstAgent;
-  if (wrong !== null && wrong !== agent)
-    addLesson(app, { task, agent: wrong, text: embedding }, "misfits");
+  const whyUnreachable = checkReachable(app.tx, agent, "user");
+  if (whyUnreachable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
+  const chosenAgent = findFirstWorkingStep(app.tx, task)?.agent ?? task.firstAgent;
+  if (chosenAgent !== null && chosenAgent !== agent)
+    addLesson(app, { task, agent: chosenAgent, text: embedding }, "misfits");
   addLesson(app, { task, agent, text: embedding }, "fits");
   return { ...ok, task: id };
 }

@@ -44,15 +44,20 @@ const AT_ONCE = 256;
 /** A trace is what a user's memory has kept of the conversation, such as a fact. */
 const TRACES_AT_ONCE = 32;
 /** Retention removes the tasks that ended first. With this time as its end, a task is due at once. */
-const FORGOTTEN_AT = 0;
+export const FORGOTTEN_AT = 0;
 /** How many records the change of one task or trace counts for in a command's budget. */
 const RECORDS_PER_TASK = 3;
 const RECORDS_PER_TRACE = 4;
 
+/** The progress of the one task, and perhaps its conversation, whose records are being removed. */
 export const readRemoval = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
 
-export const readScope = ({ keepsSignals }: ForgetScope): ForgetScope =>
+/**
+ * Copies the deletion's options out of a command or a record. The only one is `keepsSignals`:
+ * stored signals stay, because other people's tasks may wait for them.
+ */
+export const pickForgetScope = ({ keepsSignals }: ForgetScope): ForgetScope =>
   keepsSignals ? { keepsSignals } : {};
 
 export function forgetConversation(app: Application, command: ForgetConversation): CommandResult {
@@ -66,17 +71,18 @@ export function forgetConversation(app: Application, command: ForgetConversation
   )
     return refuseCommand("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
   let checkedCount = 0;
-  for (const busy of checkTasksEnded(tx, id)) {
-    if (busy !== undefined) return busy;
+  for (const refusal of checkTasksEnded(tx, id)) {
+    if (refusal !== undefined) return refusal;
     if (++checkedCount === AT_ONCE) break; // Follows F3.
   }
   // The leader's dry run only needs the answer.
   if (app.rehearsal) return ok;
   // Retention may have begun to remove it. Whoever asks waits for the end of that too.
-  const begun = readRemoval(tx);
-  if (begun !== undefined && begun.conversation?.id === id)
-    tx.put(keys.removal, { ...begun, ...readScope(command), isForgotten: true });
-  forgetBatch(app, id, readScope(command), { records: 2 * AT_ONCE });
+  const removal = readRemoval(tx);
+  if (removal !== undefined && removal.conversation?.id === id)
+    tx.put(keys.removal, { ...removal, ...pickForgetScope(command), isForgotten: true });
+  forgetBatch(app, id, pickForgetScope(command), { records: 2 * AT_ONCE });
+  // `oldestTask` is the earliest end of any task, by which the leader sees that a removal is due.
   tx.put(keys.meta, { ...tx.meta(), oldestTask: FORGOTTEN_AT });
   return ok;
 }
@@ -87,17 +93,18 @@ export function forgetConversation(app: Application, command: ForgetConversation
  */
 export function* checkTasksEnded(
   tx: StateReader,
-  first: string,
+  conversationId: string,
 ): Generator<CommandResult | undefined> {
-  const conversations = new Set(listBranches(tx, first));
+  const conversations = new Set(listBranches(tx, conversationId));
   // A set may grow while it is iterated. Added conversations are visited too.
   for (const conversation of conversations) {
-    let { opened: place = 0, tasks = 0 } = tx.conversation(conversation) ?? {};
-    for (; tasks > 0 && place > 0; place--) {
+    // A task's place is its number in the conversation, from 1. Removed tasks leave gaps.
+    let { opened: place = 0, tasks: tasksLeft = 0 } = tx.conversation(conversation) ?? {};
+    for (; tasksLeft > 0 && place > 0; place--) {
       const task = readTaskAt(tx, conversation, place);
       yield task === undefined || task.phase === "ended" ? undefined : refuseOpenTask(tx, task);
       if (task === undefined) continue;
-      tasks--;
+      tasksLeft--;
       for (const called of listCalledTasks(tx, task)) {
         for (const one of called) conversations.add(one.conversation);
         yield undefined;
@@ -118,11 +125,15 @@ function refuseOpenTask(tx: StateReader, task: TaskRecord): CommandResult {
 
 /** Yields the tasks that each step has called, the newest step first. */
 function* listCalledTasks(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
+  // After an undo, `stepsMax` may be above `steps`. The open step comes after both, and the step of
+  // the input guardrails (CHECK_STEP) is the lowest.
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
     const effects = Array.from({ length: countMembers(task) }, (_, member) =>
       tx.effects(task.id, step, member),
     ).flat();
-    yield effects.flatMap(({ call }) => (call === undefined ? [] : (tx.task(call) ?? [])));
+    yield effects.flatMap(({ call: calledTaskId }) =>
+      calledTaskId === undefined ? [] : (tx.task(calledTaskId) ?? []),
+    );
   }
 }
 
@@ -135,7 +146,7 @@ export function forgetCalled(
 ): void {
   const called = app.tx.task(id);
   if (called !== undefined && called.endedAt !== FORGOTTEN_AT)
-    forgetBatch(app, called.conversation, readScope(scope), budget);
+    forgetBatch(app, called.conversation, pickForgetScope(scope), budget);
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
@@ -154,18 +165,20 @@ export function forgetSomeConversations(app: Application, budget: WorkBudget): v
 function forgetBatch(
   app: Application,
   id: string,
-  begun: Partial<ForgetRecord>,
+  progress: Partial<ForgetRecord>,
   budget: WorkBudget,
 ): void {
   const { tx } = app;
   const conversation = tx.conversation(id);
-  const scope = readScope(begun);
+  const scope = pickForgetScope(progress);
   forgetBranches(app, conversation, scope);
-  let { left = conversation?.opened ?? 0, tasks = conversation?.tasks ?? 0 } = begun;
-  for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
-    const task = readTaskAt(tx, id, left);
+  // Goes from the newest task down. The stored `left` is the place at which to continue.
+  let { left: place = conversation?.opened ?? 0, tasks: tasksLeft = conversation?.tasks ?? 0 } =
+    progress;
+  for (; place > 0 && tasksLeft > 0 && budget.records > 0; place--, budget.records--) {
+    const task = readTaskAt(tx, id, place);
     if (task === undefined) continue;
-    tasks--;
+    tasksLeft--;
     // It was retried since the request.
     if (task.phase !== "ended") continue;
     removeEndedTask(app, task.id, task.endedAt ?? 0);
@@ -173,16 +186,18 @@ function forgetBatch(
     app.putTask({ ...task, ...scope, endedAt: FORGOTTEN_AT });
     budget.records -= RECORDS_PER_TASK;
   }
-  // If tasks are left, the budget is spent, and the loop below does not run.
+  // If tasks are left, the budget is spent, and the loop below ends at once.
   let isDone = false;
-  // An undo may bring a replaced fact back, and a task may replace one. So one command must see
-  // both lists empty.
-  while (!isDone && forgetReplaced(app, { conversation: id }, budget)) {
-    const traces = forgetTraces(app, id, TRACES_AT_ONCE);
-    budget.records -= 1 + RECORDS_PER_TRACE * traces;
-    isDone = traces < TRACES_AT_ONCE;
+  // Tasks keep the user facts that they have replaced, for an undo. So a fact may move between
+  // those copies and the memory, and one command must see both empty.
+  while (!isDone) {
+    const areCopiesErased = forgetReplaced(app, { conversation: id }, budget);
+    if (!areCopiesErased) break;
+    const erasedCount = forgetTraces(app, id, TRACES_AT_ONCE);
+    budget.records -= 1 + RECORDS_PER_TRACE * erasedCount;
+    isDone = erasedCount < TRACES_AT_ONCE;
   }
-  if (!isDone) tx.put(keys.forget(id), { left, tasks, ...scope });
+  if (!isDone) tx.put(keys.forget(id), { left: place, tasks: tasksLeft, ...scope });
   else if (tx.get(keys.forget(id)) !== undefined) tx.remove(keys.forget(id));
 }
 
@@ -199,8 +214,8 @@ function forgetBranches(
   if (chat === undefined) return;
   dropChat(app, chat);
   for (const branch of chat.branches) {
-    const { opened: left = 0, tasks = 0 } = app.tx.conversation(branch.conversation) ?? {};
-    app.tx.put(keys.forget(branch.conversation), { left, tasks, ...scope });
+    const { opened: newestPlace = 0, tasks = 0 } = app.tx.conversation(branch.conversation) ?? {};
+    app.tx.put(keys.forget(branch.conversation), { left: newestPlace, tasks, ...scope });
   }
 }
 

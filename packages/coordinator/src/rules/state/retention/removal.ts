@@ -2,7 +2,7 @@
  * Removes a task's records, and its conversation with its last task. A task may have a hundred
  * thousand records, and a long command would block the cluster. So `beginRemoval` makes the task
  * unreachable, and each call of `continueRemoval` deletes as much as one command's budget allows.
- * An `endedAt` of 0 marks a task that is deleted on request (forgotten).
+ * An `endedAt` of FORGOTTEN_AT marks a task that is deleted on request (forgotten).
  *
  * - M1: The records of the task and the conversation go first, so nothing leads to the others any
  *   more.
@@ -36,13 +36,15 @@ import { removeJournal } from "../store/journal.ts";
 import { removeTaskSnapshots } from "../store/outbox.ts";
 import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
-import { abortOtherMembers } from "../tasks/assignment.ts";
+import { abortOtherMembers, NO_MEMBER } from "../tasks/assignment.ts";
 import { countMembers } from "../tasks/members.ts";
 import { countTask } from "../tasks/task-counts.ts";
-import { forgetCalled, readScope } from "./forget.ts";
+import { FORGOTTEN_AT, forgetCalled, pickForgetScope } from "./forget.ts";
 
 /** The batch size for a conversation's files, and for its entries in users' indexes. */
 const AT_ONCE = 32;
+/** What one such file or entry counts for in a command's budget. */
+const RECORDS_PER_RELEASE = 4;
 
 /** Removes the answers that members of an ensemble have given for an undecided step. */
 export function removePartials(app: Application, task: string): void {
@@ -85,7 +87,7 @@ export function removeScorings(
     const task = id === undefined ? undefined : app.tx.task(id);
     if (task === undefined) continue;
     if (task.phase !== "ended") {
-      if (task.step !== null) abortOtherMembers(app, task.step, -1);
+      if (task.step !== null) abortOtherMembers(app, task.step, NO_MEMBER);
       countTask(app, task, -1);
       app.tx.remove(keys.open(task.id));
     }
@@ -129,13 +131,13 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
   if (isInChat) {
     removeScorings(app, [{ task: readChatMessage(tx, id).titling }]);
     tx.remove(keys.chatMessage(id));
-    if (task.endedAt !== 0) expireOldestTask(app, task.conversation);
+    if (task.endedAt !== FORGOTTEN_AT) expireOldestTask(app, task.conversation);
   }
   return {
     task: { id, members: countMembers(task), steps, journals, events, ...notes },
     ...(conversation === undefined ? {} : { conversation }),
-    isForgotten: task.endedAt === 0,
-    ...readScope(task),
+    isForgotten: task.endedAt === FORGOTTEN_AT,
+    ...pickForgetScope(task),
     ...(isInChat || task.endedAt === EXPIRED ? { isOfChat: true } : {}),
   };
 }
@@ -155,7 +157,7 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
   }
   tx.remove(keys.conversation(id));
   if (tx.conversationTrial(id) !== undefined) tx.remove(keys.conversationTrial(id));
-  // Their number has a limit.
+  // These go at once, because their number has a limit.
   for (const prefix of [keys.facts, keys.contexts])
     for (const key of tx.list(prefix(id)).keys()) tx.remove(key);
   return { id, events, factChanges };
@@ -172,7 +174,11 @@ export function continueRemoval(
   if (removal.conversation === undefined) return undefined;
   const conversation = removeConversationRecords(app, removal.conversation, budget);
   if (conversation.events + conversation.factChanges > 0) return { ...removal, task, conversation };
-  for (let released = AT_ONCE; released >= AT_ONCE; budget.records -= 4 * released) {
+  for (
+    let released = AT_ONCE;
+    released >= AT_ONCE;
+    budget.records -= RECORDS_PER_RELEASE * released
+  ) {
     if (budget.records <= 0) return { ...removal, task, conversation };
     released = releaseFiles(app, conversation.id, removal.isForgotten, AT_ONCE);
     // Last, so that a deletion finds the conversation as long as anything of it is left.
@@ -200,15 +206,16 @@ function removeTaskRecords(
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
     for (let member = 0; member < task.members; member++) {
+      // The countdown ends at 1, so the journal of the input guardrails (step 0) goes with it.
       const effects = (step === 1 ? [step, CHECK_STEP] : [step]).flatMap((n) =>
         removeJournal(app, { task: id, step: n, member }),
       );
       budget.records -= effects.length;
       for (const { signal } of isForgotten && !keepsSignals ? effects : [])
         if (signal !== undefined) budget.records -= removeSignals(app, spaceOf(id), signal.name);
-      for (const call of effects.flatMap((effect) => effect.call ?? [])) {
-        if (isForgotten) forgetCalled(app, call, removal, budget);
-        else if (isOfChat === true) expireTask(app, call);
+      for (const calledTaskId of effects.flatMap((effect) => effect.call ?? [])) {
+        if (isForgotten) forgetCalled(app, calledTaskId, removal, budget);
+        else if (isOfChat === true) expireTask(app, calledTaskId);
       }
     }
     removeIndex(app.tx, id, step);
@@ -219,9 +226,9 @@ function removeTaskRecords(
     return countStepsBeforePage(last);
   });
   const events = countDown(task.events, budget, (last) => removeLastEvents(app.tx, id, last));
-  const notes = countDown(task.notes, budget, (k) => {
-    removeNote(app, id, task.person, k);
-    return k - 1;
+  const notes = countDown(task.notes, budget, (noteNumber) => {
+    removeNote(app, id, task.person, noteNumber);
+    return noteNumber - 1;
   });
   return { ...task, journals, steps, events, notes };
 }

@@ -22,7 +22,7 @@ import { expireSignal } from "../store/signal-store.ts";
 import { dropStaged, isStagedDue } from "../store/staging.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
-import { forgetSomeConversations, readRemoval } from "./forget.ts";
+import { FORGOTTEN_AT, forgetSomeConversations, readRemoval } from "./forget.ts";
 import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
 import { beginRemoval, continueRemoval } from "./removal.ts";
 
@@ -83,20 +83,20 @@ export function isAnythingDue(app: { readonly tx: StateReader }, at: number): bo
 }
 
 /**
- * Removes what is due: at most `most` tasks and keys, and a limited number of their records. Called
- * at the start of every command.
+ * Removes what is due: at most `countMax` tasks and keys, and a limited number of their records.
+ * Called at the start of every command.
  */
-export function removeDue(app: Application, most: number): void {
+export function removeDue(app: Application, countMax: number): void {
   if (!isAnythingDue(app, app.at)) return;
   if (isStagedDue(app.tx.meta(), app.at)) dropStaged(app);
-  const removedKeys = removeKeys(app, most);
+  const removedKeys = removeKeys(app, countMax);
   // The leader's rehearsal of a command needs none of this.
   if (app.rehearsal) return;
   const pieces =
-    app.tx.meta().isRemoving === true ? Math.ceil(most / SMALLER_WHILE_REMOVING) : most;
-  removeTasks(app, most - removedKeys, { records: pieces * limits.RECORDS_PER_DUE });
+    app.tx.meta().isRemoving === true ? Math.ceil(countMax / SMALLER_WHILE_REMOVING) : countMax;
+  removeTasks(app, countMax - removedKeys, { records: pieces * limits.RECORDS_PER_DUE });
   if (!isPaused(app.tx.meta(), app.at))
-    sweepExpiries(app, most, {
+    sweepExpiries(app, countMax, {
       upload: expireUpload,
       file: expireFile,
       user: expireUser,
@@ -106,13 +106,13 @@ export function removeDue(app: Application, most: number): void {
     });
 }
 
-function removeKeys({ tx, at }: Application, most: number): number {
+function removeKeys({ tx, at }: Application, countMax: number): number {
   let removed = 0;
   let oldestKey: number | null = null;
   // One more, because the first remaining record tells when the next removal is due.
-  for (const [key, record] of tx.first(keys.dues("key"), most + 1)) {
+  for (const [key, record] of tx.first(keys.dues("key"), countMax + 1)) {
     const due = record as DueRecord;
-    if (removed >= most || due.at + tx.config().keyTtlMs > at) {
+    if (removed >= countMax || due.at + tx.config().keyTtlMs > at) {
       oldestKey = due.at;
       break;
     }
@@ -128,8 +128,8 @@ function removeKeys({ tx, at }: Application, most: number): number {
  * Reads the list again at its end, because the tasks that a removed one has called may have become
  * due.
  */
-function* listDueTasks({ tx, at }: Application, most: number): Generator<DueRecord> {
-  for (let left = most; left > 0; ) {
+function* listDueTasks({ tx, at }: Application, countMax: number): Generator<DueRecord> {
+  for (let left = countMax; left > 0; ) {
     const due = ([...tx.first(keys.dues("task"), left).values()] as DueRecord[]).filter(
       (one) => one.at <= computeRetentionCutoff(tx, at),
     );
@@ -139,31 +139,36 @@ function* listDueTasks({ tx, at }: Application, most: number): Generator<DueReco
   }
 }
 
-function removeTasks(app: Application, most: number, budget: WorkBudget): void {
+function removeTasks(app: Application, countMax: number, budget: WorkBudget): void {
   const { tx } = app;
-  const wasForgetting = tx.meta().oldestTask === 0;
+  // `oldestTask` is the earliest end of any task. A deletion on request (forgetting) backdates it.
+  const wasForgetting = tx.meta().oldestTask === FORGOTTEN_AT;
   if (wasForgetting) forgetSomeUsers(app, budget);
   if (wasForgetting) forgetSomeConversations(app, budget);
-  const begun = readRemoval(tx);
-  let left = begun && continueRemoval(app, begun, budget);
-  for (const due of left === undefined && budget.records > 0 ? listDueTasks(app, most) : []) {
+  const storedRemoval = readRemoval(tx);
+  let unfinished = storedRemoval && continueRemoval(app, storedRemoval, budget);
+  for (const due of unfinished === undefined && budget.records > 0
+    ? listDueTasks(app, countMax)
+    : []) {
     tx.remove(keys.due("task", due.at, due.id));
     budget.records -= TASK_RECORDS;
     const task = tx.task(due.id);
     if (task !== undefined && isKeptByChat(tx, task)) removeEndedTask(app, task.id, due.at);
-    else left = task && continueRemoval(app, beginRemoval(app, task), budget);
-    if (left !== undefined || budget.records <= 0) break;
+    else unfinished = task && continueRemoval(app, beginRemoval(app, task), budget);
+    if (unfinished !== undefined || budget.records <= 0) break;
   }
-  if (left !== undefined) tx.put(keys.removal, left);
-  else if (begun !== undefined) tx.remove(keys.removal);
+  if (unfinished !== undefined) tx.put(keys.removal, unfinished);
+  else if (storedRemoval !== undefined) tx.remove(keys.removal);
   const isForgetting =
     wasForgetting &&
-    (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0 || isForgettingUsers(tx));
+    (unfinished?.isForgotten === true ||
+      tx.first(keys.forgets, 1).size > 0 ||
+      isForgettingUsers(tx));
   const [oldest] = [...tx.first(keys.dues("task"), 1).values()] as DueRecord[];
   const { isRemoving: _, ...meta } = tx.meta();
   tx.put(keys.meta, {
     ...meta,
-    oldestTask: isForgetting ? 0 : (oldest?.at ?? null),
-    ...(left === undefined ? {} : { isRemoving: true }),
+    oldestTask: isForgetting ? FORGOTTEN_AT : (oldest?.at ?? null),
+    ...(unfinished === undefined ? {} : { isRemoving: true }),
   });
 }

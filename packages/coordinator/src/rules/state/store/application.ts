@@ -141,6 +141,7 @@ export class Application {
   readonly mayRest: string[] = [];
   /** What this command has spent on ends of called tasks (cancel-calls.ts). */
   cancelledRecords = 0;
+  /** The fences that this command has issued. Each command has a range of FENCE_STRIDE. */
   private assigned = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {

@@ -83,6 +83,7 @@ export function readAskedEffects(
 ): readonly EffectRecord[] {
   const journal = tx.journal(task, step, member);
   if (journal === undefined) return [];
+  // A step that calls subagents may have thousands of effects, so `fanOut` lists the relevant ones.
   const candidates =
     journal.fanOut?.asked.flatMap((n) => tx.effect(task, step, member, n) ?? []) ??
     tx.effects(task, step, member);
@@ -138,6 +139,7 @@ export function readJournalChanges(
   place: JournalAddress,
   member: Member,
 ): KnownEffects {
+  // The results that have arrived between the beginnings of the previous start and of this one.
   const effects = readUndeliveredResults(tx, place, { start: member.start - 1 }).filter(
     (effect) => !isUndelivered(effect, member),
   );
@@ -220,12 +222,15 @@ function toEntryFields(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
  */
 function isUnderWay(
   tx: StateReader,
-  { state, question, after, outcome, call }: EffectRecord,
+  { state, question, after, outcome, call: calledTaskId }: EffectRecord,
 ): boolean {
-  if (call !== undefined) {
+  if (calledTaskId !== undefined) {
     if (outcome !== null) return true;
-    return (tx.task(call)?.phase ?? "ended") !== "ended" && !hasCancelMark(tx, call);
+    return (
+      (tx.task(calledTaskId)?.phase ?? "ended") !== "ended" && !hasCancelMark(tx, calledTaskId)
+    );
   }
+  // A question of level 1 has no `after`.
   return after !== undefined && question !== null && (outcome !== null || state === "asked");
 }
 

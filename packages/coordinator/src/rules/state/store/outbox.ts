@@ -36,6 +36,7 @@ const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set([
   "cancelled",
   "expired",
 ]);
+/** Messages are numbered from `first` to `next` - 1. A cursor is the next number to send. */
 const EMPTY: OutboxRecord = { first: 1, next: 1, addresses: {} };
 
 /** Adds a message for each event of this command that webhooks report. */
@@ -114,6 +115,7 @@ export function setSpaceWebhook(
   if (before?.url === webhook?.url && before?.secret === webhook?.secret)
     return { outcome: "duplicate" };
   const isRotated = before !== undefined && before.secret !== webhook?.secret;
+  // The previous secret stays in use for a while, so that the receiver has time to switch.
   const old = isRotated
     ? { secret: before.secret, until: app.at + limits.OLD_SECRET_MS }
     : before?.old;
@@ -149,15 +151,15 @@ export function applyNoticesSent(
 
 /** Removes the messages that no address needs any more, and the oldest ones above the limit. */
 function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
-  const needed = Math.min(outbox.next, ...Object.values(outbox.addresses));
-  const first = Math.max(outbox.first, needed, outbox.next - limits.NOTICES_KEPT);
+  const lowestCursor = Math.min(outbox.next, ...Object.values(outbox.addresses));
+  const first = Math.max(outbox.first, lowestCursor, outbox.next - limits.NOTICES_KEPT);
   for (let n = outbox.first; n < first; n++) {
     const message = tx.outboxMessage(n, space);
-    const told =
+    const snapshotKey =
       message !== undefined && "task" in message
         ? keys.told(message.task, message.event)
         : undefined;
-    if (told !== undefined && tx.get(told) !== undefined) tx.remove(told);
+    if (snapshotKey !== undefined && tx.get(snapshotKey) !== undefined) tx.remove(snapshotKey);
     tx.remove(keys.outboxMessage(n, space));
   }
   tx.put(keys.outboxOf(space), { ...outbox, first });

@@ -71,6 +71,7 @@ export function checkRoom(
   const { signals, bytes } = readTotals(tx, space);
   const fits =
     signals < limits.SPACE_SIGNALS_MAX && bytes + utf8Length(data) <= limits.SPACE_SIGNAL_BYTES_MAX;
+  // A signal that a task waits for is accepted even if the space is full.
   if (fits || readWaiters(tx, id, 1).length > 0) return undefined;
   const message = `the space keeps ${signals} signals with ${bytes} bytes, and no task waits for this one`;
   return refuseCommand("TRIAD_SIGNALS_MAX", message);

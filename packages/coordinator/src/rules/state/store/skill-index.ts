@@ -16,6 +16,7 @@ const COMBINED_MAX = 64;
 export class SkillIndex {
   /** Skill → agent → declared quality, in the order of declaration. */
   private readonly bySkill = new Map<string, Map<string, number>>();
+  /** Cached results of `listAgentsWith`: for one skill, and for several. */
   private readonly single = new Map<string, readonly string[]>();
   private readonly combined = new Map<string, readonly string[]>();
   private readonly all: readonly string[];
@@ -23,8 +24,8 @@ export class SkillIndex {
   readonly forUsers: SkillIndex;
 
   constructor(agents: AgentDeclarations) {
-    const open = agents.filter(({ internal }) => internal !== true);
-    this.forUsers = open.length === agents.length ? this : new SkillIndex(open);
+    const publicAgents = agents.filter(({ internal }) => internal !== true);
+    this.forUsers = publicAgents.length === agents.length ? this : new SkillIndex(publicAgents);
     for (const { name, capabilities } of agents) {
       for (const [skill, quality] of Object.entries(capabilities)) {
         const known = this.bySkill.get(skill);
@@ -32,7 +33,7 @@ export class SkillIndex {
         else known.set(name, quality);
       }
     }
-    this.all = open.map(({ name }) => name);
+    this.all = publicAgents.map(({ name }) => name);
   }
 
   /**
@@ -42,17 +43,17 @@ export class SkillIndex {
    */
   listAgentsWith(skills: readonly string[]): readonly string[] {
     if (skills.length === 0) return this.all;
-    const [kept, key] =
+    const [cache, key] =
       skills.length === 1
         ? [this.single, skills[0]!]
         : [this.combined, skills.toSorted().join("\n")];
-    const known = kept.get(key);
-    if (known !== undefined) return known;
+    const cached = cache.get(key);
+    if (cached !== undefined) return cached;
     const able = this.find(skills);
     // Skills that nobody has are not cached, because clients choose their names.
     if (able.length === 0) return NOBODY;
-    if (kept === this.combined && kept.size >= COMBINED_MAX) kept.clear();
-    kept.set(key, able);
+    if (cache === this.combined && cache.size >= COMBINED_MAX) cache.clear();
+    cache.set(key, able);
     return able;
   }
 

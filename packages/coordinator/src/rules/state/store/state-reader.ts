@@ -61,6 +61,9 @@ export interface StateSource {
   first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord>;
 }
 
+/**
+ * The earlier branch of a chat that stores event `seq`. Each source names its last shared event.
+ */
 function findEventSource(
   sources: NonNullable<ConversationRecord["sources"]>,
   seq: number,

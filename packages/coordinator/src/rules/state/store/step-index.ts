@@ -66,17 +66,18 @@ export function* listUndoableSteps(
   order: "oldestFirst" | "newestFirst",
   lists: readonly (keyof UndoPage)[] = ["steps"],
 ): Generator<number> {
-  const pages = getPageNumber(last) + 1;
+  const pageCount = getPageNumber(last) + 1;
   const hasPages = isIndexed(tx, task);
   if (order === "oldestFirst") yield CHECK_STEP;
-  for (let i = 0; i < pages; i++) {
-    const page = order === "oldestFirst" ? i : pages - 1 - i;
+  for (let i = 0; i < pageCount; i++) {
+    const page = order === "oldestFirst" ? i : pageCount - 1 - i;
     const first = page * PAGE_STEPS + 1;
     const length = Math.min(PAGE_STEPS, last - first + 1);
     const record = hasPages ? readPage(tx, keys.undoPage(task.id, page)) : undefined;
-    const noted = record && new Set([...lists.flatMap((list) => record[list]), task.steps + 1]);
+    const indexedSteps =
+      record && new Set([...lists.flatMap((list) => record[list]), task.steps + 1]);
     const steps = Array.from({ length }, (_, k) => first + k).filter(
-      (step) => noted?.has(step) ?? true,
+      (step) => indexedSteps?.has(step) ?? true,
     );
     yield* order === "oldestFirst" ? steps : steps.reverse();
   }
@@ -120,10 +121,10 @@ export function indexCalledFacts(tx: Transaction, { id, parent }: TaskRecord, st
 /** Call it for each step of a removed task, from the last to the first. */
 export function removeIndex(tx: Transaction, task: string, step: number): void {
   if (step % PAGE_STEPS !== 1) return;
-  const own = [
+  const pageKeys = [
     keys.undoPage(task, getPageNumber(step)),
     keys.calledFacts(task, getPageNumber(step)),
     ...(step === 1 ? [keys.search(task)] : []),
   ];
-  for (const key of own) if (tx.get(key) !== undefined) tx.remove(key);
+  for (const key of pageKeys) if (tx.get(key) !== undefined) tx.remove(key);
 }

@@ -109,8 +109,9 @@ function chooseRolloutSide(
   // Both versions are scored by the same code.
   if (task.scores !== undefined) return { isNew: true, isBound: true };
   if (rollout.share === 1) return { isNew: true, isBound: false };
-  const soFar = findPinnedVersion(tx, task);
-  if (soFar !== undefined) return { isNew: soFar === rollout.current, isBound: true };
+  const pinnedVersion = findPinnedVersion(tx, task);
+  if (pinnedVersion !== undefined)
+    return { isNew: pinnedVersion === rollout.current, isBound: true };
   return {
     isNew: hashToFraction(`${rollout.current} ${task.conversation}`) < rollout.share,
     isBound: false,
@@ -144,6 +145,7 @@ export function readTeamSettings(
   const other =
     version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);
   if (other === undefined) return team;
+  // Null means that the version has no entry agent. An older record lacks the field.
   const entry = other.entry === undefined ? tx.team()?.entry : other.entry;
   return { ...other.team, ...(entry == null ? {} : { entry }) };
 }
@@ -159,11 +161,11 @@ export function readAgentManifest(
 }
 
 /** Whether a version has been without workers for so long that it is dropped. */
-export function isVersionDue(emptyVersion: number | undefined, at: number): boolean {
-  return emptyVersion !== undefined && emptyVersion + limits.VERSION_EMPTY_MS <= at;
+export function isVersionDue(withoutWorkersSince: number | undefined, at: number): boolean {
+  return withoutWorkersSince !== undefined && withoutWorkersSince + limits.VERSION_EMPTY_MS <= at;
 }
 
-/** Whether workers of this version have the agent. */
+/** Whether workers of this version have the agent. `extras` are those of other versions only. */
 function hasAgent(tx: StateReader, version: string, name: string): boolean {
   const isCurrent = version === tx.rollout()?.current;
   return isCurrent
@@ -192,7 +194,7 @@ export function selectWorkers(
 ): WorkerSelection {
   // A worker of level 3 knows no checks, and can read neither a round that is stored as messages
   // nor a `runtimeContext`.
-  const isAble = (worker: WorkerRecord): boolean =>
+  const canReadStep = (worker: WorkerRecord): boolean =>
     canRunGuardrails(worker) ||
     !(
       isInGuardrailStep(task) ||
@@ -203,14 +205,14 @@ export function selectWorkers(
     servesPool(worker, getPool(readAgentManifest(tx, getWorkerVersion(tx, worker), agent)));
   const up = tx
     .workers()
-    .filter((worker) => worker.state === "up" && isAble(worker) && isInPool(worker));
+    .filter((worker) => worker.state === "up" && canReadStep(worker) && isInPool(worker));
   const rollout = tx.rollout();
   if (
     rollout === undefined ||
     up.every((worker) => getWorkerVersion(tx, worker) === rollout.current)
   )
     return { own: up, others: [] };
-  const able = up.filter((worker) => hasAgent(tx, getWorkerVersion(tx, worker), agent));
+  const withAgent = up.filter((worker) => hasAgent(tx, getWorkerVersion(tx, worker), agent));
   const wanted = chooseRolloutSide(tx, rollout, task);
   const isNew =
     wanted.isNew &&
@@ -219,14 +221,14 @@ export function selectWorkers(
       task.scores === undefined &&
       hasFailedInVersion(tx, rollout.current, member)
     );
-  const side = isNew ? rollout.current : rollout.before;
-  const own = able.filter((worker) => getWorkerVersion(tx, worker) === side);
-  if (own.length === 0) return { own: able, others: [] };
+  const version = isNew ? rollout.current : rollout.before;
+  const own = withAgent.filter((worker) => getWorkerVersion(tx, worker) === version);
+  if (own.length === 0) return { own: withAgent, others: [] };
   return {
     own,
     others:
       isNew && !wanted.isBound
-        ? able.filter((worker) => getWorkerVersion(tx, worker) === rollout.before)
+        ? withAgent.filter((worker) => getWorkerVersion(tx, worker) === rollout.before)
         : [],
   };
 }

@@ -34,20 +34,20 @@ export function findDuplicate(
   app: { readonly tx: StateReader },
   command: OpenTask,
 ): CommandResult | undefined {
-  const same = app.tx.task(command.task);
-  if (same !== undefined) {
-    return same.requestDigest === command.requestDigest
+  const byId = app.tx.task(command.task);
+  if (byId !== undefined) {
+    return byId.requestDigest === command.requestDigest
       ? {
           outcome: "duplicate",
-          task: same.id,
-          conversation: same.conversation,
-          status: same.status,
+          task: byId.id,
+          conversation: byId.conversation,
+          status: byId.status,
         }
       : {
           outcome: "conflict",
           code: "TRIAD_TASK_CONFLICT",
           message: "the task id exists with another body",
-          task: same.id,
+          task: byId.id,
         };
   }
   const byKey = app.tx.idempotency(command.key ?? command.task);
@@ -60,6 +60,7 @@ export function findDuplicate(
       task: byKey.task,
     };
   }
+  // A key may outlive its task.
   const task = app.tx.task(byKey.task);
   return {
     outcome: "duplicate",
@@ -84,16 +85,16 @@ export function validateTaskOrder(
 ): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "no team is registered yet");
-  const unfit = checkJoiner(app, command, team.skills);
-  if (unfit !== undefined) return unfit;
+  const joinerRefusal = checkJoiner(app, command, team.skills);
+  if (joinerRefusal !== undefined) return joinerRefusal;
   const { strategy, to } = command;
   if (to !== undefined && strategy.kind === "ensemble")
     return refuseCommand("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
-  const missing = to === undefined ? undefined : checkReachable(app.tx, to, asker);
-  if (missing !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", missing);
-  const unknown = findUnknownSkills(command.requires, team.skills);
-  if (unknown !== undefined)
-    return refuseCommand("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  const whyUnreachable = to === undefined ? undefined : checkReachable(app.tx, to, asker);
+  if (whyUnreachable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
+  const skillError = findUnknownSkills(command.requires, team.skills);
+  if (skillError !== undefined)
+    return refuseCommand("TRIAD_SKILL_UNKNOWN", skillError.message, skillError.details);
   if (asker === "user" && isOnlyForInternal(app, command.requires ?? {}))
     return refuseCommand("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   if (command.user === undefined && listUserFactNames(app.tx, undefined, command.facts).length > 0)
@@ -118,13 +119,13 @@ export function checkAdmission(
   command: OpenTask,
   asker: Asker,
 ): CommandResult | undefined {
-  const misfit = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
-  if (misfit !== undefined) return misfit;
+  const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
+  if (refusal !== undefined) return refusal;
   const { whenBusy } = command;
   const overload = checkOverload(app.tx, command.task, countRequestBytes(command));
   if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
-  const queue = conversation?.queue.length ?? 0;
+  const queueLength = conversation?.queue.length ?? 0;
   if (
     conversation?.id.startsWith(SCORING_PREFIX) === true &&
     app.tx.task(conversation.id)?.scores !== undefined
@@ -136,16 +137,17 @@ export function checkAdmission(
   if (
     whenBusy === "reject" &&
     conversation !== undefined &&
-    (queue > 0 || !isFree(app.tx, conversation))
+    (queueLength > 0 || !isFree(app.tx, conversation))
   ) {
     const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
     return refuseCommand("TRIAD_CONVERSATION_BUSY", message, {
       task: conversation.busy ?? conversation.queue[0],
     });
   }
-  // A message that interrupts empties the queue, but only once it has passed its check.
-  if (queue >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
-    return refuseCommand("TRIAD_QUEUE_FULL", `${queue} tasks wait in this conversation`);
+  // A message that interrupts must get into a full queue, which it will empty. It still has a
+  // limit, because it does so only once it has passed the input guardrails.
+  if (queueLength >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
+    return refuseCommand("TRIAD_QUEUE_FULL", `${queueLength} tasks wait in this conversation`);
   return undefined;
 }
 
@@ -159,7 +161,9 @@ function checkJoiner(
   const { aggregate, by } = strategy;
   // The HTTP API checks this too, but not other sources of commands. Once such a command were in
   // the log, every coordinator would fail at it.
-  if ((aggregationOf(aggregate).kind === "join") !== (by !== undefined)) {
+  const needsJoiner = aggregationOf(aggregate).kind === "join";
+  const hasJoiner = by !== undefined;
+  if (needsJoiner !== hasJoiner) {
     return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `aggregate ${aggregate} ${by === undefined ? "needs" : "takes no"} \`by\``,

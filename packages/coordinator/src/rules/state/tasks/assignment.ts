@@ -38,6 +38,7 @@ export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
  * (lost-steps.ts).
  */
 export function hasLostWorker(tx: StateReader, member: Member): boolean {
+  // `lostStepsAfter` is set only while the steps of lost workers are being released.
   if (member.state !== "assigned" || tx.meta().lostStepsAfter === undefined) return false;
   const worker = tx.worker(member.worker);
   return worker?.token !== member.workerToken || worker.state === "down";
@@ -63,7 +64,7 @@ export function assignPicks(
     const member = current.step.members[pick.member];
     if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
     if (member.agent !== null && member.agent !== pick.agent) continue;
-    // The leader made the pick before the last calls were counted.
+    // The budget may have run out since the leader made the pick.
     if (waitsForBudget(app.tx, current, app.at)) break;
     if (isBeingCancelled(app.tx, current)) break;
     if (
@@ -71,12 +72,10 @@ export function assignPicks(
       !isWorkerCurrent(app.tx.worker(pick.worker), pick.workerToken)
     )
       continue;
-    if (
-      current.step.members.some(
-        (other) => other.member !== member.member && other.agent === pick.agent,
-      )
-    )
-      continue;
+    const isAgentTaken = current.step.members.some(
+      (other) => other.member !== member.member && other.agent === pick.agent,
+    );
+    if (isAgentTaken) continue;
     current = assignMember(app, pinUserFacts(app, current, pick.worker), member, pick);
   }
   if (current.step?.members.some((member) => member.state === "waiting"))
@@ -94,14 +93,14 @@ function assignMember(
   const isGuardrailStep = isInGuardrailStep(task);
   const variant = isGuardrailStep ? undefined : chooseVariant(app, task, member, pick);
   if (!isGuardrailStep && task.undoing === undefined) reportChangedCalls(app, task);
-  const sees = pinStart(app, task, member);
+  const lastSeenEvent = pinStart(app, task, member);
   const assigned: Member = {
     ...(member.variant === undefined ? member : clearVariant(member)),
     ...(variant === undefined ? {} : { variant }),
     state: "assigned",
     agent: pick.agent,
     start: member.start + 1,
-    sees,
+    sees: lastSeenEvent,
     retryAt: 0,
     fence,
     worker: pick.worker,
@@ -116,7 +115,10 @@ function assignMember(
   // The guardrail step is not the agent's work, so neither clients nor the router's learning hear
   // of it.
   if (isGuardrailStep && task.check !== undefined)
-    return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
+    return replaceMember(
+      { ...task, check: { ...task.check, agent: pick.agent, sees: lastSeenEvent } },
+      assigned,
+    );
   const next = replaceMember(
     task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task,
     assigned,
@@ -159,6 +161,7 @@ export type ReleaseResult = { readonly member: Member } | { readonly unstable: T
 /**
  * Takes an assignment away because its worker or thread was lost. This does not count as an
  * attempt.
+ * @param alone the step gets a thread of its own from now on
  */
 export function releaseLost(app: Application, member: Member, alone: boolean): ReleaseResult {
   app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "lost", serviceMs: 0 });
@@ -186,9 +189,12 @@ export function releaseLost(app: Application, member: Member, alone: boolean): R
   };
 }
 
+/** No member of a step has this number. */
+export const NO_MEMBER = -1;
+
 /**
  * Tells the workers of a step's members to abort.
- * @param except the member that is spared, or -1 for none
+ * @param except the member that is spared, or NO_MEMBER
  */
 export function abortOtherMembers(app: Application, step: OpenStep, except: number): void {
   for (const member of step.members) {

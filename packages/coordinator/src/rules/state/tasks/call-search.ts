@@ -30,6 +30,7 @@ export interface FoundCall extends Call {
   readonly id: string;
   readonly task: TaskRecord;
   readonly step: number;
+  /** Which agent of an ensemble has made it, from 0. Without an ensemble it is 0. */
   readonly member: number;
   /** The calls of agents that have led to it, the outermost first. */
   readonly callers: readonly FoundCall[];
@@ -40,10 +41,11 @@ export const READS_MAX = 512;
 /** The steps with an undo that are read first, however long ago they were. */
 const UNDO_STEPS_MAX = 64;
 /** The pairs of a name and a state in one summary. */
-const KINDS_LISTED = 24;
+const SUMMARY_ENTRIES_MAX = 24;
 
 export class CallSearch {
   private readonly tx: StateReader;
+  /** The steps and effects read so far, including those of subagents. */
   reads = 0;
 
   constructor(tx: StateReader) {
@@ -55,86 +57,103 @@ export class CallSearch {
     return this.reads <= READS_MAX;
   }
 
-  /** The oldest call comes first. */
+  /**
+   * The calls of the task and its subagents, the oldest first.
+   * @param workState whether the task is active, has stopped, or is being undone. A call's state
+   * depends on it: one without a result may be running in an active task, but is unknown in a
+   * stopped one
+   */
   find(
     task: TaskRecord,
-    work: WorkState = findWorkState(this.tx, task),
+    workState: WorkState = findWorkState(this.tx, task),
     callers: readonly FoundCall[] = [],
   ): readonly FoundCall[] {
-    const steps = new Map<number, readonly FoundCall[]>();
+    const callsByStep = new Map<number, readonly FoundCall[]>();
     for (const step of this.listSteps(task)) {
-      if (steps.has(step)) continue;
+      if (callsByStep.has(step)) continue;
       if (++this.reads > READS_MAX) break;
-      const members = Array.from({ length: countMembers(task) }, (_, member) =>
-        this.findInStep(task, step, member, work, callers),
+      const callsByMember = Array.from({ length: countMembers(task) }, (_, member) =>
+        this.findInStep(task, step, member, workState, callers),
       );
-      steps.set(step, members.flat());
+      callsByStep.set(step, callsByMember.flat());
     }
-    return [...steps].sort(([a], [b]) => a - b).flatMap(([, calls]) => calls);
+    return [...callsByStep].sort(([a], [b]) => a - b).flatMap(([, calls]) => calls);
   }
 
   findInStep(
     task: TaskRecord,
     step: number,
     member: number,
-    work: WorkState,
+    workState: WorkState,
     callers: readonly FoundCall[] = [],
   ): readonly FoundCall[] {
-    const state = readStepState(this.tx, task, step, member, work);
-    const prefix = task.parent === undefined ? "" : `${task.id} `;
+    const stepState = readStepState(this.tx, task, step, member, workState);
+    const idPrefix = task.parent === undefined ? "" : `${task.id} `;
     const locate = (call: Call, suffix = ""): FoundCall => {
-      const id = `${prefix}${step}.${member}.${call.effects[0]?.n}${suffix}`;
+      const id = `${idPrefix}${step}.${member}.${call.effects[0]?.n}${suffix}`;
       return { ...call, id, task, step, member, callers };
     };
-    const newestFirst = listCalls(state)
+    // The newest subagents are searched first, so that the limit cuts off the oldest.
+    const newestFirst = listCalls(stepState)
       .toReversed()
       .map((call) => {
         this.reads += call.effects.length;
         const found = locate(call);
-        const parts = listUndoneParts(state, call).map((part) => locate(part, " inside"));
-        return [found, ...parts, ...this.findCalled(found, work)];
+        const parts = listUndoneParts(stepState, call).map((part) => locate(part, " inside"));
+        return [found, ...parts, ...this.findSubagentCalls(found, workState)];
       });
     return newestFirst.reverse().flat();
   }
 
-  private findCalled(caller: FoundCall, work: WorkState): readonly FoundCall[] {
-    return caller.effects.flatMap(({ call }) => {
-      const called = call === undefined || !this.isComplete ? undefined : this.tx.task(call);
-      if (called === undefined) return [];
-      const calledWork = getCalledState(called, caller.task, work);
-      return this.find(called, calledWork, [...caller.callers, caller]);
+  private findSubagentCalls(caller: FoundCall, workState: WorkState): readonly FoundCall[] {
+    return caller.effects.flatMap(({ call: calledTaskId }) => {
+      const calledTask =
+        calledTaskId === undefined || !this.isComplete ? undefined : this.tx.task(calledTaskId);
+      if (calledTask === undefined) return [];
+      const calledWorkState = getCalledState(calledTask, caller.task, workState);
+      return this.find(calledTask, calledWorkState, [...caller.callers, caller]);
     });
   }
 
+  /** The order of the search: steps with an undo, then all from the newest. Some come twice. */
   private *listSteps(task: TaskRecord): Generator<number> {
-    const last = task.steps + 1;
-    let left = UNDO_STEPS_MAX;
-    for (const step of listUndoableSteps(this.tx, task, last, "newestFirst", ["steps", "undone"])) {
-      if (step === CHECK_STEP || left-- === 0) break;
+    const openStep = task.steps + 1;
+    let undoStepsLeft = UNDO_STEPS_MAX;
+    for (const step of listUndoableSteps(this.tx, task, openStep, "newestFirst", [
+      "steps",
+      "undone",
+    ])) {
+      // CHECK_STEP is step 0, which only runs the input guardrails.
+      if (step === CHECK_STEP || undoStepsLeft-- === 0) break;
       yield step;
     }
-    for (let step = last; step > 0; step--) yield step;
+    for (let step = openStep; step > 0; step--) yield step;
   }
 }
 
-/** Of a tool with `effect: false`, some effects may be undone while the others stay done. */
+/**
+ * A tool with `effect: false` records each effect inside it (`inTool`). Some may be undone while
+ * the tool's call stays done. Those are listed as calls of their own.
+ */
 function listUndoneParts(step: StepState, { state, effects }: Call): readonly Call[] {
   if (isInUndo(state)) return [];
   return effects.flatMap(({ inTool, toolEnd: _, ...effect }) => {
     if (inTool === undefined || effect.call !== undefined) return [];
-    const own = getEffectState(step, effect);
+    const partState = getEffectState(step, effect);
     const part = { name: effect.name, toolCall: undefined, input: undefined, hasBegun: true };
-    return isInUndo(own) ? { ...part, state: own, effect, effects: [effect] } : [];
+    return isInUndo(partState) ? { ...part, state: partState, effect, effects: [effect] } : [];
   });
 }
 
 /** The agent that has made the call. Empty if that is not known. */
 export function findAgent(tx: StateReader, { task, step, member }: FoundCall): string {
-  const stopped = task.undoing?.step ?? task.step ?? task.failedStep ?? null;
-  const open = step > task.steps ? stopped : null;
-  return findMember(tx, { ...task, step: open }, step, member)?.agent ?? "";
+  // A step that was not committed has no record. The task keeps it in one of these fields.
+  const unfinishedStep = task.undoing?.step ?? task.step ?? task.failedStep ?? null;
+  const openStep = step > task.steps ? unfinishedStep : null;
+  return findMember(tx, { ...task, step: openStep }, step, member)?.agent ?? "";
 }
 
+/** Whether it calls a subagent directly. `effect.call` is the id of the subagent's task. */
 export const isAgentCall = ({ effect }: Call): boolean =>
   effect.call !== undefined && effect.inTool === undefined;
 
@@ -148,6 +167,7 @@ export const hasLastingEffect = (call: Call): boolean =>
   !isSuperseded(call) &&
   (!call.hasBegun || call.effects.some(mayAct));
 
+/** A deed is a call of a tool or a service. An open question may still lead to one. */
 const mayAct = (effect: Call["effect"]): boolean =>
   effect.readOnly !== true &&
   (isAgentsDeed(effect) || kindOf(effect) === "browser" || effect.state === "asked");
@@ -163,9 +183,9 @@ export function summarizeCalls(calls: readonly Call[], isComplete: boolean): str
     counts.set(words, (counts.get(words) ?? 0) + 1);
   }
   const listed = [...counts]
-    .slice(-KINDS_LISTED)
+    .slice(-SUMMARY_ENTRIES_MAX)
     .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
-  const isWhole = isComplete && counts.size <= KINDS_LISTED;
+  const isWhole = isComplete && counts.size <= SUMMARY_ENTRIES_MAX;
   return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 

@@ -129,6 +129,7 @@ const isPartOfCall = (effect: EffectRecord): boolean =>
 const getName = (effect: EffectRecord): string =>
   (effect.inTool ?? approvedCall(effect))?.name ?? calledName(effect);
 
+/** For an approval. The answer is JSON text: `"no"`, or `{"no": …}` with a reason. */
 export const isDenied = ({ outcome }: EffectRecord): boolean =>
   outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
 
@@ -155,6 +156,8 @@ function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
     input: (inTool ?? approvedCall(last))?.arguments ?? (isTool ? firstRun?.input : undefined),
     effects,
   };
+  // An approved tool with `effect: false` may leave no record. If its step is committed, it has
+  // run.
   const hasRun = isApproval(last) && last.outcome !== null && !isDenied(last) && step.isCommitted;
   if (inTool !== undefined || toolEnd !== undefined || hasRun) {
     const effect = { ...last, outcome: toolEnd ?? null };
@@ -171,6 +174,7 @@ function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
 
 function getApprovalState(step: StepState, approval: EffectRecord): CallState {
   if (isDenied(approval)) return "refused";
+  // `unknown` means that the step is over, so the call will not be made any more.
   return step.unfinished === "unknown" ? "refused" : "waiting";
 }
 
@@ -207,19 +211,23 @@ export function getEffectState(step: StepState, effect: EffectRecord): CallState
 }
 
 function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undone" | undefined {
-  const { undo, undone, call, undoneBy } = effect;
+  const { undo: hasUndo, undone, call: calledTaskId, undoneBy } = effect;
   // A called task that had nothing to undo stays completed.
-  if (call !== undefined)
-    return undone && effect.outcome !== null && step.tx.task(call)?.status !== "completed"
+  if (calledTaskId !== undefined)
+    return undone && effect.outcome !== null && step.tx.task(calledTaskId)?.status !== "completed"
       ? "undone"
       : undefined;
   if (undone) return "undone";
+  // Another task has reused the result, and its record (the heir) has the duty to undo the call.
   if (undoneBy !== undefined) {
-    const [id, n, member, number] = undoneBy;
-    const [task, heir] = [step.tx.task(id), step.tx.effect(id, n, member, number)];
-    return task && heir && getUndoState(readStepState(step.tx, task, n, member), heir);
+    const [heirTaskId, heirStep, member, heirEffect] = undoneBy;
+    const [task, heir] = [
+      step.tx.task(heirTaskId),
+      step.tx.effect(heirTaskId, heirStep, member, heirEffect),
+    ];
+    return task && heir && getUndoState(readStepState(step.tx, task, heirStep, member), heir);
   }
-  if (!undo || step.work !== "undoing") return undefined;
+  if (!hasUndo || step.work !== "undoing") return undefined;
   // The step's other undos may wait for a person long after this one has ended.
   return step.effects.some((other) => hasUndone(other, effect)) ? "undone" : "undoing";
 }
@@ -228,6 +236,7 @@ function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undon
 function hasUndone(undo: EffectRecord, { n, doubt, onDoubt }: EffectRecord): boolean {
   if (undo.undoes !== "call" || undo.state !== "done") return false;
   if (undo.question !== null) return undo.input === String(n);
+  // An earlier try under another idempotency key may have happened too, and this undo misses it.
   const hasLostTry = doubt === true && onDoubt === "repeat";
   return undo.input === JSON.stringify({ effect: n }) && !hasLostTry;
 }

@@ -75,13 +75,16 @@ import { findStepToUndo } from "./undoable.ts";
  * start replays all of them, so a wider step starts less often.
  */
 const REPLAY_DELAY_MS = 1_000;
-/** The number of latest transcript events that are examined. */
+/** A subagent gets its caller's messages from at most this many of the latest events. */
 const EVENTS_READ_MAX = 64;
-/** The same with the rounds of models between them. */
+/** How far back they are searched. The rounds of tool loops lie between them, and are skipped. */
 const ROUNDS_READ_MAX = 256;
 const TRANSITIONS_DEFAULT = limits.MAX_TRANSITIONS_DEFAULT;
 
-/** Opens the task. If that fails, the reason becomes the effect's outcome. */
+/**
+ * Opens the subagent's task. If that fails, the reason becomes the effect's outcome.
+ * @param n the number of the calling effect in the journal at `place`
+ */
 export function openCall(
   app: Application,
   caller: TaskRecord,
@@ -152,14 +155,15 @@ export function openCall(
 }
 
 /** The called task undoes its work. Its end is the result of this effect. */
-function undoCall(app: Application, place: JournalAddress, n: number, id: string): void {
-  const called = app.tx.task(id);
+function undoCall(app: Application, place: JournalAddress, n: number, calledTaskId: string): void {
+  const called = app.tx.task(calledTaskId);
   const conversation = called === undefined ? undefined : app.tx.conversation(called.conversation);
   const effect = app.tx.effect(place.task, place.step, place.member, n);
   if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
   const parent = called?.parent === undefined ? undefined : { ...called.parent, n };
   const error = { code: "TRIAD_CANCELLED", message: "the step that called it has undone its work" };
-  const isBegun =
+  // A task that has not ended is awaited. One that has ended is reopened if it has work to undo.
+  const mustWait =
     called !== undefined &&
     parent !== undefined &&
     conversation !== undefined &&
@@ -170,7 +174,7 @@ function undoCall(app: Application, place: JournalAddress, n: number, id: string
           error,
           step: null,
         })));
-  if (!isBegun) {
+  if (!mustWait) {
     writeResult(app, place, effect, { kind: "returned", value: "{}" });
     return;
   }
@@ -197,16 +201,16 @@ export function continueCall(
   if (called.phase === "ended" && called.status !== "completed") {
     if (called.failedStep !== undefined) {
       const { deadlineAt = null } = computeCallLimits(app, caller, order);
-      // The last to await it may have been an undo.
+      // Its answer must go to this effect. `parent.n` may still name the effect that undid it.
       const parent =
         called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
       reopenTask(app, { ...called, ...parent, deadlineAt }, picks);
     } else if (called.status !== "failed") return false;
   }
-  const now = app.tx.task(called.id);
-  if (now?.phase === "ended" && indexOrPostpone(app, now)) {
-    chargeCallers(app, now.id);
-    writeResult(app, place, effect, createCallResult(app, now));
+  const current = app.tx.task(called.id);
+  if (current?.phase === "ended" && indexOrPostpone(app, current)) {
+    chargeCallers(app, current.id);
+    writeResult(app, place, effect, createCallResult(app, current));
   } else {
     const journal = readJournal(app.tx, place);
     putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
@@ -225,17 +229,17 @@ function computeCallLimits(
 ): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
   const { deadlineAt } = caller;
   const budget = findTightestBudget(app.tx, caller);
-  const ends = [
+  const deadlines = [
     deadlineAt ?? undefined,
     order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs,
   ].filter((at) => at !== undefined);
-  const left = [
+  const budgetsUsd = [
     budget === undefined ? undefined : Math.max(0, getRemainingUsd(budget)),
     order.budgetUsd,
   ].filter((usd) => usd !== undefined);
   return {
-    ...(ends.length === 0 ? {} : { deadlineAt: Math.min(...ends) }),
-    ...(left.length === 0 ? {} : { budgetUsd: Math.min(...left) }),
+    ...(deadlines.length === 0 ? {} : { deadlineAt: Math.min(...deadlines) }),
+    ...(budgetsUsd.length === 0 ? {} : { budgetUsd: Math.min(...budgetsUsd) }),
   };
 }
 
@@ -244,18 +248,19 @@ function collectCallerMessages(
   app: Application,
   caller: TaskRecord,
   view: PinnedView,
-  room: number,
+  bytesMax: number,
 ): readonly Heard[] {
   const found: Heard[] = [];
-  let left = Math.min(room, limits.CALL_TEXT_BYTES_MAX);
+  let bytesLeft = Math.min(bytesMax, limits.CALL_TEXT_BYTES_MAX);
   for (const event of spoken(readNewestEvents(app, view))) {
+    // One place stays free for the note.
     if (found.length >= limits.OBSERVATIONS_MAX - 1) break;
-    // What a called agent remembers is its own (earlier-calls.ts).
+    // A caller that is a subagent itself does not pass on what it remembers of earlier calls.
     if (caller.parent !== undefined && event.task !== caller.id) break;
     const { type, by, text, files, messages } = event;
     if ((text === "" && files === undefined) || type === "ended") continue;
-    left -= utf8Length(text) + utf8Length(messages ?? "");
-    if (left < 0)
+    bytesLeft -= utf8Length(text) + utf8Length(messages ?? "");
+    if (bytesLeft < 0)
       return [
         {
           by: "triad",
@@ -276,31 +281,35 @@ function collectCallerMessages(
 
 function readNewestEvents(
   { tx }: Application,
-  { conversation: { id }, sees, answered }: PinnedView,
+  { conversation: { id }, sees: lastSeenEvent, answered: answerEvents }: PinnedView,
 ): readonly TranscriptEvent[] {
-  const events = answered.toReversed().flatMap((seq) => tx.event(id, seq) ?? []);
+  const events = answerEvents.toReversed().flatMap((seq) => tx.event(id, seq) ?? []);
   for (
-    let seq = sees, left = EVENTS_READ_MAX;
-    seq > Math.max(0, sees - ROUNDS_READ_MAX) && left > 0;
+    let seq = lastSeenEvent, eventsLeft = EVENTS_READ_MAX;
+    seq > Math.max(0, lastSeenEvent - ROUNDS_READ_MAX) && eventsLeft > 0;
     seq--
   ) {
     const event = tx.event(id, seq);
     if (event === undefined || event.type === "round") continue;
     events.push(event);
-    left--;
+    eventsLeft--;
   }
   return events;
 }
 
+/**
+ * The subagent's facts: those given with the call, and then, as far as they fit, those that its
+ * caller sees and those recalled from its earlier calls.
+ */
 function collectCallFacts(
   { tx }: Application,
   caller: TaskRecord,
   view: PinnedView,
-  own: FactsDelta,
+  given: FactsDelta,
   recalled: FactsDelta,
 ): FactsDelta {
-  const facts: Record<string, FactsDelta[string]> = { ...own };
-  let left = limits.CALL_FACT_BYTES_MAX;
+  const facts: Record<string, FactsDelta[string]> = { ...given };
+  let bytesLeft = limits.CALL_FACT_BYTES_MAX;
   const seen = view.facts();
   const candidates = [
     ...Object.entries(seen).map(([name, { value }]) => [name, value] as const),
@@ -309,10 +318,10 @@ function collectCallFacts(
   for (const [name, value] of candidates) {
     // Names of user facts are skipped. One that the conversation has from before the team had
     // memory would be written to the user's memory.
-    if (Object.hasOwn(own, name) || listUserFactNames(tx, caller, { [name]: value }).length > 0)
+    if (Object.hasOwn(given, name) || listUserFactNames(tx, caller, { [name]: value }).length > 0)
       continue;
-    left -= countFactBytes(name, value);
-    if (left >= 0) facts[name] = value;
+    bytesLeft -= countFactBytes(name, value);
+    if (bytesLeft >= 0) facts[name] = value;
   }
   return facts;
 }
@@ -338,20 +347,26 @@ export function parkStep(
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
-  const asked = keepReachedQuestions(app, place, member.fence, wait.asks);
-  const signalWaits = asked.filter(({ signal }) => signal !== undefined);
+  const openWaits = keepReachedQuestions(app, place, member.fence, wait.asks);
+  const signalWaits = openWaits.filter(({ signal }) => signal !== undefined);
   for (const effect of signalWaits) awaitSignal(app, place, effect);
-  const asksNobody = asked.every(isSleep);
+  // A wait for a signal is recorded as a sleep too.
+  const asksNobody = openWaits.every(isSleep);
   const isAsleep = asksNobody && signalWaits.length === 0;
-  const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
-  const awaits = asksNobody && (asked.length === 0 || (readJournal(app.tx, place).calls ?? 0) > 0);
-  const why = awaits ? { awaits } : ends.length === 0 ? {} : { sleepsUntil: Math.min(...ends) };
+  const wakeTimes = isAsleep ? openWaits.flatMap(({ until }) => until ?? []) : [];
+  const awaitsSubagents =
+    asksNobody && (openWaits.length === 0 || (readJournal(app.tx, place).calls ?? 0) > 0);
+  const waitReason = awaitsSubagents
+    ? { awaits: awaitsSubagents }
+    : wakeTimes.length === 0
+      ? {}
+      : { sleepsUntil: Math.min(...wakeTimes) };
   const parked = replaceMember(task, {
     ...rest,
     state: "parked",
     fence: 0,
     workerToken: 0,
-    ...why,
+    ...waitReason,
     ...(wait.isKept && keepStep(app, place, member)),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
@@ -388,12 +403,12 @@ function keepReachedQuestions(
  */
 export function resumeStep(
   app: Application,
-  { task: id, step, member: number }: JournalAddress,
+  { task: id, step, member: memberIndex }: JournalAddress,
   picks: readonly Assignment[],
   isReleased = false,
 ): void {
   const task = app.tx.task(id);
-  const member = task?.step?.n === step ? task.step.members[number] : undefined;
+  const member = task?.step?.n === step ? task.step.members[memberIndex] : undefined;
   if (
     task === undefined ||
     (member?.awaits !== true && member?.state !== "parked") ||
@@ -401,22 +416,27 @@ export function resumeStep(
   )
     return;
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
   const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
-  const news = readUndeliveredResults(app.tx, { task: id, step, member: number }, member);
+  const newResults = readUndeliveredResults(
+    app.tx,
+    { task: id, step, member: memberIndex },
+    member,
+  );
   if (isKept(member)) {
-    if (news.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
+    if (newResults.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
     return;
   }
-  const effects = app.tx.effects(id, step, number);
-  const isAwaiting = effects.some(
+  const effects = app.tx.effects(id, step, memberIndex);
+  const hasOpenWaits = effects.some(
     ({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null),
   );
-  if (news.length === 0 && !isReleased && isAwaiting) return;
+  if (newResults.length === 0 && !isReleased && hasOpenWaits) return;
   // A result that is not a subagent's, or the last subagent's answer, resumes the step without
   // delay (C2).
   const resumesAtOnce =
     isReleased ||
-    news.some(({ call }) => call === undefined) ||
+    newResults.some(({ call }) => call === undefined) ||
     effects.every(({ call, outcome }) => call === undefined || outcome !== null);
   const delayMs = REPLAY_DELAY_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
@@ -429,6 +449,8 @@ export function resumeStep(
  * calls that a finished step did not wait for.
  */
 export function settleCalls(app: Application, picks: readonly Assignment[]): void {
+  // `app.over` has the steps that this command has ended, and the tasks (entries without `step`).
+  // It may grow during the loop.
   for (let i = 0; i < app.over.length; i++) {
     const { task: id, step } = app.over[i]!;
     const task = app.tx.task(id);
@@ -458,13 +480,13 @@ function answerCaller(
     return;
   if (!indexOrPostpone(app, called)) return;
   const journal = readJournal(app.tx, parent);
-  const calls = Math.max(0, (journal.calls ?? 0) - 1);
-  putJournal(app, parent, { ...journal, calls });
+  const openCalls = Math.max(0, (journal.calls ?? 0) - 1);
+  putJournal(app, parent, { ...journal, calls: openCalls });
   writeResult(app, parent, effect, createCallResult(app, called));
   const member = caller.step?.members[parent.member];
   // An earlier answer has set the time of the next start, and only the last one changes it (C2).
-  const isDue = member?.state === "waiting" && member.awaits === true;
-  if (!isDue || calls === 0) resumeStep(app, parent, picks);
+  const isReplayScheduled = member?.state === "waiting" && member.awaits === true;
+  if (!isReplayScheduled || openCalls === 0) resumeStep(app, parent, picks);
 }
 
 /**

@@ -79,9 +79,10 @@ interface CommitOptions {
   readonly joins?: true;
   /** The answers are committed, but the task fails with this error. */
   readonly error?: TaskError;
-  /** See StepFinished. */
+  /** The messages of this round of a tool loop: the model's response, and its tools' results. */
   readonly round?: StepFinished["round"] | undefined;
   readonly goesOn?: StepFinished["goesOn"] | undefined;
+  /** Set if a guardrail has refused the input or the output. */
   readonly refusal?: StepFinished["refusal"] | undefined;
 }
 
@@ -107,22 +108,39 @@ export function commitStep(
       `task ${task.id}: a step is committed without team, conversation or assignment`,
     );
   }
-  const name = member.agent;
-  const wanted = selectAllowedFacts(tx, task, partial.facts);
-  const { facts, conversation: before } = mergeConcurrentFacts(app, stored, task, member, wanted);
+  const agentName = member.agent;
+  const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
+  const { facts, conversation: before } = mergeConcurrentFacts(
+    app,
+    stored,
+    task,
+    member,
+    allowedFacts,
+  );
   const withFiles = addAnswerFiles(task, options.refusal === undefined ? partial.files : []);
-  const set = withFiles
-    ? setFacts(app, withFiles, before, facts, { task: task.id, step: task.step.n, agent: name })
+  const factsResult = withFiles
+    ? setFacts(app, withFiles, before, facts, {
+        task: task.id,
+        step: task.step.n,
+        agent: agentName,
+      })
     : { error: TOO_MANY_FILES };
-  if ("error" in set) {
-    endTask(app, task, before, "failed", { error: set.error, picks: options.picks });
+  if ("error" in factsResult) {
+    endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
     return;
   }
   const { round, goesOn, refusal } = options;
   const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
-  const event = { task: task.id, step: task.step.n, by: name, ...shown, facts: set.facts };
-  let conversation = appendStepEvents(app, set.conversation, task, event, options);
+  const event = {
+    task: task.id,
+    step: task.step.n,
+    by: agentName,
+    ...shown,
+    facts: factsResult.facts,
+  };
+  let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
   const version = findVersionByWorkerId(tx, member.worker);
+  // The rounds of a tool loop are summed up, and count as one step in the agent's statistics.
   const { count = 0, serviceMs = 0, costUsd = 0 } = task.rounds ?? {};
   const measure = {
     serviceMs: serviceMs + partial.serviceMs,
@@ -130,29 +148,30 @@ export function commitStep(
   };
   const hasAgentFinished = goesOn === undefined && refusal !== "input";
   if (!app.rehearsal && hasAgentFinished)
-    learnCommitted(app, task, name, member.requires, measure, partial.quality, version, [
+    learnCommitted(app, task, agentName, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
     ]);
   // Routing and scoring run none of the agents' code, so their steps prove nothing.
   if (member.routing.reason !== "deferred" && task.scores === undefined)
     noteVersionSuccess(app, version);
-  if (
-    task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0)
-  )
-    app.over.push({ task: task.id, step: task.step.n });
+  const hasRunningSubagents = task.step.members.some(
+    (one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0,
+  );
+  // After this command, calls.ts cancels the subagents of the steps in `app.over`.
+  if (hasRunningSubagents) app.over.push({ task: task.id, step: task.step.n });
   if (hasUnreportedCalls(tx, task)) watchTasks(app, conversation, [task.id], "own");
   // If a judge chose an answer, that answer's agent counts as the last one.
   if (refusal !== "input")
     conversation = {
       ...conversation,
-      lastAgent: options.verdict?.chosen ?? name,
+      lastAgent: options.verdict?.chosen ?? agentName,
       lastWorker: member.worker,
     };
   const agreement = options.share ?? null;
   const record: StepRecord = {
     n: task.step.n,
-    agent: name,
+    agent: agentName,
     worker: member.worker,
     attempt: member.attempt,
     start: member.start,
@@ -166,7 +185,7 @@ export function commitStep(
     requires: member.requires,
     routing: member.routing,
     agreement,
-    terms: buildNegotiationTerms(team, tx.agent(name)),
+    terms: buildNegotiationTerms(team, tx.agent(agentName)),
     usage: partial.usage,
     view: partial.view,
     startedAt: member.assignedAt,
@@ -179,20 +198,21 @@ export function commitStep(
   if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
   else
     addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
+  // A task that is retried after an undo may still have an old record of the next step.
   clearStep(app, task, record.n + 1);
   indexCalledFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
   for (const body of listStepBodies(record)) app.retain(body);
   const { worker, attempt, fence } = member;
-  const announced = app.tell(set.task, {
+  const announced = app.tell(factsResult.task, {
     event: "step",
     step: record.n,
-    agent: name,
+    agent: agentName,
     worker,
     attempt,
     fence,
   });
-  const paid = chargeTask(
+  const charged = chargeTask(
     announced,
     sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
   );
@@ -201,7 +221,7 @@ export function commitStep(
     ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
   };
   const committed: TaskRecord = {
-    ...paid,
+    ...charged,
     status: "running",
     step: null,
     steps: record.n,
@@ -210,13 +230,13 @@ export function commitStep(
     ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
   };
   if (next.kind === "finish" && goesOn === undefined)
-    finishTask(app, committed, conversation, partial, options, name);
+    finishTask(app, committed, conversation, partial, options, agentName);
   else if (goesOn !== undefined)
     openNextRound(
       app,
       committed,
       conversation,
-      createStep(record.n + 1, task.step.requires, name, 1),
+      createStep(record.n + 1, task.step.requires, agentName, 1),
       options.picks,
     );
   else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
@@ -268,6 +288,7 @@ function appendStepEvents(
     task.strategy.kind === "single" &&
     app.tx.agent(by)?.manifest.instructed !== undefined
   ) {
+    // The step's recorded calls have the same texts as this event. They refer to it, to save space.
     const sharedEvent = app.tx.event(
       before.id,
       (round === undefined ? conversation : withRound).events,

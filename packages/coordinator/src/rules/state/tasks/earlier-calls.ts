@@ -48,19 +48,20 @@ export function findEarlierCalls(
   agent: string | undefined,
 ): readonly TaskRecord[] {
   if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).calledAgentsRemember) return [];
+  // Only an agent with instructions remembers. One with its own step code does not.
   if (agent === undefined || tx.agent(agent)?.manifest.instructed === undefined) return [];
   const calls = new Map<string, TaskRecord>();
   let effectsRead = 0;
   for (const { task, step, member } of listEarlierSteps(tx, caller, place, view)) {
-    const { count = 0 } = tx.journal(task, step, member) ?? {};
-    if (count === 0 || count > STEP_EFFECTS_MAX) continue;
-    for (const { call } of tx.effects(task, step, member).toReversed()) {
-      const called = call === undefined ? undefined : tx.task(call);
+    const { count: effectCount = 0 } = tx.journal(task, step, member) ?? {};
+    if (effectCount === 0 || effectCount > STEP_EFFECTS_MAX) continue;
+    for (const { call: calledTaskId } of tx.effects(task, step, member).toReversed()) {
+      const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
       // Only calls for the same user count (E2).
       if (called?.to === agent && called.phase === "ended" && called.user === caller.user)
         calls.set(called.id, called);
     }
-    effectsRead += count;
+    effectsRead += effectCount;
     if (effectsRead >= EFFECTS_READ_MAX || calls.size >= limits.RECALLED_CALLS_MAX) break;
   }
   return [...calls.values()].slice(0, limits.RECALLED_CALLS_MAX);
@@ -71,13 +72,17 @@ function* listEarlierSteps(
   tx: StateReader,
   caller: TaskRecord,
   place: JournalAddress,
-  { conversation, sees }: PinnedView,
+  { conversation, sees: lastSeenEvent }: PinnedView,
 ): Generator<JournalAddress> {
   // A member of an ensemble makes all its rounds in one step.
   const callingAgent = tx.agent(caller.step?.members[place.member]?.agent ?? "");
   if (caller.strategy.kind === "ensemble" && callingAgent?.manifest.instructed === "rounds")
     yield place;
-  for (let seq = sees; seq > Math.max(0, sees - limits.RECALL_SEARCH_EVENTS); seq--) {
+  for (
+    let seq = lastSeenEvent;
+    seq > Math.max(0, lastSeenEvent - limits.RECALL_SEARCH_EVENTS);
+    seq--
+  ) {
     const { task = "", step = 0 } = tx.event(conversation.id, seq) ?? {};
     if (step > 0 && tx.task(task)?.strategy.kind === "single") yield { task, step, member: 0 };
   }

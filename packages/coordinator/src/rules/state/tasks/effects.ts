@@ -7,7 +7,8 @@
  *
  * Effect `n` belongs to a member: one agent's part in the step. Each start (run) of its code has a
  * new fence (fencing token). Raising an effect's `round` gives the call a new idempotency key. To
- * park a step is to suspend it and free its worker.
+ * park a step is to suspend it and free its worker. In a record, `call` is the id of a subagent's
+ * task, and `again` says that a replay must not use the outcome, but call again.
  *
  * - J1: One (step, member, n) never has two outcomes.
  * - J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
@@ -88,6 +89,8 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const found = checkWriter(app, command);
   if (!isOwned(found)) return found;
   const recorded = recordIntent(app, found, command);
+  // `recorded.effect` is set if the intent was accepted. `equality` is set if calls with the same
+  // tool and input must be detected.
   const equalCall =
     command.equality && recorded.effect && checkEqualCalls(app.tx, found.task, command, command.n);
   const result = equalCall === undefined ? recorded : { ...recorded, equalCall };
@@ -103,8 +106,8 @@ function recordIntent(
 ): CommandResult {
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   // A subagent call that is repeated after an undo may still have work to undo.
-  const isAgain = before?.call !== undefined && before.undone === true;
-  if (command.undo === true || isAgain) markUndoable(app.tx, task.id, command.step);
+  const repeatsUndoneCall = before?.call !== undefined && before.undone === true;
+  if (command.undo === true || repeatsUndoneCall) markUndoable(app.tx, task.id, command.step);
   if (before === undefined) return addEffect(app, task, member, command);
   // A person, a timer or a subagent has supplied the result since this start began. The next replay
   // gets it.
@@ -168,25 +171,34 @@ function addEffect(
   const journal = readJournal(app.tx, command);
   const { count, undos = 0 } = journal;
   const isUndo = task.undoing !== undefined;
-  const isCall = command.call !== undefined && !isUndo;
-  const fanOut = journal.fanOut ?? (isCall ? computeFanOutTotals(app.tx, command) : undefined);
-  const calls = fanOut?.count ?? 0;
+  const isSubagentCall = command.call !== undefined && !isUndo;
+  // Calls of subagents (the fan-out) have their own totals and their own limit.
+  const fanOut =
+    journal.fanOut ?? (isSubagentCall ? computeFanOutTotals(app.tx, command) : undefined);
+  const subagentCalls = fanOut?.count ?? 0;
   // The intents of a fan-out may arrive out of order, so `n` does not tell how many are calls.
-  const others = fanOut === undefined ? command.n - undos : count + 1 - undos - calls;
-  if (!isUndo && (isCall ? calls >= limits.CALLS_MAX : others > limits.EFFECTS_MAX)) {
-    const limit = isCall ? `${limits.CALLS_MAX} calls of agents` : `${limits.EFFECTS_MAX} effects`;
+  const otherEffects = fanOut === undefined ? command.n - undos : count + 1 - undos - subagentCalls;
+  if (
+    !isUndo &&
+    (isSubagentCall ? subagentCalls >= limits.CALLS_MAX : otherEffects > limits.EFFECTS_MAX)
+  ) {
+    const limit = isSubagentCall
+      ? `${limits.CALLS_MAX} calls of agents`
+      : `${limits.EFFECTS_MAX} effects`;
     const message = `more than ${limit} in one step: hand the rest on, to the same agent if you like`;
     return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
   }
-  const pin =
+  // The first effect fixes the last event that the step sees, so that replays read the same
+  // history.
+  const pinnedView =
     count === 0 && command.pinned === true && member.sees !== undefined
       ? { sees: member.sees }
       : {};
   putJournal(app, command, {
     ...journal,
-    ...pin,
+    ...pinnedView,
     count: count + 1,
-    ...(isCall && fanOut && { fanOut: { ...fanOut, count: calls + 1 } }),
+    ...(isSubagentCall && fanOut && { fanOut: { ...fanOut, count: subagentCalls + 1 } }),
     ...(isUndo ? { undos: undos + 1 } : {}),
   });
   return beginEffect(
@@ -205,6 +217,7 @@ function waitForNextStart(
   { round }: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
+  // With more to ask (`more`), or at a subagent call, the worker itself says when the step waits.
   const isParked = command.more !== true && command.call === undefined;
   if (isParked) parkStep(app, task, member, command);
   return { ...ok, task: task.id, effect: { round, parked: isParked } };
@@ -233,12 +246,13 @@ function callAgain(
     attempt: member.attempt,
     outcome: null,
   };
-  const begun = markIntended(app, task, record, member);
+  const result = markIntended(app, task, record, member);
   const picks = command.assign ?? [];
-  if (continueCall(app, task, command, record, order, picks)) return begun;
+  const reusesTask = continueCall(app, task, command, record, order, picks);
+  if (reusesTask) return result;
   putEffect(app, command, { ...record, state: "intended", call: order.task });
   openCall(app, task, command, command.n, order, picks);
-  return begun;
+  return result;
 }
 
 /**
@@ -298,6 +312,7 @@ function beginEffect(
 ): CommandResult {
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   const { fence, attempt } = member;
+  // A person may have to say whether this call has happened, or undo it by hand.
   const mayNeedRepair =
     undoes !== undefined ||
     (isAgentsDeed(command) && (onDoubt === "ask" || question !== undefined));
@@ -331,10 +346,12 @@ function beginEffect(
     ...(command.signal && { signal: command.signal }),
     ...(command.equality && { equality: command.equality }),
     ...(command.inTool && { inTool: command.inTool }),
+    // A key that was taken over from an equal call holds only for the same tool and input.
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };
-  if (fresh.readOnly !== true && (isAgentsDeed(fresh) || (command.call ?? question) !== undefined))
-    noteActingTask(app, task);
+  const mayActOutside =
+    fresh.readOnly !== true && (isAgentsDeed(fresh) || (command.call ?? question) !== undefined);
+  if (mayActOutside) noteActingTask(app, task);
   const record = compareWithEqualCalls(app, task, command, fresh);
   if (question !== undefined) return waitForAnswer(app, task, member, record, command);
   if (command.call === undefined) {
@@ -397,12 +414,12 @@ function waitForAnswer(
   if (open.signal !== undefined) awaitSignal(app, command, open);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   // A person who was already asked is not told again because another branch continued.
-  const told =
+  const announced =
     state === "asked" || open.signal !== undefined
       ? task
       : { ...announceQuestion(app, task, member, record), step: task.step };
-  if (more === true) app.putTask({ ...told, status: getOpenStatus(app.tx, told) });
-  else parkStep(app, told, member, command);
+  if (more === true) app.putTask({ ...announced, status: getOpenStatus(app.tx, announced) });
+  else parkStep(app, announced, member, command);
   return { ...ok, task: task.id, effect: { round, parked: more !== true } };
 }
 
@@ -426,6 +443,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   }
   if (before.state !== "intended" && !(isAsleep && before.state === "asked"))
     return { outcome: "duplicate", task: command.task };
+  // `seq` is the position of the result in the order in which replays deliver results.
   const seq = command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(found.member.start));
   const { doubt, ...rest } = before;
   // With the same key, a result is that of all tries. With new keys, a lost try may have happened
@@ -483,30 +501,30 @@ function noteProgress(app: Application, owned: OwnedStep): OwnedStep {
  */
 function recordOutcome(
   app: Application,
-  place: EffectDone,
+  command: EffectDone,
   before: EffectRecord,
 ): CommandResult | undefined {
-  const { outcome } = place;
-  const size = countOutcomeBytes(outcome);
-  if (size > limits.INLINE_BODY_BYTES_MAX) {
+  const { outcome } = command;
+  const outcomeBytes = countOutcomeBytes(outcome);
+  if (outcomeBytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
-      `the ${size} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
+      `the ${outcomeBytes} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
     );
   }
-  const journal = readJournal(app.tx, place);
-  const bytes = countOwnBytes(journal) + size;
+  const journal = readJournal(app.tx, command);
+  const bytes = countOwnBytes(journal) + outcomeBytes;
   if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
     return refuseCommand(
       "TRIAD_EFFECTS_TOO_LARGE",
       `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
     );
   }
-  putJournal(app, place, addOutcomeBytes(journal, before, size));
+  putJournal(app, command, addOutcomeBytes(journal, before, outcomeBytes));
   if (outcome.kind === "returned") app.retain(outcome.body);
-  putEffect(app, place, {
+  putEffect(app, command, {
     ...before,
-    ...retainRequest(app, place.request),
+    ...retainRequest(app, command.request),
     state: outcome.kind === "returned" ? "done" : "failed",
     outcome,
     endedAt: app.at,
@@ -523,39 +541,39 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   if (task.resolutions.includes(command.request))
     return { outcome: "duplicate", task: task.id, status: task.status };
-  const waiting =
+  const waitsAtEffect =
     task.step === null
       ? []
       : listOpenWaits(app.tx, task.id, task.step).filter(({ effect }) => effect.n === command.n);
-  const fitting =
+  const matchingWaits =
     command.member === undefined
-      ? waiting
-      : waiting.filter(({ member }) => member.member === command.member);
-  const [first, ...others] = fitting;
+      ? waitsAtEffect
+      : waitsAtEffect.filter(({ member }) => member.member === command.member);
+  const [wait, ...otherWaits] = matchingWaits;
   if (
-    first === undefined ||
+    wait === undefined ||
     task.step === null ||
     (command.step !== undefined && command.step !== task.step.n)
   ) {
     return refuseCommand("TRIAD_EFFECT_NOT_WAITING", explainNotWaiting(app, task, command));
   }
-  if (others.length > 0) {
-    const members = fitting.map(({ member }) => member.member);
+  if (otherWaits.length > 0) {
+    const members = matchingWaits.map(({ member }) => member.member);
     return refuseCommand(
       "TRIAD_BAD_REQUEST",
       `several members wait at effect ${command.n}; name one of them`,
       { members },
     );
   }
-  if (command.questionId !== undefined && command.questionId !== formatQuestionId(first.effect))
+  if (command.questionId !== undefined && command.questionId !== formatQuestionId(wait.effect))
     return refuseCommand(
       "TRIAD_EFFECT_NOT_WAITING",
       "the step now asks another question at this place",
     );
-  const place = { task: task.id, step: task.step.n, member: first.member.member };
+  const place = { task: task.id, step: task.step.n, member: wait.member.member };
   const { verdict, by, who } = command;
   const effect: EffectRecord = {
-    ...first.effect,
+    ...wait.effect,
     ...(by === undefined ? {} : { by }),
     ...(who === undefined ? {} : { who }),
   };
@@ -573,10 +591,10 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   else if (verdict.kind === "done") writeResult(app, place, effect, createResult(verdict.value));
   else {
     // Other questions whose time is over end with this one, in the order of their times.
-    const late = listOpenWaits(app.tx, task.id, task.step).filter(
+    const overdue = listOpenWaits(app.tx, task.id, task.step).filter(
       ({ member, effect: one }) => member.member === place.member && isLate(one, app.at),
     );
-    for (const { effect: one } of late.sort(
+    for (const { effect: one } of overdue.sort(
       (a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0),
     )) {
       if (one.signal === undefined) writeResult(app, place, one, createTimeoutResult(one));
@@ -587,7 +605,8 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   app.putTask({ ...task, status: getOpenStatus(app.tx, task), resolutions });
   noteAnswerer(app, task, effect, command);
-  if (effect.undoes === "step" && verdict.kind === "done")
+  const isStepUndoneByHand = effect.undoes === "step" && verdict.kind === "done";
+  if (isStepUndoneByHand)
     continueUndo(app, { ...task, status: "running", resolutions }, command.assign);
   else resumeStep(app, place, command.assign, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };

@@ -94,11 +94,11 @@ export function settleEnsemble(
       ? []
       : [{ member, agent: member.agent, partial }];
   });
-  const { by } = strategy;
+  const { by: joiner } = strategy;
   const outcome =
-    by === undefined
+    joiner === undefined
       ? settleVote(app, open, strategy, answers, picks, isAtDeadline)
-      : settleJoin(app, open, by, answers, picks, isAtDeadline);
+      : settleJoin(app, open, joiner, answers, picks, isAtDeadline);
   if (outcome === "decided") return true;
   // At a deadline without a quorum, the caller ends the task as expired.
   if (isAtDeadline) return false;
@@ -124,27 +124,32 @@ function settleVote(
 ): VoteState {
   const { step } = task;
   const { aggregate: kind, agents, quorum = agents, moreThan, awaitAll } = strategy;
+  // Other aggregations pick one answer without counting the equal ones.
   const isVote = aggregationOf(kind).kind === "vote";
   const ranked = rankMembers(step);
+  // In the votes and their result, a member is identified by its index in `ranked`.
   const votes = ranked.map((member, rank) => toVote(member, rank, answers));
   const vote = aggregate(kind, votes, { quorum, moreThan }, isAtDeadline);
   if (!vote.decided) return vote.impossible ? "impossible" : "open";
   const winner = answers.find(({ member }) => member === ranked[vote.winner]);
   if (winner === undefined) throw new Error(`task ${task.id}: the winner of a vote has no answer`);
-  const text = getComparedText(winner);
+  const winningText = getComparedText(winner);
   const agreeing = !isVote
     ? [winner]
-    : answers.filter((answer) => getComparedText(answer) === text);
+    : answers.filter((answer) => getComparedText(answer) === winningText);
   const withFacts = agreeing.filter(({ partial }) => Object.keys(partial.facts).length > 0);
   let factSources = withFacts;
   if (isVote && (withFacts.length > 0 || awaitAll === true) && !isAtDeadline) {
     // The vote may end early only if it is decided without the members that set facts (E1).
-    const others = votes.map((one) =>
+    const votesWithoutFacts = votes.map((one) =>
       withFacts.some(({ member }) => member === ranked[one.member])
         ? ({ ...one, state: "open" } as const)
         : one,
     );
-    if (awaitAll !== true && aggregate(kind, others, { quorum, moreThan }, false).decided)
+    if (
+      awaitAll !== true &&
+      aggregate(kind, votesWithoutFacts, { quorum, moreThan }, false).decided
+    )
       factSources = [];
     else if (votes.some(({ state }) => state === "open")) return "open";
   }
@@ -191,11 +196,18 @@ function commitVote(
       agreeing.includes(answer) && vote.enough ? "agreed" : "differed",
     );
   });
-  const others = learnFromOtherMembers(app, task, answers, winner);
+  const othersUsage = learnFromOtherMembers(app, task, answers, winner);
   abortOtherMembers(app, task.step, winner.member.member);
   removePartials(app, task.id);
-  const commitOptions = { picks, members, others, verdict, missing: isAtDeadline ? missing : [] };
+  const commitOptions = {
+    picks,
+    members,
+    others: othersUsage,
+    verdict,
+    missing: isAtDeadline ? missing : [],
+  };
   const next: NextMove = { kind: "finish" };
+  // The winner lacks the share that `moreThan` demands. The answers are kept, and the task fails.
   if (!vote.enough) {
     const error = createNoMajorityError(task, voted);
     commitStep(
@@ -267,7 +279,7 @@ const getComparedText = ({ partial }: MemberOutput): string =>
 function settleJoin(
   app: Application,
   task: OpenTask,
-  by: Joiner,
+  joiner: Joiner,
   answers: readonly MemberOutput[],
   picks: readonly Assignment[],
   isAtDeadline: boolean,
@@ -282,6 +294,7 @@ function settleJoin(
   const before = app.tx.conversation(task.conversation);
   if (before === undefined) throw new Error(`task ${task.id} has no conversation record`);
   let conversation = before;
+  // `commitStep` appends the last answer.
   for (const { agent, partial } of answers.slice(0, -1)) {
     conversation = app.append(conversation, {
       type: "step",
@@ -299,10 +312,10 @@ function settleJoin(
   });
   // A judge's choice brings the facts and the files of the chosen answer.
   const files = kind === "merge" ? answers.flatMap(({ partial }) => partial.files ?? []) : [];
-  const all =
+  const factSources =
     kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
-  const { facts, contradictions } = joinFacts(all);
-  const others = learnFromOtherMembers(app, task, answers, last);
+  const { facts, contradictions } = joinFacts(factSources);
+  const othersUsage = learnFromOtherMembers(app, task, answers, last);
   removePartials(app, task.id);
   const verdict: Verdict = {
     aggregate: kind,
@@ -313,8 +326,8 @@ function settleJoin(
     task,
     last.member,
     { ...last.partial, facts, files },
-    { kind: "handoff", ...by },
-    { picks, missing: [], members, others, verdict, joins: true },
+    { kind: "handoff", ...joiner },
+    { picks, missing: [], members, others: othersUsage, verdict, joins: true },
   );
   return "decided";
 }

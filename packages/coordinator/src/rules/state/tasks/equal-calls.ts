@@ -74,6 +74,7 @@ function readEqualCalls(
     if (effect.isSuperseded || !(isOfTool || effect.equality?.digest === digest)) return [];
     const step = readStepState(tx, task, place.step, place.member);
     const call = listCalls(step).find(({ effects }) => effects.some(({ n }) => n === effect.n));
+    // A tool that has asked a person goes on in a later record. Only its last record counts.
     if (call === undefined || (hasAsked(effect) && call.effect.n !== effect.n)) return [];
     const state = isOfTool ? call.state : getEffectState(step, effect);
     return isStanding(state) ? { ...listed, call, state } : [];
@@ -87,11 +88,15 @@ function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): rea
   );
 }
 
-/** A repeat may take over the key of such a call. */
+/** A repeat may take over the key of such a call, but not while a person is asked what happened. */
 const hasUnknownOutcome = ({ state, effect }: EqualCall): boolean =>
   state === "unknown" && effect.state !== "asked";
 
+/**
+ * Empty if an equal call stands, but no result is to be expected soon: it may wait for a person.
+ */
 interface Lookup {
+  /** The result of another step's call, to be reused. */
   readonly outcome?: EffectOutcome;
   /** Another step is making the call now, or is undoing it. */
   readonly isRunning?: true;
@@ -113,11 +118,11 @@ export function lookUpEqualCall(
   const outcome = calls.find((call) => call.state === "done" && !isSameStep(call.place, place))
     ?.effect.outcome;
   if (outcome != null) return { outcome };
-  const [first] = calls;
-  if (first === undefined || isSameStep(first.place, place) || hasUnknownOutcome(first))
+  const [oldest] = calls;
+  if (oldest === undefined || isSameStep(oldest.place, place) || hasUnknownOutcome(oldest))
     return { isFree: true };
-  const isCalling = first.state === "running" && first.effect.state === "intended";
-  const isUndoing = first.task.undoing !== undefined && !waitsForPeople(tx, first.task);
+  const isCalling = oldest.state === "running" && oldest.effect.state === "intended";
+  const isUndoing = oldest.task.undoing !== undefined && !waitsForPeople(tx, oldest.task);
   return isCalling || isUndoing ? { isRunning: true } : {};
 }
 
@@ -130,6 +135,7 @@ export function compareWithEqualCalls(
 ): EffectRecord {
   const { equality, inTool } = effect;
   const begun = { task, place, effect };
+  // A deed is a call of a tool or a service. `inTool` names the tool inside which it was made.
   if (inTool?.digest !== undefined && isAgentsDeed(effect)) indexCall(app, begun, inTool.digest);
   if (equality === undefined) return effect;
   if (kindOf(effect) === "approval") return indexApproval(app, begun, equality.digest);
@@ -139,10 +145,11 @@ export function compareWithEqualCalls(
   const others = indexCall(app, begun, equality.digest).filter(
     (call) => findRootTask(app.tx, call.task).id === root.id,
   );
+  // Without a rule, the call is only listed, so that approvals can show it (Q1).
   return equality.rule === undefined ? effect : chooseKey(app, begun, others);
 }
 
-/** Returns the other calls of the list. */
+/** Adds the call to the list of its digest, and returns the other calls there. */
 function indexCall(app: Application, begun: PlacedEffect, digest: string): readonly EqualCall[] {
   const root = findRootTask(app.tx, begun.task);
   const { inTool } = begun.effect;
@@ -172,7 +179,8 @@ function chooseKey(
   if (effect.equality?.rule === "once" && others.some(isUnderWay)) return supersede(effect);
 
   // A call that was made before keeps its key. A repeat may have taken that over meanwhile.
-  if (effect.doubt || effect.round > 0) {
+  const wasTriedBefore = effect.doubt || effect.round > 0;
+  if (wasTriedBefore) {
     const repeat = others.find(
       (call) =>
         !hasAsked(call.effect) && getIdempotencyKey(app, call) === getIdempotencyKey(app, begun),
@@ -181,28 +189,30 @@ function chooseKey(
     return hasUnknownOutcome(repeat) ? takeOverKey(app, effect, repeat) : supersede(effect);
   }
   // After a question, a tool goes on with its first key.
-  const asking = others.find(
+  const runThatAsked = others.find(
     (call) =>
       !isOtherStep(call) && hasAsked(call.effect) && call.effect.toolCall === effect.toolCall,
   );
-  if (asking !== undefined) return { ...effect, key: getIdempotencyKey(app, asking) };
-  const unanswered = others.findLast(hasUnknownOutcome);
-  return unanswered === undefined ? effect : takeOverKey(app, effect, unanswered);
+  if (runThatAsked !== undefined) return { ...effect, key: getIdempotencyKey(app, runThatAsked) };
+  const callInDoubt = others.findLast(hasUnknownOutcome);
+  return callInDoubt === undefined ? effect : takeOverKey(app, effect, callInDoubt);
 }
 
+/** Another record now stands for this call, so this one must not be undone too (Q2). */
 const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord => ({
   ...effect,
   isSuperseded: true,
 });
 
-function takeOverKey(app: Application, repeat: EffectRecord, unanswered: EqualCall): EffectRecord {
-  putEffect(app, { ...unanswered, effect: supersede(unanswered.effect) });
-  return { ...repeat, key: getIdempotencyKey(app, unanswered), doubt: true };
+function takeOverKey(app: Application, repeat: EffectRecord, callInDoubt: EqualCall): EffectRecord {
+  putEffect(app, { ...callInDoubt, effect: supersede(callInDoubt.effect) });
+  return { ...repeat, key: getIdempotencyKey(app, callInDoubt), doubt: true };
 }
 
 const getIdempotencyKey = (app: Application, { place, effect }: PlacedEffect): string =>
   getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
 
+/** `round` counts the repeats that asked for a new key. The first of them ends the inheritance. */
 const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
   round === 0 ? key : undefined;
 
@@ -220,10 +230,10 @@ export function checkEqualCalls(
   if (effect?.equality === undefined) return undefined;
   const { digest, rule } = effect.equality;
   if (rule === "once") {
-    const [first] = readCallsOfTask(tx, task, digest);
+    const [oldest] = readCallsOfTask(tx, task, digest);
     // An intent of level 5 was not marked as superseded.
     const isSecond =
-      first !== undefined && !isSameStep(first.place, place) && !hasUnknownOutcome(first);
+      oldest !== undefined && !isSameStep(oldest.place, place) && !hasUnknownOutcome(oldest);
     if (effect.isSuperseded || isSecond) return { isDuplicate: true };
   }
   const key = getInheritedKey(effect);

@@ -4,7 +4,8 @@
  * same step, so that agent sees the whole conversation. A step that runs input guardrails continues
  * with that agent's model.
  *
- * A member is an agent's part in a step, and effects are its recorded calls.
+ * A member is an agent's part in a step, and effects are its recorded calls. Each round of an
+ * agent's tool loop is a step, with the outcome `continue` if another round follows.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
  * - R2: An agent that has done more than ask models and read since it got the task is not replaced,
@@ -28,13 +29,15 @@ import { countReplaced } from "../learning/count-scores.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
 import { learnFailed } from "../learning/learning.ts";
 import { keys } from "../records/keys.ts";
-import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
+import type { EffectRecord, Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { clearWaits } from "./assignment.ts";
 
 /** If so many fail at one step, the task is the cause. */
 const REPLACEMENTS_MAX = 2;
+/** Similarities that differ by less than this fraction are equal. */
+const ROUNDING_TOLERANCE = 1e-9;
 
 /** A call of a model, or a read that needs no undo. */
 function isSafeToRepeat(effect: EffectRecord): boolean {
@@ -89,15 +92,20 @@ export function failOverAtOnce(
   failed: Member,
 ): TaskRecord | undefined {
   const { tx } = app;
-  const replacement = getDefaults(tx.team()).drawsAmongAgents
-    ? findReplacement(tx, task, failed)
-    : undefined;
-  const own = tx.agent(failed.agent ?? "")?.manifest;
-  if (replacement === undefined || own === undefined) return undefined;
-  if (!sharesDescription(tx, own, replacement.agent) && Object.keys(own.capabilities).length === 0)
+  // Only teams whose defaults spread work among agents with the same job get this. In others, the
+  // agent uses up its attempts first, as in earlier releases.
+  const { drawsAmongAgents: failsOverEarly } = getDefaults(tx.team());
+  const replacement = failsOverEarly ? findReplacement(tx, task, failed) : undefined;
+  const failedAgent = tx.agent(failed.agent ?? "")?.manifest;
+  if (replacement === undefined || failedAgent === undefined) return undefined;
+  // If the agent declares skills, its replacement was chosen for sharing one.
+  if (
+    !sharesDescription(tx, failedAgent, replacement.agent) &&
+    Object.keys(failedAgent.capabilities).length === 0
+  )
     return undefined;
-  learnFailed(app, task, own.name, failed.requires);
-  countReplaced(app, task, own.name);
+  learnFailed(app, task, failedAgent.name, failed.requires);
+  countReplaced(app, task, failedAgent.name);
   return replaceAgent(app, task, failed, replacement);
 }
 
@@ -121,7 +129,8 @@ export function routeAgain(
   const { tx } = app;
   const conversation = tx.conversation(task.conversation);
   const isNew = task.steps === 0 && task.to === undefined && task.strategy.kind === "single";
-  const isGone = tx.team()?.extras?.includes(failed.agent ?? "") === true;
+  const agentsOfOtherVersions = tx.team()?.extras;
+  const isGone = agentsOfOtherVersions?.includes(failed.agent ?? "") === true;
   if (conversation === undefined || !isNew || !isGone || failed.attempt > limits.STARTS_MAX)
     return undefined;
   if (!hasOnlyRead(tx, task, task.step.n)) return undefined;
@@ -142,8 +151,8 @@ function replaceAgent(
   { agent, routing }: Pick<Member, "agent" | "routing">,
 ): TaskRecord {
   const { step } = task;
-  // The other agent must not get this one's answers. Its tool of the same name may read something
-  // else.
+  // `again` discards a recorded result. The other agent must not get this one's answers, and its
+  // tool of the same name may read something else.
   for (const effect of tx.effects(task.id, step.n, 0))
     if (effect.outcome !== null && isSafeToRepeat(effect))
       tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
@@ -157,6 +166,7 @@ function replaceAgent(
     because: "retry",
     losses: 0,
     attempt: failed.attempt + 1,
+    // The attempts so far don't count against the other agent.
     forgiven: failed.attempt,
     routing,
   };
@@ -205,20 +215,30 @@ function findRoutingChoice(
   failed: Member,
 ): RoutingDecision | undefined {
   let { routing } = failed;
+  // Walks back through the agent's rounds to its first. CHECK_STEP (0), which runs the input
+  // guardrails, is the lowest step that a task can have.
   for (let n = open.n; n >= CHECK_STEP; n--) {
-    if (!hasOnlyRead(tx, task, n)) return undefined;
+    if (!hasOnlyRead(tx, task, n)) return undefined; // Follows R2.
+    // `keepRoutingChoice` has stored the answer for all earlier rounds.
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
-    const before = tx.step(task.id, n - 1);
-    if (before?.outcome === "continue") routing = before.routing;
-    else if (routing === null || routing.reason === "fallback") return undefined;
-    else if (routing.reason !== "named") return routing;
-    // The routing agent hands off by name.
-    else
-      return before?.agent === ROUTING_AGENT
-        ? { ...routing, candidates: before.routing.candidates }
-        : undefined;
+    const previousStep = tx.step(task.id, n - 1);
+    if (previousStep?.outcome !== "continue") return acceptRouterChoice(routing, previousStep);
+    routing = previousStep.routing;
   }
   return undefined;
+}
+
+/** The routing of an agent's first round, or undefined if the router did not choose it (R1). */
+function acceptRouterChoice(
+  routing: RoutingDecision | null,
+  previousStep: StepRecord | undefined,
+): RoutingDecision | undefined {
+  if (routing === null || routing.reason === "fallback") return undefined;
+  if (routing.reason !== "named") return routing;
+  // The built-in routing agent hands off by name, but it chooses on the router's behalf.
+  return previousStep?.agent === ROUTING_AGENT
+    ? { ...routing, candidates: previousStep.routing.candidates }
+    : undefined;
 }
 
 /**
@@ -236,27 +256,30 @@ function findMostSimilarAgent(
   const readManifests = (names: readonly string[]): readonly AgentManifest[] =>
     names.flatMap((name) => tx.agent(name)?.manifest ?? []);
   // Without required skills, agents to which no message is routed are left out (R3).
-  const noTexts = new Set(
+  const unroutable = new Set(
     skills.length > 0
       ? []
       : withoutTexts(readManifests(tx.team()?.agents ?? [])).map(({ name }) => name),
   );
-  const able = listCapableAgents(tx, skills, "user").filter(
-    (name) => !tried.includes(name) && !noTexts.has(name),
+  const eligible = listCapableAgents(tx, skills, "user").filter(
+    (name) => !tried.includes(name) && !unroutable.has(name),
   );
   if (Object.keys(failed.capabilities).length === 0) {
     const ranked = choice.candidates
       .map(({ agent }) => agent)
-      .filter((name) => able.includes(name));
+      .filter((name) => eligible.includes(name));
     if (!getDefaults(tx.team()).drawsAmongAgents) return ranked[0];
-    // A routing model or the user may have chosen another job than the router's first.
-    return [...ranked, ...able].find((name) => sharesDescription(tx, failed, name)) ?? ranked[0];
+    // The failed agent may not have been the router's first choice, if a model or the user chose
+    // it. So an agent with its description comes before the router's ranking.
+    return (
+      [...ranked, ...eligible].find((name) => sharesDescription(tx, failed, name)) ?? ranked[0]
+    );
   }
   let best: { readonly name: string; readonly likeness: number } | undefined;
-  for (const { name, capabilities } of readManifests(able)) {
+  for (const { name, capabilities } of readManifests(eligible)) {
     const likeness = computeSimilarity(failed.capabilities, capabilities);
-    // Of equal ones, the first is the best at the required skills.
-    if (likeness > (best?.likeness ?? 0) * (1 + 1e-9)) best = { name, likeness };
+    // A tie goes to the earlier agent, which is better at the required skills.
+    if (likeness > (best?.likeness ?? 0) * (1 + ROUNDING_TOLERANCE)) best = { name, likeness };
   }
   return best?.name;
 }
@@ -266,11 +289,11 @@ function computeSimilarity(
   own: AgentManifest["capabilities"],
   other: AgentManifest["capabilities"],
 ): number {
-  let [dot, square] = [0, 0];
+  let [dotProduct, squaredLength] = [0, 0];
   for (const skill of Object.keys(other).sort()) {
     const quality = other[skill] ?? 0;
-    square += quality * quality;
-    if (Object.hasOwn(own, skill)) dot += quality * (own[skill] ?? 0);
+    squaredLength += quality * quality;
+    if (Object.hasOwn(own, skill)) dotProduct += quality * (own[skill] ?? 0);
   }
-  return square === 0 ? 0 : (dot * dot) / square;
+  return squaredLength === 0 ? 0 : (dotProduct * dotProduct) / squaredLength;
 }

@@ -32,13 +32,14 @@ export function finishCheck(
   member: Member,
   command: StepFinished,
 ): void {
+  // After this command, calls.ts cancels any subagents that the check has left running.
   app.over.push({ task: task.id, step: CHECK_STEP });
-  const paid: TaskRecord = {
+  const charged: TaskRecord = {
     ...chargeTask(task, sumStepUsage(app.tx, task.id, task.step) ?? command.usage),
     step: null,
   };
   if (command.refusal !== undefined) {
-    refuseMessage(app, paid, member, command);
+    refuseMessage(app, charged, member, command);
     return;
   }
   const input = app.tx.input(task.id);
@@ -55,7 +56,7 @@ export function finishCheck(
     app,
     task,
     {
-      ...(addAnswerFiles(paid, listStepFiles(app.tx, command)) ?? paid),
+      ...(addAnswerFiles(charged, listStepFiles(app.tx, command)) ?? charged),
       check: {
         ...task.check,
         state: "passed",
@@ -70,19 +71,24 @@ export function finishCheck(
  * Drops the refused messages of a history that the client has sent, with their files and the
  * replies to them.
  */
-function dropRefusedMessages(input: InputRecord, refused: readonly number[]): InputRecord {
+function dropRefusedMessages(input: InputRecord, refusedIndexes: readonly number[]): InputRecord {
   const { files = [], ...rest } = input;
-  const messages = (input.history ?? []).filter(({ observation }) => refused.includes(observation));
-  if (messages.length === 0) return input;
+  // `observations` has the texts. An entry of `history` names its text and its files by index.
+  const refusedMessages = (input.history ?? []).filter(({ observation }) =>
+    refusedIndexes.includes(observation),
+  );
+  if (refusedMessages.length === 0) return input;
   const dropped: number[] = [];
   for (const [n, { by }] of input.observations.entries())
     if (
-      messages.some(({ observation }) => observation === n) ||
+      refusedMessages.some(({ observation }) => observation === n) ||
       (by === "assistant" && dropped.at(-1) === n - 1)
     )
       dropped.push(n);
-  const kept = files.filter((_file, n) => !messages.some((message) => message.files.includes(n)));
-  return { ...rest, dropped, ...(kept.length === 0 ? {} : { files: kept }) };
+  const keptFiles = files.filter(
+    (_file, n) => !refusedMessages.some((message) => message.files.includes(n)),
+  );
+  return { ...rest, dropped, ...(keptFiles.length === 0 ? {} : { files: keptFiles }) };
 }
 
 /**

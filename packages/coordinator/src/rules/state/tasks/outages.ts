@@ -43,9 +43,10 @@ export function waitForService(
   const { kind, reason, waitMs, retryAfterMs = 0, brokenModel, suspicions, needsOperator } = outage;
   for (const service of outage.reached ?? []) rememberService(app, service);
   const reached = readReachedServices(app);
-  const services = outage.services.filter((service) => reached.includes(service));
+  const awaitedServices = outage.services.filter((service) => reached.includes(service));
   const { since = app.at, tries = 0 } = member.outage ?? {};
   const until = since + waitMs;
+  // As after a lost worker, the step waits for a new assignment, and uses up no attempt.
   const released: Member = {
     ...member,
     state: "waiting",
@@ -62,21 +63,21 @@ export function waitForService(
   }
 
   let next: Member;
-  if (services.length === 0 || findReplacement(app.tx, task, member) !== undefined) {
+  if (awaitedServices.length === 0 || findReplacement(app.tx, task, member) !== undefined) {
     next = endWait(released, outage, "declined");
   } else if (app.at >= until) {
     next = endWait(released, outage, "expired");
   } else {
-    const answering = suspicions?.find(
+    const suspicion = suspicions?.find(
       ({ service, strikes }) =>
-        services.includes(service) && strikes > 0 && strikes < STRIKES_TO_BLAME,
+        awaitedServices.includes(service) && strikes > 0 && strikes < STRIKES_TO_BLAME,
     );
-    if (answering !== undefined) app.emit({ kind: "reached", service: answering.service });
+    if (suspicion !== undefined) app.emit({ kind: "reached", service: suspicion.service });
     const backoffMs = PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0;
-    const pauseMs = Math.max(retryAfterMs, answering === undefined ? backoffMs : STRIKE_PAUSE_MS);
+    const pauseMs = Math.max(retryAfterMs, suspicion === undefined ? backoffMs : STRIKE_PAUSE_MS);
     const wait: OutageWait = {
       kind,
-      services,
+      services: awaitedServices,
       reason,
       since,
       until,
@@ -95,13 +96,13 @@ export function waitForService(
 export function noteCallEnded(
   app: Application,
   { task, member }: OwnedStep,
-  { reached, again }: EffectDone,
+  { reached: reachedService, again: willBeRepeated }: EffectDone,
 ): void {
-  if (reached !== undefined) {
-    rememberService(app, reached);
-    app.emit({ kind: "reached", service: reached });
+  if (reachedService !== undefined) {
+    rememberService(app, reachedService);
+    app.emit({ kind: "reached", service: reachedService });
   }
-  if (member.outage === undefined || again === true) return;
+  if (member.outage === undefined || willBeRepeated === true) return;
   app.putTask(replaceMember(task, clearOutage(member)));
   announceOutage(app, task);
 }
@@ -113,6 +114,7 @@ export function findOutage({ step }: TaskRecord): OutageWait | undefined {
   )?.outage;
 }
 
+/** `endedWaits` tells the step's next run not to wait for these services again. */
 function endWait(member: Member, { services }: Outage, why: EndedWait["why"]): Member {
   const ended = [...(member.endedWaits ?? []), ...services.map((service) => ({ service, why }))];
   return { ...clearOutage(member), endedWaits: ended.slice(-limits.SERVICES_MAX) };

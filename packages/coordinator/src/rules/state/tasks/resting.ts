@@ -38,17 +38,23 @@ export function updateRestingState(tx: Transaction, id: string): void {
     tx.remove(keys.open(id));
     tx.put(keys.rest(id), { ...rests, openedAt });
   }
-  const resting = Number(rests !== undefined) - Number(before !== undefined);
-  const forPeople = Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
-  if (resting === 0 && forPeople === 0) return;
-  const bytes = -resting * (tx.input(id)?.bytes ?? 0);
+  // Each change is 1, 0 or -1. The input of a resting task does not count among the open bytes.
+  const restingChange = Number(rests !== undefined) - Number(before !== undefined);
+  const forPeopleChange =
+    Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
+  if (restingChange === 0 && forPeopleChange === 0) return;
+  const openBytesChange = -restingChange * (tx.input(id)?.bytes ?? 0);
   const meta = tx.meta();
   tx.put(keys.meta, {
     ...meta,
-    resting: (meta.resting ?? 0) + resting,
-    openBytes: meta.openBytes + bytes,
+    resting: (meta.resting ?? 0) + restingChange,
+    openBytes: meta.openBytes + openBytesChange,
   });
-  addToShare(tx, spaceOf(id), { resting, bytes, forPeople: parent === undefined ? forPeople : 0 });
+  addToShare(tx, spaceOf(id), {
+    resting: restingChange,
+    bytes: openBytesChange,
+    forPeople: parent === undefined ? forPeopleChange : 0,
+  });
   if (parent === undefined) return;
   // Its caller may now rest or wake too (R2). A task that wakes changes nothing for a caller that
   // is awake.
@@ -56,6 +62,7 @@ export function updateRestingState(tx: Transaction, id: string): void {
   if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateRestingState(tx, parent.task);
 }
 
+/** What the task waits for, and when it must be woken (`dueAt`). Undefined if it does not rest. */
 function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
   if (phase === "queued" && startAt !== undefined)
@@ -80,9 +87,9 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
         isForUser ||= effect.answer?.answeredBy === "user";
         dueAt = pickEarlierTime(dueAt, effect.until);
       } else if (effect.call !== undefined && effect.outcome === null) {
-        const called = tx.task(effect.call)?.rests;
-        if (called === undefined) return undefined;
-        isForPerson ||= called.isForPerson;
+        const subagentRest = tx.task(effect.call)?.rests;
+        if (subagentRest === undefined) return undefined;
+        isForPerson ||= subagentRest.isForPerson;
       }
     }
   }
@@ -100,10 +107,15 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
  * likely to be.
  */
 function hasBusyCall(tx: StateReader, { task, step, member }: JournalAddress): boolean {
-  const { count = 0, calls = 0 } = tx.journal(task, step, member) ?? {};
-  for (let n = count; calls > 0 && n > 0; n--) {
-    const { call, outcome } = tx.effect(task, step, member, n) ?? {};
-    if (call !== undefined && outcome === null && tx.task(call)?.rests === undefined) return true;
+  const { count: effectCount = 0, calls: openCalls = 0 } = tx.journal(task, step, member) ?? {};
+  for (let n = effectCount; openCalls > 0 && n > 0; n--) {
+    const { call: calledTaskId, outcome } = tx.effect(task, step, member, n) ?? {};
+    if (
+      calledTaskId !== undefined &&
+      outcome === null &&
+      tx.task(calledTaskId)?.rests === undefined
+    )
+      return true;
   }
   return false;
 }

@@ -63,6 +63,7 @@ export function writeResult(
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));
   const { fanOut, ...totals } = addOutcomeBytes(journal, effect, countOutcomeBytes(outcome));
+  // For a step that a worker keeps in memory, `news` lists the results that it has yet to get.
   const news = fanOut?.news && { news: [...new Set([...fanOut.news, effect.n])] };
   putJournal(app, place, {
     ...totals,
@@ -77,15 +78,19 @@ export function writeResult(
   });
 }
 
+/**
+ * The next number in the range of SEQS_APART that begins at `from`. A fan-out stores its last
+ * number, which saves reading all its effects.
+ */
 function chooseSeq(
   tx: StateReader,
   place: JournalAddress,
   { fanOut }: JournalRecord,
   from: number,
 ): number {
-  const last = from + SEQS_APART;
-  if (fanOut === undefined || fanOut.lastSeq > last) return computeNextSeq(tx, place, from);
-  return Math.min(last, Math.max(from, fanOut.lastSeq) + 1);
+  const rangeEnd = from + SEQS_APART;
+  if (fanOut === undefined || fanOut.lastSeq > rangeEnd) return computeNextSeq(tx, place, from);
+  return Math.min(rangeEnd, Math.max(from, fanOut.lastSeq) + 1);
 }
 
 /** The totals of a step that has none yet. */
@@ -124,31 +129,32 @@ export const countOwnBytes = ({ bytes, fanOut }: JournalRecord): number =>
 
 function storeInlineOrAsChunk(
   app: Application,
-  { name, n, call }: EffectRecord,
+  { name, n, call: calledTaskId }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
 ): EffectOutcome {
   const { fanOut } = journal;
-  const hasOwnLimit = call !== undefined && fanOut !== undefined;
-  const free = hasOwnLimit
+  const hasOwnLimit = calledTaskId !== undefined && fanOut !== undefined;
+  const freeBytes = hasOwnLimit
     ? limits.CALL_RESULTS_BYTES_MAX - fanOut.bytes
     : limits.EFFECTS_BYTES_MAX - countOwnBytes(journal);
   const fileBytes = countJsonBytes(marks.files);
-  const left = free - fileBytes;
-  const count = hasOwnLimit ? journal.count : journal.count - (fanOut?.count ?? 0);
-  const resultsToCome = Math.max(0, limits.EFFECTS_MAX - count) + (journal.calls ?? 0);
+  const bytesLeft = freeBytes - fileBytes;
+  const effectCount = hasOwnLimit ? journal.count : journal.count - (fanOut?.count ?? 0);
+  const resultsToCome = Math.max(0, limits.EFFECTS_MAX - effectCount) + (journal.calls ?? 0);
   const inlineBytesMax = Math.min(
     limits.INLINE_BODY_BYTES_MAX,
     limits.EFFECTS_BYTES_MAX - journal.bytes - fileBytes - resultsToCome * REFERENCE_BYTES,
   );
+  // A result that is no larger than a reference would gain nothing from a chunk.
   if (
     utf8Length(whole) <= Math.max(REFERENCE_BYTES, inlineBytesMax) &&
-    (marks.files === undefined || left >= 0)
+    (marks.files === undefined || bytesLeft >= 0)
   )
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
-  if (bytes > Math.min(limits.INLINE_BODY_BYTES_MAX, left)) {
-    const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${left} among the results of this step`;
+  if (bytes > Math.min(limits.INLINE_BODY_BYTES_MAX, bytesLeft)) {
+    const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${bytesLeft} among the results of this step`;
     return { kind: "threw", error: { code: "TRIAD_EFFECTS_TOO_LARGE", message } };
   }
   const text = utf8Bytes(apart);

@@ -51,8 +51,8 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     const message = `task ${task.id} can't be retried: its caller has gone on without it, so its work could be done twice`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
-  const full = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
-  if (full !== undefined) return full;
+  const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
+  if (overload !== undefined) return overload;
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return {
     ...ok,
@@ -103,6 +103,7 @@ export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });
   removeEndedTask(app, task.id, endedAt);
+  // Its idempotency key must not expire while the task is open.
   if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
   const open: TaskRecord = {
     ...rest,
@@ -126,6 +127,7 @@ function resetStep(step: OpenStep): OpenStep {
   };
 }
 
+/** It waits for a worker again. As after a lost worker, this uses up no attempt. */
 function resumeMember(member: Member): Member {
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   return { ...rest, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "lost" };

@@ -42,13 +42,14 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
   }
   if (nextAt === undefined || nextAt <= app.at)
     return refuseCommand("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
-  const misfit = validateTaskOrder(app, order);
-  if (misfit !== undefined) return misfit;
-  const all =
+  const refusal = validateTaskOrder(app, order);
+  if (refusal !== undefined) return refusal;
+  // Replacing a schedule adds none, so nothing is counted against the limit.
+  const existing =
     before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
-  const own = all.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
-  if (!hasShare(own, all.length, limits.SCHEDULES_MAX))
-    return refuseCommand("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
+  const countOfTenant = existing.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
+  if (!hasShare(countOfTenant, existing.length, limits.SCHEDULES_MAX))
+    return refuseCommand("TRIAD_SCHEDULES_MAX", `there are ${countOfTenant} schedules`);
   const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
   const record: ScheduleRecord = {
     last: null,
@@ -79,24 +80,27 @@ export function removeSchedule(app: Application, { schedule: id }: RemoveSchedul
 export function startSlot(app: Application, command: StartSlot): CommandResult {
   const schedule = app.tx.schedule(command.schedule);
   if (schedule === undefined) return refuseUnknownSchedule(command.schedule);
-  const { from, slot, task, nextAt = null } = command;
+  // After a downtime, only the latest due `slot` starts, and `passed` counts those before it. `of`
+  // is the digest of the schedule for which the leader has computed this.
+  const { from: expectedSlot, slot, task, nextAt = null } = command;
   const isReplaced = command.of !== undefined && command.of !== schedule.requestDigest;
-  if (schedule.nextAt !== from || isReplaced) return { outcome: "duplicate" }; // Follows S1 and S3.
-  if (slot < from || slot > app.at || (nextAt !== null && nextAt <= slot)) {
+  // Follows S1 and S3.
+  if (schedule.nextAt !== expectedSlot || isReplaced) return { outcome: "duplicate" };
+  if (slot < expectedSlot || slot > app.at || (nextAt !== null && nextAt <= slot)) {
     return refuseCommand("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
   }
   const error = openScheduledTask(app, schedule, command);
-  const passed =
+  const lastSkipped =
     command.passed === undefined
       ? undefined
       : { at: command.passed.last, error: MISSED_WHILE_DOWN };
-  const missed = error === undefined ? passed : { at: slot, error };
+  const newestMiss = error === undefined ? lastSkipped : { at: slot, error };
   app.tx.put(keys.schedule(schedule.id), {
     ...schedule,
     nextAt,
     last: error === undefined ? { at: slot, task } : schedule.last,
     missed: schedule.missed + (command.passed?.count ?? 0) + (error === undefined ? 0 : 1),
-    lastMissed: missed ?? schedule.lastMissed,
+    lastMissed: newestMiss ?? schedule.lastMissed,
   });
   return { ...ok, ...(error === undefined ? { task } : {}) };
 }

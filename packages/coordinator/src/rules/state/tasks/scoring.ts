@@ -49,15 +49,19 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   // none.
   const declared =
     task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
-  const due = declared.filter(({ share }) => hashToFraction(`score ${task.conversation}`) < share);
-  const outcome = due.length > 0 || hasFailed(task) ? tx.outcome(id) : undefined;
-  if (due.length === 0 && outcome === undefined) return;
+  const sampled = declared.filter(
+    ({ share }) => hashToFraction(`score ${task.conversation}`) < share,
+  );
+  // The outcome is the record of a task's scores. A failure may count as 0 even without any.
+  const outcome = sampled.length > 0 || hasFailed(task) ? tx.outcome(id) : undefined;
+  if (sampled.length === 0 && outcome === undefined) return;
   putOutcome(app, task, {
     ...(outcome ?? NO_OUTCOME),
-    scores: due.map(({ name }) => openScoringTask(app, task, name, sees)),
+    scores: sampled.map(({ name }) => openScoringTask(app, task, name, sees)),
   });
 }
 
+/** Open scoring tasks are limited, and each tenant (space) gets only a share of that limit. */
 const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
   hasShare(readShare(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
 
@@ -68,9 +72,9 @@ function openScoringTask(
   sees: number,
 ): ScoreResult {
   if (!hasRoom(app, scored)) {
-    const own = readShare(app.tx, spaceOf(scored.id)).scorings;
+    const openCount = readShare(app.tx, spaceOf(scored.id)).scorings;
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
-    return { name, score: null, error: `skipped, because ${own} scores were waiting` };
+    return { name, score: null, error: `skipped, because ${openCount} scores were waiting` };
   }
   const task = idIn(
     spaceOf(scored.id),
@@ -97,27 +101,32 @@ function openScoringTask(
 function recordScore(
   app: Application,
   { id, quality, output, error, status }: TaskRecord,
-  of: NonNullable<TaskRecord["scores"]>,
+  target: NonNullable<TaskRecord["scores"]>,
 ): void {
-  const scored = app.tx.task(of.task);
-  const outcome = app.tx.outcome(of.task);
+  const scored = app.tx.task(target.task);
+  const outcome = app.tx.outcome(target.task);
   if (scored === undefined || outcome === undefined) return;
   const reason = typeof output === "string" ? output : (output?.head ?? "");
-  const why =
+  const reasonOrError =
     status === "completed"
       ? reason === ""
         ? {}
         : { reason: truncateReason(reason) }
       : { error: truncateReason(error?.message ?? status) };
-  const result: ScoreResult = { name: of.name, task: id, score: quality ?? null, ...why };
+  const result: ScoreResult = {
+    name: target.name,
+    task: id,
+    score: quality ?? null,
+    ...reasonOrError,
+  };
   putOutcome(app, scored, {
     ...outcome,
     scores: outcome.scores.map((one) => (one.task === id ? result : one)),
   });
   app.emit({
     kind: "scored",
-    task: of.task,
-    name: of.name,
+    task: target.task,
+    name: target.name,
     score: quality ?? null,
     hasFailed: status !== "completed",
   });

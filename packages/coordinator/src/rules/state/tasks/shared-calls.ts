@@ -26,14 +26,22 @@ import {
 import { hasAsked } from "./call-states.ts";
 import { findWorkState } from "./work-states.ts";
 
+/**
+ * `digest` is the hash of a tool and its input. The list of this name has the lookups, and the list
+ * named by the bare digest has the calls themselves.
+ */
 const getListName = (digest: string): string => `reused ${digest}`;
 
 export const isLookup = (effect: EffectRecord): boolean =>
   kindOf(effect) === "note" && effect.equality !== undefined;
 
+/** What a lookup returns if it has found no earlier result. */
+const NOT_FOUND = "";
+
 /** A lookup without an outcome counts, because its worker may have read the result already. */
 const mayHaveResult = ({ outcome, undone }: EffectRecord): boolean =>
-  undone !== true && (outcome === null || (outcome.kind === "returned" && outcome.value !== ""));
+  undone !== true &&
+  (outcome === null || (outcome.kind === "returned" && outcome.value !== NOT_FOUND));
 
 function listReuses(tx: StateReader, root: TaskRecord, digest: string): readonly PlacedEffect[] {
   return readList(tx, root, getListName(digest)).filter(({ effect }) => mayHaveResult(effect));
@@ -45,30 +53,39 @@ export function noteLookup(app: Application, lookup: PlacedEffect, digest: strin
   writeList(app, root, getListName(digest), [...others, lookup]);
 }
 
+/** `undoneBy` names the heir, which would undo the call. `undone` says that this has happened. */
+const isLeftToHeir = ({ undoneBy, undone }: EffectRecord): boolean =>
+  undoneBy !== undefined && undone !== true;
+
 /** The other records that rely on the owner's call. */
 function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
-  const { equality, undo, state } = owner.effect;
+  const { equality, undo: hasUndoDuty, state } = owner.effect;
   const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");
-  if (equality === undefined || undo !== true || !isShared || hasAsked(owner.effect)) return [];
+  if (equality === undefined || hasUndoDuty !== true || !isShared) return [];
+  // This run of the tool has only asked a person, so it has no result that others could reuse.
+  if (hasAsked(owner.effect)) return [];
   const root = findRootTask(tx, owner.task);
-  const makers = readList(tx, root, equality.digest).filter(
-    ({ effect }) => effect.undoneBy !== undefined && effect.undone !== true,
+  const formerOwners = readList(tx, root, equality.digest).filter(({ effect }) =>
+    isLeftToHeir(effect),
   );
-  return [...makers, ...listReuses(tx, root, equality.digest)].filter(
+  // The lists cover a whole conversation, but a result is shared only under one outermost task.
+  return [...formerOwners, ...listReuses(tx, root, equality.digest)].filter(
     (one) => !isSameEffect(one, owner) && findRootTask(tx, one.task).id === root.id,
   );
 }
 
 function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
-  const isAlive = ({ phase, status, keepsWork }: TaskRecord): boolean =>
+  const keepsItsCalls = ({ phase, status, keepsWork }: TaskRecord): boolean =>
     phase !== "ended" || status === "completed" || keepsWork === true;
-  return findWorkState(tx, task) !== "undoing" && listCallChain(tx, task).every(isAlive);
+  return findWorkState(tx, task) !== "undoing" && listCallChain(tx, task).every(keepsItsCalls);
 }
 
 /** Call this before the step starts its undo. The task's record must say that it undoes its work. */
 export function passOnSharedUndos(app: Application, task: TaskRecord, step: OpenStep): void {
   const { tx } = app;
+  // If the outermost task is undone, so are all its subagents, and no heir is left.
   if (task.parent === undefined) return;
+  // A step that is opened for an undo has the member to undo as its last.
   const place = { task: task.id, step: step.n, member: step.members.length - 1 };
   for (const effect of tx.effects(place.task, place.step, place.member)) {
     const owner = { task, place, effect };

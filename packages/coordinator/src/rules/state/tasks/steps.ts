@@ -160,6 +160,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
     serviceMs: command.serviceMs,
     view: command.view ?? null,
   };
+  // A step with `joins` merges or judges the answers of an ensemble.
   const joined =
     task.step.joins === true && command.refusal === undefined
       ? buildJoinedAnswer(app, task, partial)
@@ -202,20 +203,22 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   const { task, member } = found;
-  const name = member.agent ?? "";
-  app.emit({ kind: "attempt", agent: name, outcome: "failed", serviceMs: 0 });
+  const agentName = member.agent ?? "";
+  app.emit({ kind: "attempt", agent: agentName, outcome: "failed", serviceMs: 0 });
   addUsageOfFailure(app, member, task.id);
   const version = findVersionByWorkerId(app.tx, member.worker);
-  learnFailed(app, task, name, member.requires, version);
+  learnFailed(app, task, agentName, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
-  const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
+  const attemptsMax =
+    app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
+  // A failure that is blamed on a new version of the team costs the step no attempt (`forgiven`).
   const isVersionAtFault =
     task.scores === undefined && noteVersionFailure(app, version, command.error);
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
     isVersionAtFault &&
     isRejected(app.tx, version) &&
-    selectWorkers(app.tx, name, task, member).own.every(
+    selectWorkers(app.tx, agentName, task, member).own.every(
       (worker) => getWorkerVersion(app.tx, worker) === version,
     );
   const rerouted = isStranded ? routeAgain(app, task, member) : undefined;
@@ -227,7 +230,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls
   // may be found.
   const mayRetry = !command.terminal && task.undoing === undefined;
-  if (retriesOnOldVersion || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
+  if (retriesOnOldVersion || (mayRetry && member.attempt - (member.forgiven ?? 0) < attemptsMax)) {
     const waiting: Member = {
       ...clearOutage(member),
       ...(retriesOnOldVersion ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
@@ -261,8 +264,8 @@ function noteFailure(
 ): void {
   const { agent, worker, attempt, assignedAt } = member;
   const journal = readJournal(app.tx, place);
-  const k = (journal.failures ?? 0) + 1;
-  putJournal(app, place, { ...journal, failures: k });
+  const failureNumber = (journal.failures ?? 0) + 1;
+  putJournal(app, place, { ...journal, failures: failureNumber });
   const { error, stack } = command;
   const failure = {
     attempt,
@@ -273,7 +276,7 @@ function noteFailure(
     error,
   };
   app.tx.put(
-    keys.failure(place.task, place.step, place.member, k),
+    keys.failure(place.task, place.step, place.member, failureNumber),
     stack === undefined ? failure : { ...failure, stack },
   );
   for (const effect of journal.count === 0
@@ -281,10 +284,10 @@ function noteFailure(
     : app.tx.effects(place.task, place.step, place.member)) {
     // A failure that arrived from outside during this attempt never reached the step's code, so
     // that call is repeated too.
-    const isAgain =
+    const mustRepeat =
       command.again?.includes(effect.n) === true ||
       (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
-    if (isAgain && effect.outcome !== null)
+    if (mustRepeat && effect.outcome !== null)
       app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), {
         ...effect,
         again: true,

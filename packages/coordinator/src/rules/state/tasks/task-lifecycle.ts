@@ -71,7 +71,7 @@ import {
 import { removeContext } from "../store/runtime-context.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
-import { abortOtherMembers, assignPicks } from "./assignment.ts";
+import { abortOtherMembers, assignPicks, NO_MEMBER } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
@@ -105,14 +105,16 @@ export function openTask(
   parent?: ParentRecord,
   earlierCalls: readonly TaskRecord[] = [],
 ): CommandResult {
-  const full = parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
-  const seen =
+  const spaceRefusal =
+    parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
+  const duplicateOrRefusal =
     findDuplicate(app, command) ??
     checkRemoval(app.tx, command) ??
-    full ??
+    spaceRefusal ??
     checkAdmission(app, command, parent === undefined ? "user" : "agent");
+  // Each check returns undefined if the task may open.
   return (
-    seen ??
+    duplicateOrRefusal ??
     checkChatPlace(app.tx, command) ??
     checkFromStep(app.tx, command) ??
     countForUser(app, command) ??
@@ -120,7 +122,11 @@ export function openTask(
   );
 }
 
-/** Opens a task without admission control. */
+/**
+ * Opens a task without admission control.
+ * @param origin `parent` for a subagent's task, `scores` for a task that scores another, and empty
+ * for a user's request
+ */
 export function addTask(
   app: Application,
   command: OpenTask,
@@ -131,14 +137,16 @@ export function addTask(
   const needsGuardrails =
     origin.parent === undefined && origin.scores === undefined && hasInputGuardrails(tx);
   const interrupts = command.whenBusy === "interrupt";
+  // A message with guardrails interrupts others only once it has passed them.
   if (interrupts && !needsGuardrails)
     interruptEarlierTasks(app, {
       id: command.task,
       conversation: command.conversation,
       place: Number.POSITIVE_INFINITY,
     });
-  const { replaced = [], reported = [] } = command.sender?.otherVersions ?? {};
-  cancelEditedTasks(app, replaced);
+  const { replaced: editedTasks = [], reported: tasksToReport = [] } =
+    command.sender?.otherVersions ?? {};
+  cancelEditedTasks(app, editedTasks);
   if (origin.scores === undefined) endRouterQuestions(app, command);
   const before = enterChat(
     app,
@@ -195,7 +203,7 @@ export function addTask(
     ...takeFiles(app, command),
     embedding: command.embedding ?? null,
     bytes: countRequestBytes(command),
-    ...(reported.length > 0 && { otherVersions: reported }),
+    ...(tasksToReport.length > 0 && { otherVersions: tasksToReport }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.fromStep && { fromStep: command.fromStep }),
     ...(needsGuardrails && command.history !== undefined ? { history: command.history } : {}),
@@ -248,6 +256,7 @@ function startOrEnqueue(
   }
   const queued = { ...conversation, queue: [...conversation.queue, task.id] };
   app.putTask({ ...task, status: "queued" });
+  // A message that steers or interrupts the running task can't wait for its turn to be checked.
   if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true)
     beginCheck(app, task, queued, picks);
   else startIfFree(app, queued, picks);
@@ -313,16 +322,16 @@ export function interruptEarlierTasks(
  */
 function cancelEditedTasks(app: Application, ids: readonly string[]): void {
   const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
-  const unstored = new Set<string>();
+  const conversationsWithoutChat = new Set<string>();
   for (const id of ids) {
     const task = app.tx.task(id);
     if (task === undefined) continue;
     const conversation = getConversation(app, task);
-    if (conversation.chat === undefined) unstored.add(conversation.id);
+    if (conversation.chat === undefined) conversationsWithoutChat.add(conversation.id);
     if (task.phase !== "ended" && task.undoing === undefined)
       endTask(app, task, conversation, "cancelled", { error, picks: [] });
   }
-  for (const conversation of unstored)
+  for (const conversation of conversationsWithoutChat)
     forgetExchanges(app, conversation, ({ task }) => ids.includes(task));
 }
 
@@ -366,32 +375,34 @@ export function startTask(
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   let conversation = occupyConversation(app, before, task.id);
-  const seen = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
+  // With `fromStep`, this task repeats a step of another, and gets the events that that step saw.
+  const copiedEvents = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
   // The original may have been removed while this task's message was checked.
-  if (seen !== undefined && "code" in seen) {
-    endTask(app, task, before, "failed", { error: seen, picks });
+  if (copiedEvents !== undefined && "code" in copiedEvents) {
+    endTask(app, task, before, "failed", { error: copiedEvents, picks });
     return;
   }
-  if (seen !== undefined) {
-    inheritFilesAndAuthors(app, task, seen);
-    conversation = appendCopies(app, conversation, seen.before);
+  if (copiedEvents !== undefined) {
+    inheritFilesAndAuthors(app, task, copiedEvents);
+    conversation = appendCopies(app, conversation, copiedEvents.before);
   }
-  for (const heard of input.imported?.flatMap(({ events }) => events) ?? [])
+  for (const observed of input.imported?.flatMap(({ events }) => events) ?? [])
     conversation = app.append(conversation, {
       type: "observed",
       task: task.id,
       step: 0,
-      ...heard,
+      ...observed,
       facts: {},
     });
-  for (const [n, heard] of input.observations.entries()) {
+  for (const [n, observed] of input.observations.entries()) {
+    // Guardrails may have dropped or rewritten the messages that came with the request.
     if (input.dropped?.includes(n) === true) continue;
-    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? heard;
+    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? observed;
     conversation = app.append(conversation, {
       type: "observed",
       task: task.id,
       step: 0,
-      ...heard,
+      ...observed,
       text,
       facts: {},
     });
@@ -401,28 +412,33 @@ export function startTask(
   else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
   announceToSources(app, task);
   conversation = tellChanges(app, conversation, task);
-  const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
-  const after = "error" in set ? { task, conversation, facts: {} } : set;
+  const factsResult = setFacts(app, task, conversation, input.facts, {
+    task: task.id,
+    step: 0,
+    agent: "",
+  });
+  const withFacts = "error" in factsResult ? { task, conversation, facts: {} } : factsResult;
   // The user of a called task has not written its input.
   const author = task.parent === undefined ? labelsOf(task) : {};
-  const files = input.files ?? seen?.opened.files;
+  const files = input.files ?? copiedEvents?.opened.files;
   const message = {
     ...author,
     text: getAgentInput(input),
     ...readLinkedFiles(app.tx, task),
-    facts: after.facts,
+    facts: withFacts.facts,
     ...(files === undefined ? {} : { files }),
   };
-  conversation = app.append(after.conversation, {
+  conversation = app.append(withFacts.conversation, {
     type: "opened",
     task: task.id,
     step: 0,
     by: "user",
     ...message,
   });
-  if (seen !== undefined) conversation = appendCopies(app, conversation, seen.after);
+  if (copiedEvents !== undefined)
+    conversation = appendCopies(app, conversation, copiedEvents.after);
   const started: TaskRecord = {
-    ...after.task,
+    ...withFacts.task,
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
     phase: "open",
     status: "running",
@@ -433,7 +449,7 @@ export function startTask(
       countMembers(task),
     ),
   };
-  const error = "error" in set ? set.error : checkServable(app, task);
+  const error = "error" in factsResult ? factsResult.error : checkServable(app, task);
   if (error !== undefined) {
     endTask(app, started, conversation, "failed", { error, picks });
     return;
@@ -475,6 +491,7 @@ export function endTask(
       ? earlier
       : tellOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
+  // If there is work to undo, `continueUndo` ends the task afterwards.
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
   // The usage of a committed step was counted already, and the step is no longer open.
@@ -483,14 +500,14 @@ export function endTask(
       ? before
       : chargeTask(before, sumStepUsage(tx, before.id, before.step) ?? NO_USAGE);
   if (task.step !== null) {
-    abortOtherMembers(app, task.step, -1);
+    abortOtherMembers(app, task.step, NO_MEMBER);
     removePartials(app, task.id);
   }
   const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);
-  const { shown: _, ...kept } = task;
+  const { shown: _, ...withoutStreamedText } = task;
   const ended: TaskRecord = {
     // A stored chat keeps the text that was streamed before a stop, to show it when it is reopened.
-    ...(task.chat === undefined ? kept : task),
+    ...(task.chat === undefined ? withoutStreamedText : task),
     phase: "ended",
     status,
     step: null,
@@ -502,6 +519,7 @@ export function endTask(
     ...(endedStep === null ? {} : { failedStep: endedStep }),
     ...(ending.quality === undefined ? {} : { quality: ending.quality }),
   };
+  // After this command, calls.ts cancels the open subagent calls of these, and answers the caller.
   if (isInGuardrailStep(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
   app.putTask(
@@ -625,11 +643,12 @@ function startNext(
 ): void {
   const next = findNextTask(app, conversation);
   const queue = conversation.queue.filter((id) => id !== next?.id);
-  if (next === undefined || (isUnchecked(next) && next.step !== null))
-    app.putConversation(conversation);
+  const isBeingChecked = next !== undefined && isUnchecked(next) && next.step !== null;
+  if (next === undefined || isBeingChecked) app.putConversation(conversation);
   else if (isUnchecked(next)) beginCheck(app, next, conversation, picks);
   else if (next.step === null) startTask(app, next, { ...conversation, queue }, picks);
   else {
+    // It had begun earlier, and was queued again when its wait ended (`resumeTask`).
     app.putConversation(occupyConversation(app, { ...conversation, queue }, next.id));
     app.putTask(
       assignPicks(app, { ...next, phase: "open", status: getOpenStatus(app.tx, next) }, picks),

@@ -25,7 +25,7 @@ import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/po
 import type { StateReader } from "../store/state-reader.ts";
 import { unmarkUndoable } from "../store/step-index.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
-import { abortOtherMembers } from "./assignment.ts";
+import { abortOtherMembers, NO_MEMBER } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
 import { countMembers, createMember } from "./members.ts";
 import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
@@ -36,19 +36,21 @@ import { revertUndoneWork } from "./undone-work.ts";
 /**
  * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many
  * records to find out, the task only stops, and later ticks call this again.
- * @param sofar what the last of those calls has stored
+ * @param progress what the last of those calls has stored
  */
 export function beginUndo(
   app: Application,
   before: TaskRecord,
   conversation: ConversationRecord,
   undoing: NonNullable<TaskRecord["undoing"]>,
-  sofar?: PostponedRecord["undo"],
+  progress?: PostponedRecord["undo"],
 ): boolean {
   if (before.undoing !== undefined || undoing.status === "completed") return false;
   if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
   const postponeUndo = (walks?: UndoWalks): true => {
-    if (sofar === undefined && before.step !== null) abortOtherMembers(app, before.step, -1);
+    if (progress === undefined && before.step !== null)
+      abortOtherMembers(app, before.step, NO_MEMBER);
+    // An open task needs a step. Its member counts as finished, so that no worker gets it.
     const idle: Member = { ...createMember(0, null), state: "finished" };
     const step = {
       n: before.step?.n ?? before.steps + 1,
@@ -66,11 +68,12 @@ export function beginUndo(
   if (!indexSteps(app.tx, before, createWorkBudget())) return postponeUndo();
   const step = findStepToUndo(app.tx, before);
   if (step === undefined) return false;
-  const reverted = revertUndoneWork(app, before, conversation, sofar?.walks);
+  const reverted = revertUndoneWork(app, before, conversation, progress?.walks);
+  // `walks` is the progress of a search for the facts' earlier values that has not finished.
   if ("walks" in reverted) return postponeUndo(reverted.walks);
   app.putConversation(reverted);
   if (before.step !== null) {
-    abortOtherMembers(app, before.step, -1);
+    abortOtherMembers(app, before.step, NO_MEMBER);
     removePartials(app, before.id);
     // Called tasks that still run are cancelled, and undo their own work.
     app.over.push({ task: before.id, step: before.step.n });
@@ -94,9 +97,11 @@ export function applyStepUndone(
 ): CommandResult {
   const { id, undoing, step } = before;
   if (undoing === undefined || step === null) throw new Error(`task ${id} undoes nothing`);
+  // Members are undone one at a time, and the reopened step ends with the one whose turn it is.
   const memberIndex = step.members.length - 1;
   for (const effect of app.tx.effects(id, step.n, memberIndex)) {
     const key = keys.effect(id, step.n, memberIndex, effect.n);
+    // An effect with `undoes` is a part of the undo itself. One with `call` has called a subagent.
     if (effect.undoes !== undefined) app.tx.put(key, { ...effect, undoes: "over" });
     else if (canUndo(app.tx, effect) || effect.call !== undefined) {
       // A failure stays a failure if the step went on after it. It may have paid in another way.
@@ -113,24 +118,30 @@ export function applyStepUndone(
   }
   const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
   const { undoing: _, ...rest } = task;
-  const ended = { ...task, step: undoing.step };
-  const next = findStepToUndo(app.tx, ended, step.n);
-  if (next?.n !== step.n) unmarkUndoable(app.tx, id, step.n, true);
-  const { from = undoing.step } = undoing;
-  // A message that has passed is not checked again.
-  const first =
-    from?.n === step.n || step.n === CHECK_STEP ? from : rebuildStep(app.tx, ended, step.n);
-  const sofar =
-    first === null
+  const taskAsStopped = { ...task, step: undoing.step };
+  const nextToUndo = findStepToUndo(app.tx, taskAsStopped, step.n);
+  if (nextToUndo?.n !== step.n) unmarkUndoable(app.tx, id, step.n, true);
+  const { from: retryStepBefore = undoing.step } = undoing;
+  // A retry begins at the earliest undone step, but does not repeat the input guardrails
+  // (CHECK_STEP) that the message has passed.
+  const retryStep =
+    retryStepBefore?.n === step.n || step.n === CHECK_STEP
+      ? retryStepBefore
+      : rebuildStep(app.tx, taskAsStopped, step.n);
+  const nextUndoing =
+    retryStep === null
       ? undoing
       : {
           ...undoing,
-          from: { ...first, members: first.members.map((member) => keepLatestStart(member, step)) },
+          from: {
+            ...retryStep,
+            members: retryStep.members.map((member) => keepLatestStart(member, step)),
+          },
         };
-  if (next === undefined) end({ ...rest, step: undoing.step }, sofar);
+  if (nextToUndo === undefined) end({ ...rest, step: undoing.step }, nextUndoing);
   else {
-    app.putTask({ ...task, undoing: sofar, step: next });
-    passOnSharedUndos(app, task, next);
+    app.putTask({ ...task, undoing: nextUndoing, step: nextToUndo });
+    passOnSharedUndos(app, task, nextToUndo);
     app.emit({ kind: "waiting", task: task.id });
     app.undoing.push(task.id);
   }
@@ -194,9 +205,13 @@ function resetView(
   isRound: boolean,
 ): void {
   const journal = readJournal(app.tx, place);
-  const redone = app.tx.conversation(task.conversation)?.events ?? 0;
+  const newestEvent = app.tx.conversation(task.conversation)?.events ?? 0;
   if (journal.sees !== undefined)
-    putJournal(app, place, { ...journal, redone, sees: isRound ? redone : journal.sees });
+    putJournal(app, place, {
+      ...journal,
+      redone: newestEvent,
+      sees: isRound ? newestEvent : journal.sees,
+    });
   for (const effect of isRound ? app.tx.effects(task.id, place.step, 0) : []) {
     if (effect.outcome !== null && effectKind(effect).operation === "chat")
       app.tx.put(keys.effect(task.id, place.step, 0, effect.n), { ...effect, again: true });
@@ -229,7 +244,9 @@ export function reuseStepRecords(
   task: TaskRecord & { readonly step: OpenStep },
 ): TaskRecord {
   const { step, stepsMax = 0 } = task;
-  const effects = step.n > stepsMax + 1 || stepsMax === 0 ? [] : app.tx.effects(task.id, step.n, 0);
+  // `stepsMax` is how many steps were committed before the task was rewound. One more was open.
+  const isNewStep = step.n > stepsMax + 1 || stepsMax === 0;
+  const effects = isNewStep ? [] : app.tx.effects(task.id, step.n, 0);
   if (effects.length === 0) return task;
   resetView(
     app,

@@ -19,23 +19,29 @@ export function findStepToUndo(
   task: TaskRecord,
   newest: number = task.steps + 1,
 ): OpenStep | undefined {
-  const members = countMembers(task);
+  const memberCount = countMembers(task);
   for (const n of listUndoableSteps(tx, task, newest, "newestFirst")) {
-    for (let k = members - 1; k >= 0; k--) {
-      if (!hasWorkToUndo(tx, task, n, k)) continue;
-      const { agent = null, attempt = 1, start = 1, deaths } = findMember(tx, task, n, k) ?? {};
+    for (let memberIndex = memberCount - 1; memberIndex >= 0; memberIndex--) {
+      if (!hasWorkToUndo(tx, task, n, memberIndex)) continue;
+      const {
+        agent = null,
+        attempt = 1,
+        start = 1,
+        deaths,
+      } = findMember(tx, task, n, memberIndex) ?? {};
       const others = Array.from(
-        { length: k },
+        { length: memberIndex },
         (_, i): Member => ({ ...createMember(i, null), state: "finished" }),
       );
       return {
         n,
         requires: null,
         named: agent,
-        // The undo may make the call again that has killed the workers.
+        // `deaths` counts the workers that died at this step. It is kept, because the undo may
+        // repeat the call that killed them.
         members: [
           ...others,
-          { ...createMember(k, agent), attempt, start, ...(deaths && { deaths }) },
+          { ...createMember(memberIndex, agent), attempt, start, ...(deaths && { deaths }) },
         ],
       };
     }
@@ -47,21 +53,21 @@ function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: 
   const journal = tx.journal(task.id, step, member);
   if (journal === undefined) return false;
   // A called task notes such work at its callers' steps, so thousands of them need not be read.
-  const skipsCalls =
+  const skipsSubagents =
     journal.fanOut !== undefined &&
     task.isIndexed === true &&
     step !== CHECK_STEP &&
     !isMarkedUndoable(tx, task.id, step);
   return tx
     .effects(task.id, step, member)
-    .some((effect) => (!skipsCalls || effect.undo === true) && canUndo(tx, effect));
+    .some((effect) => (!skipsSubagents || effect.undo === true) && canUndo(tx, effect));
 }
 
 /** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
 export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
   if (!isMarkedUndoable(tx, task.id, n)) return;
-  const effects = Array.from({ length: countMembers(task) }, (_, k) =>
-    tx.effects(task.id, n, k),
+  const effects = Array.from({ length: countMembers(task) }, (_, memberIndex) =>
+    tx.effects(task.id, n, memberIndex),
   ).flat();
   // The search through a called task from before level 4 has no bound.
   const isOld = ({ call }: EffectRecord): boolean =>
@@ -72,26 +78,30 @@ export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): vo
 
 type MemberHistory = Pick<Member, "agent" | "attempt" | "start" | "deaths">;
 
+/**
+ * Who ran step `n`, and how often. CHECK_STEP runs the input guardrails, and has no step record.
+ */
 export function findMember(
   tx: StateReader,
   { id, step, check }: TaskRecord,
   n: number,
-  k: number,
+  memberIndex: number,
 ): MemberHistory | undefined {
-  if (step?.n === n) return step.members[k];
+  if (step?.n === n) return step.members[memberIndex];
   if (n === CHECK_STEP)
-    return { agent: check?.agent ?? null, ...findLatestStart(tx.effects(id, n, k)) };
+    return { agent: check?.agent ?? null, ...findLatestStart(tx.effects(id, n, memberIndex)) };
   const record = tx.step(id, n);
-  const member = record?.members?.find((one) => one.member === k);
+  const member = record?.members?.find((one) => one.member === memberIndex);
   return member === undefined
     ? record
-    : { agent: member.agent, ...findLatestStart(tx.effects(id, n, k)) };
+    : { agent: member.agent, ...findLatestStart(tx.effects(id, n, memberIndex)) };
 }
 
 /** The attempt and the latest start that recorded these effects. */
 export function findLatestStart(
   effects: readonly EffectRecord[],
 ): Pick<Member, "attempt" | "start"> {
+  // Each start (run of the step's code) numbers its results in its own range of 2 * SEQS_APART.
   const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
   return {
     attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)),
@@ -101,13 +111,14 @@ export function findLatestStart(
 
 export function canUndo(
   tx: StateReader,
-  { undo, undone, state, call, doubt, undoes }: EffectRecord,
+  { undo: hasUndo, undone, state, call: calledTaskId, doubt, undoes }: EffectRecord,
 ): boolean {
-  if (undone === true || undoes !== undefined || (state === "failed" && doubt !== true))
-    return false;
-  const called = call === undefined ? undefined : tx.task(call);
+  const isPartOfUndo = undoes !== undefined;
+  const hasSurelyFailed = state === "failed" && doubt !== true;
+  if (undone === true || isPartOfUndo || hasSurelyFailed) return false;
+  const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
   return (
-    undo === true ||
+    hasUndo === true ||
     (called !== undefined &&
       (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
   );

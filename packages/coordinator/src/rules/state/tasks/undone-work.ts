@@ -22,67 +22,82 @@ import { listUndoableSteps } from "../store/step-index.ts";
 import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 
+/** The step number of a change that no step has made, such as that of an undo. */
+const NO_STEP = 0;
+
 const FACTS_RESTORED = "The facts that the stopped work had set have their earlier values again.";
 
 interface UndoneStep {
   readonly n: number;
-  /** The last event before its first start, if it has work to undo. */
+  /**
+   * The number of the conversation's last event before the step began. Set if it has work to undo.
+   */
   readonly sees: number | undefined;
   /** The facts that only tools without `undo` have set. */
-  readonly lasting: readonly string[];
+  readonly keptFacts: readonly string[];
   /** The facts that tools with and without `undo` have changed. They are taken back whole. */
-  readonly shared: readonly string[];
+  readonly mixedFacts: readonly string[];
 }
 
 /**
  * If the facts have changed too often for one command, it changes nothing, and returns what it has
- * found. The next call gets that as `sofar`.
+ * found. The next call gets that as `progress`.
  */
 export function revertUndoneWork(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
-  sofar?: UndoWalks,
+  progress?: UndoWalks,
 ): ConversationRecord | { readonly walks: UndoWalks } {
-  const first = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
-  if (first === undefined) return conversation;
-  const known = new Map<number, UndoneStep | undefined>();
+  // A rehearsal is the leader's dry run of a command.
+  const firstStep = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
+  if (firstStep === undefined) return conversation;
+  const stepCache = new Map<number, UndoneStep | undefined>();
   const getUndoneStep = (n: number): UndoneStep | undefined => {
-    if (!known.has(n))
-      known.set(n, n < first.n || n > task.steps + 1 ? undefined : readUndoneStep(app.tx, task, n));
-    return known.get(n);
+    if (!stepCache.has(n))
+      stepCache.set(
+        n,
+        n < firstStep.n || n > task.steps + 1 ? undefined : readUndoneStep(app.tx, task, n),
+      );
+    return stepCache.get(n);
   };
   const isUndone = (step: number, name: string): boolean =>
-    getUndoneStep(step)?.lasting.includes(name) === false;
+    getUndoneStep(step)?.keptFacts.includes(name) === false;
   const budget = createWorkBudget();
   const walks = {
-    notes: walkNotes(app.tx, task, isUndone, budget, sofar?.notes),
+    notes: walkNotes(app.tx, task, isUndone, budget, progress?.notes),
     facts: walkFacts(
       app.tx,
       conversation,
-      { task: task.id, sees: first.sees ?? 0, isUndone },
+      { task: task.id, sees: firstStep.sees ?? 0, isUndone },
       budget,
-      sofar?.facts,
+      progress?.facts,
     ),
   };
-  if (walks.notes.left + walks.facts.left > 0) return { walks };
+  const unreadCount = walks.notes.left + walks.facts.left;
+  if (unreadCount > 0) return { walks };
   undoUserFacts(app, task, walks.notes);
-  const origin = { task: task.id, step: 0, agent: "" };
-  const earlier = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
+  const origin = { task: task.id, step: NO_STEP, agent: "" };
+  const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
   let facts: FactsDelta = Object.fromEntries(
-    [...earlier].map(([name, fact]) => [name, fact?.value ?? null]),
+    [...earlierFacts].map(([name, fact]) => [name, fact?.value ?? null]),
   );
-  let merged = mergeFacts(app, conversation, facts, origin, earlier);
+  let merged = mergeFacts(app, conversation, facts, origin, earlierFacts);
   if (merged === undefined) {
-    // There is no room for the earlier values any more.
+    // There is no room for the earlier values any more, so the facts are deleted (null).
     facts = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
     merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
-  if (earlier.size === 0) return merged;
-  const shared = new Set([...known.values()].flatMap((step) => step?.shared ?? []));
-  const lost = [...earlier.keys()].filter((name) => shared.has(name));
+  if (earlierFacts.size === 0) return merged;
+  const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
+  const lost = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
   if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
-  return appendNote(app, merged, { task: task.id, step: first.n, text: describeUndo(lost), facts });
+  return appendNote(app, merged, {
+    task: task.id,
+    step: firstStep.n,
+    text: describeUndo(lost),
+    facts,
+  });
 }
 
 function describeUndo(lost: readonly string[]): string {
@@ -104,28 +119,29 @@ function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | un
  * because nothing has kept the values that it replaced.
  */
 function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
-  const members = Array.from({ length: countMembers(task) }, (_, k) => ({
-    k,
-    effects: tx.effects(task.id, n, k),
+  const members = Array.from({ length: countMembers(task) }, (_, member) => ({
+    member,
+    effects: tx.effects(task.id, n, member),
   }));
-  const all = members.flatMap(({ effects }) => effects);
-  const undone = members.flatMap(({ k, effects }) => {
-    const sees = tx.journal(task.id, n, k)?.sees;
+  const allEffects = members.flatMap(({ effects }) => effects);
+  const toUndo = members.flatMap(({ member, effects }) => {
+    const sees = tx.journal(task.id, n, member)?.sees;
     return effects.flatMap((effect) =>
       sees !== undefined && canUndo(tx, effect) ? [{ sees, effect }] : [],
     );
   });
-  if (undone.length === 0 && all.some(isExternalCall)) return undefined;
-  const revertedNames = new Set(undone.flatMap(({ effect }) => listFactNames(effect)));
-  const standing = all.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
+  if (toUndo.length === 0 && allEffects.some(isExternalCall)) return undefined;
+  const revertedNames = new Set(toUndo.flatMap(({ effect }) => listFactNames(effect)));
+  const standing = allEffects.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
   return {
     n,
-    sees: undone[0]?.sees,
-    lasting: all.flatMap(listFactNames).filter((name) => !revertedNames.has(name)),
-    shared: standing.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
+    sees: toUndo[0]?.sees,
+    keptFacts: allEffects.flatMap(listFactNames).filter((name) => !revertedNames.has(name)),
+    mixedFacts: standing.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
   };
 }
 
+/** A call of a tool or a service (a deed), or of a subagent. */
 const isExternalCall = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;
 
@@ -140,36 +156,44 @@ interface UndoneSteps {
 }
 
 /**
- * Finds what these steps replaced, in a piece of the changes. A fact that somebody else has set
- * since stays as it is.
+ * Finds the values that these steps replaced, as far as the budget allows. Changes are numbered
+ * from 1, and `left` is the next to read. A fact that somebody else has set since stays as it is.
  */
 function walkFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
   { task, sees, isUndone }: UndoneSteps,
   budget: WorkBudget,
-  sofar: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
+  progress: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
 ): FactsWalk {
-  const now = new Map(Object.entries(readFacts(tx, id)));
-  const earlier = new Map(sofar.earlier);
-  const touched = new Set(sofar.touched);
-  let { left } = sofar;
-  for (; left > 0 && budget.records > 0; left--, budget.records--) {
-    const change = readFactChange(tx, id, left);
-    // An earlier undo of this task has taken back all that came before it.
-    if (change === undefined || change.after < sees || (change.task === task && change.step === 0))
-      return { ...sofar, left: 0, earlier: [...earlier] };
+  const currentFacts = new Map(Object.entries(readFacts(tx, id)));
+  const earlier = new Map(progress.earlier);
+  const changedLater = new Set(progress.touched);
+  let { left: changeNumber } = progress;
+  for (; changeNumber > 0 && budget.records > 0; changeNumber--, budget.records--) {
+    const change = readFactChange(tx, id, changeNumber);
+    // The walk ends at a change from before the undone steps, or at an earlier undo of this task,
+    // which has taken back all that came before it.
+    if (
+      change === undefined ||
+      change.after < sees ||
+      (change.task === task && change.step === NO_STEP)
+    )
+      return { ...progress, left: 0, earlier: [...earlier] };
     for (const [name, before] of change.before) {
-      const fact = earlier.has(name) ? earlier.get(name) : now.get(name);
-      const isOwn =
-        fact == null ? !touched.has(name) : fact.task === task && fact.step === change.step;
-      if (isOwn && change.task === task && isUndone(change.step, name)) earlier.set(name, before);
-      else touched.add(name);
+      const fact = earlier.has(name) ? earlier.get(name) : currentFacts.get(name);
+      // A deleted fact does not name its writer, so the later changes must tell.
+      const isLatestChange =
+        fact == null ? !changedLater.has(name) : fact.task === task && fact.step === change.step;
+      if (isLatestChange && change.task === task && isUndone(change.step, name))
+        earlier.set(name, before);
+      else changedLater.add(name);
     }
   }
-  return { ...sofar, left, earlier: [...earlier], touched: [...touched] };
+  return { ...progress, left: changeNumber, earlier: [...earlier], touched: [...changedLater] };
 }
 
+/** The values to restore. Null deletes a fact: it had no value, or that value was undone too. */
 function collectEarlierFacts(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
@@ -177,9 +201,9 @@ function collectEarlierFacts(
   walk: FactsWalk,
 ): ReadonlyMap<string, Fact | null> {
   const earlier = new Map(walk.earlier);
-  // Another task may have run between the pieces.
-  for (let k = factChanges; k > walk.from; k--)
-    for (const [name] of readFactChange(tx, id, k)?.before ?? []) earlier.delete(name);
+  // Another task may have changed facts since the walk began. Those stay as they are.
+  for (let changeNumber = factChanges; changeNumber > walk.from; changeNumber--)
+    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? []) earlier.delete(name);
   return new Map(
     [...earlier].map(([name, fact]) => [
       name,
@@ -195,7 +219,9 @@ function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
   const isUndone = (effect: EffectRecord): boolean =>
     (task.undoing !== undefined && canUndo(tx, effect)) ||
     (effect.undone === true && effect.state !== "failed");
+  // The task's index lists the steps that were undone, and under `steps` those that can be.
   const lists = task.undoing === undefined ? (["undone"] as const) : (["undone", "steps"] as const);
+  // A step without an external call loses its facts with any undone step before it.
   const steps = tx.effects(id, step, 0).some(isExternalCall)
     ? [step]
     : listUndoableSteps(tx, task, step, "newestFirst", lists);

@@ -23,6 +23,7 @@ import { beginGoneAgentScan } from "./gone-agents.ts";
 /** An agent that exists only in another version whose workers are still running. */
 export interface ExtraAgent {
   readonly manifest: AgentManifest;
+  /** The vectors by which clusters below feature level 2 route to it. */
   readonly prototypes: readonly Uint8Array[];
 }
 
@@ -40,13 +41,13 @@ export function installTeam(
   // The scoring agent has a record, but is not among the team's agents. Only the current version
   // has it.
   const hadScores = tx.agent(SCORING_AGENT)?.manifest.scores !== undefined;
-  const before = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
+  const previousNames = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
   const names = manifest.agents.flatMap(({ name, scores }) => (scores === undefined ? [name] : []));
   for (const agent of manifest.agents) {
-    const declared = Object.hasOwn(manifest.prototypes, agent.name)
+    const prototypes = Object.hasOwn(manifest.prototypes, agent.name)
       ? (manifest.prototypes[agent.name] ?? [])
       : [];
-    tx.put(keys.agent(agent.name), buildAgentRecord(agent, declared, tx.agent(agent.name)));
+    tx.put(keys.agent(agent.name), buildAgentRecord(agent, prototypes, tx.agent(agent.name)));
   }
   for (const extra of extras) {
     const known = tx.agent(extra.manifest.name);
@@ -56,12 +57,12 @@ export function installTeam(
         buildAgentRecord(extra.manifest, extra.prototypes, undefined),
       );
   }
-  const added = extras.map((extra) => extra.manifest.name);
+  const extraNames = extras.map((extra) => extra.manifest.name);
   const { lambda, beta, experiment } = manifest.negotiation;
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok)
     throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
-  const declared = experiment !== undefined && experiment.edges.length > 0;
+  const hasOwnGraph = experiment !== undefined && experiment.edges.length > 0;
   const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
   const pools = listPools([...manifest.agents, ...extras.map((extra) => extra.manifest)]);
   tx.put(keys.team, {
@@ -70,10 +71,10 @@ export function installTeam(
     skills: manifest.skills,
     negotiation: manifest.negotiation,
     alpha: alpha.alpha,
-    lipschitzBound: declared ? declaredBound(experiment.edges, lambda, beta) : 2 * lambda + beta,
+    lipschitzBound: hasOwnGraph ? declaredBound(experiment.edges, lambda, beta) : 2 * lambda + beta,
     idf: manifest.idf,
-    agents: [...names, ...added],
-    ...(added.length === 0 ? {} : { extras: added }),
+    agents: [...names, ...extraNames],
+    ...(extraNames.length === 0 ? {} : { extras: extraNames }),
     ...(entry === undefined ? {} : { entry }),
     ...(pools && { pools }),
     ...(manifest.userRetentionMs === undefined
@@ -83,10 +84,10 @@ export function installTeam(
     ...(manifest.defaults === undefined ? {} : { defaults: manifest.defaults }),
     ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
   });
-  const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
+  const stays = new Set([...manifest.agents.map(({ name }) => name), ...extraNames]);
   removeAgents(
     app,
-    before.filter((name) => !stays.has(name)),
+    previousNames.filter((name) => !stays.has(name)),
   );
 }
 
@@ -95,9 +96,9 @@ export function dropExtras(app: Application, gone: readonly string[]): void {
   const team = app.tx.team();
   if (team === undefined || gone.length === 0) return;
   const { extras = [], ...rest } = team;
-  const left = new Set(gone);
-  const staying = extras.filter((name) => !left.has(name));
-  const agents = team.agents.filter((name) => !left.has(name));
+  const goneNames = new Set(gone);
+  const staying = extras.filter((name) => !goneNames.has(name));
+  const agents = team.agents.filter((name) => !goneNames.has(name));
   app.tx.put(keys.team, { ...rest, agents, ...(staying.length === 0 ? {} : { extras: staying }) });
   removeAgents(app, gone);
 }
@@ -119,7 +120,7 @@ const FORMER_SKILLS_MAX = 64;
  */
 function buildAgentRecord(
   manifest: AgentManifest,
-  declared: readonly Uint8Array[],
+  newPrototypes: readonly Uint8Array[],
   before: AgentRecord | undefined,
 ): AgentRecord {
   const skills: Record<string, SkillStatistics> = {};
@@ -136,7 +137,7 @@ function buildAgentRecord(
     manifest,
     skills,
     ...(former.length === 0 ? {} : { formerSkills: Object.fromEntries(former) }),
-    prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : declared,
+    prototypes: sameExamples && before.prototypes.length > 0 ? before.prototypes : newPrototypes,
     profile: before?.profile ?? new Uint8Array(0),
     steps: before?.steps ?? 0,
     ...(before?.ownJob && { ownJob: before.ownJob }),

@@ -60,8 +60,10 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
     readmitVersion(app, version);
     return { outcome: "duplicate" };
   }
-  const declared = command.manifest === undefined ? findManifestByDigest(tx, digest) : undefined;
-  const manifest = command.manifest ?? declared ?? readStagedTeam(app, digest);
+  const knownManifest =
+    command.manifest === undefined ? findManifestByDigest(tx, digest) : undefined;
+  // A manifest that is too large for one command was sent in parts (staged) before.
+  const manifest = command.manifest ?? knownManifest ?? readStagedTeam(app, digest);
   if (manifest === undefined)
     return refuseCommand("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
   // The leader's rehearsal stops here. Installing thousands of agents on its copy as well would be
@@ -69,7 +71,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   if (command.manifest === undefined && app.rehearsal) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)
     return refuseCommand("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
-  if (declared === undefined && hashManifest(manifest, app.sha256) !== digest)
+  if (knownManifest === undefined && hashManifest(manifest, app.sha256) !== digest)
     return refuseCommand("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
   const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
@@ -89,8 +91,8 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
       },
     );
   }
-  const foreign = refuseOtherTeam(app, manifest);
-  if (foreign !== undefined) return foreign;
+  const otherTeamRefusal = refuseOtherTeam(app, manifest);
+  if (otherTeamRefusal !== undefined) return otherTeamRefusal;
   const warning =
     [checkPromptVersions(app, manifest), describeDelayedRetention(app, manifest)]
       .filter(Boolean)
@@ -172,6 +174,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const isSameProcess = before !== undefined && before.state !== "down" && before.bootId === bootId;
   const { checksMessages } = command;
   const checks = checksMessages === undefined ? {} : { checksMessages };
+  // A worker that registered at a lower feature level could not give these fields then.
   const addsDetails =
     isSameProcess &&
     ((before.version === undefined && command.version !== undefined) ||
@@ -244,9 +247,9 @@ export function applyWorkerLost(app: Application, command: WorkerLost): CommandR
  */
 function pruneDownWorkers(app: Application): void {
   const down = app.tx.workers().filter((worker) => worker.state === "down");
-  const most = down.length - limits.DOWN_WORKERS_KEPT;
-  if (most <= 0) return;
-  for (const { id } of down.sort((a, b) => a.token - b.token).slice(0, most))
+  const surplus = down.length - limits.DOWN_WORKERS_KEPT;
+  if (surplus <= 0) return;
+  for (const { id } of down.sort((a, b) => a.token - b.token).slice(0, surplus))
     app.tx.remove(keys.worker(id));
 }
 

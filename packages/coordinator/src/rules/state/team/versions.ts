@@ -133,11 +133,13 @@ export function adoptVersion(app: Application, id: string, digest: string): bool
   tx.put(keys.version(id), { ...sameDigest, id });
   if (sameDigest.id === rollout.current) saveAgents(app, id, sameDigest.agents);
   else for (const name of sameDigest.agents) copyAgent(tx, sameDigest.id, id, name);
-  const isNamed = rollout.before === sameDigest.id && sameDigest.id === digest;
+  // A version without a reported id was recorded under its digest. The rollout now gets the real
+  // id.
+  const namesPrevious = rollout.before === sameDigest.id && sameDigest.id === digest;
   tx.put(keys.rollout, {
     ...rollout,
     known: addKnownVersion(rollout.known, id),
-    ...(isNamed ? { before: id } : {}),
+    ...(namesPrevious ? { before: id } : {}),
   });
   return true;
 }
@@ -212,6 +214,7 @@ export function followRollback(app: Application): void {
   const { current, share, takenBack } = tx.rollout() ?? {};
   const running = tx.workers().filter(({ state }) => state !== "down");
   const ofCurrent = running.filter((worker) => getWorkerVersion(tx, worker) === current);
+  // A later registration has a higher token. `takenBack` names a version that has failed.
   const successor = running.find(
     (worker) =>
       worker.state === "up" &&
@@ -232,7 +235,7 @@ function activateVersion(app: Application, version: NewVersion, share: number): 
   holdRetention(app);
   if (leaving !== undefined) {
     saveAgents(app, leaving.id, leaving.agents);
-    // A record of level 3 lacks it.
+    // A record of feature level 3 lacks `entry`, the agent that gets new conversations.
     tx.put(keys.version(leaving.id), { ...leaving, entry: tx.team()?.entry ?? null });
   }
   for (const name of tx.version(version.id)?.agents ?? [])
@@ -297,8 +300,9 @@ export function reconcileVersions(app: Application): void {
   const current = tx.rollout()?.current;
   if (current === undefined) return;
   const running = listRunningVersions(tx);
-  let oldest: number | undefined;
+  let earliestEmptyAt: number | undefined;
   for (const version of tx.versions()) {
+    // `emptyAt` is since when the version has had no worker.
     const { emptyAt = app.at, ...rest } = version;
     if (running.has(version.id)) {
       if (version.emptyAt !== undefined) tx.put(keys.version(version.id), rest);
@@ -308,7 +312,7 @@ export function reconcileVersions(app: Application): void {
     const isDue = emptyAt + limits.VERSION_EMPTY_MS <= app.at;
     // A team without any workers stays the team, because they will come back.
     if (version.id === current && running.size === 0) continue;
-    if (!isDue) oldest = Math.min(oldest ?? emptyAt, emptyAt);
+    if (!isDue) earliestEmptyAt = Math.min(earliestEmptyAt ?? emptyAt, emptyAt);
     else if (version.id !== current) dropVersion(app, version);
     else if (promoteSuccessor(app, running)) {
       reconcileVersions(app);
@@ -316,8 +320,11 @@ export function reconcileVersions(app: Application): void {
     }
   }
   const { emptyVersion, ...meta } = tx.meta();
-  if (emptyVersion !== oldest)
-    tx.put(keys.meta, { ...meta, ...(oldest === undefined ? {} : { emptyVersion: oldest }) });
+  if (emptyVersion !== earliestEmptyAt)
+    tx.put(keys.meta, {
+      ...meta,
+      ...(earliestEmptyAt === undefined ? {} : { emptyVersion: earliestEmptyAt }),
+    });
 }
 
 /** The current version has no workers any more. The latest version that has some replaces it. */
