@@ -101,9 +101,9 @@ describe("the stored data of a released version", { timeout: CHECK_MS }, () => {
   it.runIf(existsSync(beside)).concurrent.for(MORE)(
     "can be opened and continued, with work of every kind: %s",
     async (more, test) => {
-      // Besides the last line, the check prints one for each folder, and one for each failure.
+      // Besides the last line, the check prints one for the router, each folder and each failure.
       const said = test.expect.stringMatching(
-        /^(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
+        /^(?:router: \d+ passed\n)?(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
       );
       test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
     },
