@@ -17,6 +17,7 @@ import {
   summarizeCalls,
 } from "../tasks/call-search.ts";
 import { isInUndo } from "../tasks/call-states.ts";
+import { isExternalCall } from "../tasks/undoable.ts";
 import { CALLS_SHOWN, formatCall, isPrivateCall, toToolCall } from "./call-notes.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 
@@ -30,6 +31,7 @@ export interface CallChanges {
 }
 
 const TEXT_LENGTH_MAX = 400;
+const STEPS_READ_MAX = 64;
 const OF_OTHER_VERSIONS =
   "The user has edited this chat. These calls were made for another version of it:";
 const OF_EARLIER_TASKS = "You have made these calls for earlier requests that have not completed:";
@@ -62,10 +64,13 @@ export function appendChanges(
       sections.set(heading, [...(sections.get(heading) ?? []), call]);
     }
   const isComplete = changes.every((change) => change.isComplete);
-  const format = (describe: (call: FoundCall) => string): string =>
+  const format = (
+    describe: (call: FoundCall) => string,
+    isImplied?: (call: FoundCall) => boolean,
+  ): string =>
     Array.from(sections, ([heading, calls]) => {
       const lines = calls.filter((call) => detailed.includes(call)).map(describe);
-      const others = calls.filter((call) => !detailed.includes(call));
+      const others = calls.filter((call) => !detailed.includes(call) && !isImplied?.(call));
       const summary = summarizeCalls(others, isComplete);
       return formatList(heading, summary === "" ? lines : [...lines, summary]);
     }).join("\n");
@@ -73,13 +78,28 @@ export function appendChanges(
   // The note is attributed to the earlier task, so that it stays if a guardrail refuses the current
   // message.
   const author = current.parent === undefined ? newest : current;
-  const { step = 1 } = changes.at(-1)?.calls.findLast((call) => call.task.id === author.id) ?? {};
+  const last = changes.at(-1)?.calls.findLast((call) => call.task.id === author.id);
+  // People read that the call of a subagent was undone, and need no list of its parts.
+  const isPartOfUndoneCall = ({ state, callers: [caller] }: FoundCall): boolean =>
+    state === "undone" && caller?.state === "undone" && detailed.includes(caller);
   return appendNote(app, conversation, {
     task: author.id,
-    step: author.conversation === conversation.id ? step : 0,
-    text: format((call) => describeForPeople(tx, call)),
+    step: author.conversation === conversation.id ? chooseStep(tx, last) : 0,
+    text: format((call) => describeForPeople(tx, call), isPartOfUndoneCall),
     messages: [createNoteMessage(format((call) => describeForModel(tx, call)))],
   });
+}
+
+/**
+ * The step under which the note appears: that of its last call. An undo also takes back the later
+ * steps that did nothing outside, so its note appears under the last of those.
+ */
+function chooseStep(tx: StateReader, last: FoundCall | undefined): number {
+  if (last?.state !== "undone") return last?.step ?? 1;
+  const { id, steps } = last.task;
+  for (let step = steps + 1; step > Math.max(last.step, steps + 1 - STEPS_READ_MAX); step--)
+    if (!tx.effects(id, step, 0).some(isExternalCall)) return step;
+  return last.step;
 }
 
 function chooseHeading({ task, origin }: CallChanges, { state }: FoundCall): string {

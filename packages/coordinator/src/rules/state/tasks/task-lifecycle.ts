@@ -469,6 +469,8 @@ export interface EndOptions {
   readonly keepsWork?: true;
   /** Its work has been undone, and the conversation knows of its calls. */
   readonly isUndone?: true;
+  /** The step that was open when the undo began. A retry may go on from an earlier one. */
+  readonly stoppedStep?: OpenStep | null;
   readonly picks: readonly Assignment[];
 }
 
@@ -553,11 +555,30 @@ export function continueUndo(
     const ending = {
       picks,
       isUndone: true as const,
+      stoppedStep: step,
       ...(error === null ? {} : { error }),
       ...(from === null ? {} : { failedStep: from }),
     };
     endTask(app, task, getConversation(app, task), status, ending);
   });
+}
+
+/** Tells the conversation what has become of the calls of a task that has not completed. */
+function tellEarlyEnd(
+  app: Application,
+  conversation: ConversationRecord,
+  task: TaskRecord,
+  { isUndone, stoppedStep }: EndOptions,
+): ConversationRecord {
+  // An undo is watched from its beginning. One that began before level 6 has written its note then.
+  if (isUndone !== true) watchTasks(app, conversation, [task.id], "own");
+  const ended = app.tx.task(task.id) ?? task;
+  // Only the stopped step knows which agent has made its calls.
+  return tellChanges(
+    app,
+    conversation,
+    stoppedStep ? { ...ended, failedStep: stoppedStep } : ended,
+  );
 }
 
 function leaveConversation(
@@ -581,9 +602,7 @@ function leaveConversation(
         ? task.status
         : `${task.status}: ${ending.error.code}`;
   // A note would separate an answer from its end. The next start tells what is left.
-  const hasAnswered = task.status === "completed";
-  if (!hasAnswered) watchTasks(app, before, [task.id], "own");
-  const told = hasAnswered ? before : tellChanges(app, before, app.tx.task(task.id) ?? task);
+  const told = task.status === "completed" ? before : tellEarlyEnd(app, before, task, ending);
   const conversation = app.append(
     { ...told, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },

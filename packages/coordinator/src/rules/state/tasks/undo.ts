@@ -46,7 +46,6 @@ export function beginUndo(
   progress?: PostponedRecord["undo"],
 ): boolean {
   if (before.undoing !== undefined || undoing.status === "completed") return false;
-  if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
   const postponeUndo = (walks?: UndoWalks): true => {
     if (progress === undefined && before.step !== null)
       abortOtherMembers(app, before.step, NO_MEMBER);
@@ -68,6 +67,7 @@ export function beginUndo(
   if (!indexSteps(app.tx, before, createWorkBudget())) return postponeUndo();
   const step = findStepToUndo(app.tx, before);
   if (step === undefined) return false;
+  if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
   const reverted = revertUndoneWork(app, before, conversation, progress?.walks);
   // `walks` is the progress of a search for the facts' earlier values that has not finished.
   if ("walks" in reverted) return postponeUndo(reverted.walks);

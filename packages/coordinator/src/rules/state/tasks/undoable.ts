@@ -3,7 +3,7 @@
  * searches its recorded calls (effects) for the next step with something to undo, also inside the
  * tasks that it has called. undo.ts runs that step.
  */
-import { CHECK_STEP, SEQS_APART } from "@triad/protocol";
+import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../store/step-index.ts";
@@ -123,3 +123,6 @@ export function canUndo(
       (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
   );
 }
+
+export const isExternalCall = (effect: EffectRecord): boolean =>
+  effectKind(effect).work === "deed" || effect.call !== undefined;

@@ -8,7 +8,7 @@
  * It walks backwards through the log of fact changes, and through the task's notes about its user's
  * facts. A long walk is spread over several commands.
  */
-import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
+import { CHECK_STEP, type Fact, type FactsDelta } from "@triad/protocol";
 import { mergeFacts, readFactChange, readFacts } from "../conversations/facts.ts";
 import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
@@ -20,7 +20,7 @@ import { createWorkBudget } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { listUndoableSteps } from "../store/step-index.ts";
 import { countMembers } from "./members.ts";
-import { canUndo } from "./undoable.ts";
+import { canUndo, isExternalCall } from "./undoable.ts";
 
 /** The step number of a change that no step has made, such as that of an undo. */
 const NO_STEP = 0;
@@ -142,8 +142,6 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
 }
 
 /** A call of a tool or a service (a deed), or of a subagent. */
-const isExternalCall = (effect: EffectRecord): boolean =>
-  effectKind(effect).work === "deed" || effect.call !== undefined;
 
 const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
   outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
