@@ -199,7 +199,7 @@ const acceptance: Part = {
 
 const released: Part = {
   name: "released",
-  does: "only if named: upgrades from each release, runs its programs, and opens all stored data in ../shared/release; takes some minutes",
+  does: "only if named: upgrades from each release, runs its programs, and opens all stored data in ../shared/release; takes up to 30 minutes",
   onRequest: true,
   run: (root) => {
     const files = [

@@ -12,14 +12,16 @@ const NOTE_AFTER = 3;
 /** Such a round never helps, so it needs no option. */
 const CUTS_MAX = 5;
 
-const signatures = new WeakMap<object, string>();
+type Round = readonly ConversationMessage[];
+
+const signatures = { calls: new WeakMap<Round, string>(), results: new WeakMap<Round, string>() };
 
 /** The order of parallel calls does not count. */
-function hashToolCalls(messages: readonly ConversationMessage[]): string {
-  const known = signatures.get(messages);
+function hashRound(round: Round, upTo: "calls" | "results"): string {
+  const known = signatures[upTo].get(round);
   if (known !== undefined) return known;
-  const results = findParts(messages, "tool-result");
-  const calls = findParts(messages, "tool-call").map(({ toolCallId, toolName, input }) =>
+  const results = upTo === "results" ? findParts(round, "tool-result") : [];
+  const calls = findParts(round, "tool-call").map(({ toolCallId, toolName, input }) =>
     JSON.stringify([
       toolName,
       input,
@@ -27,9 +29,14 @@ function hashToolCalls(messages: readonly ConversationMessage[]): string {
     ]),
   );
   const signature = hash("sha256", calls.sort().join(), "base64");
-  signatures.set(messages, signature);
+  signatures[upTo].set(round, signature);
   return signature;
 }
+
+/** Results are long, so they are hashed only if the calls are equal. */
+const isSameRound = (a: Round, b: Round): boolean =>
+  hashRound(a, "calls") === hashRound(b, "calls") &&
+  hashRound(a, "results") === hashRound(b, "results");
 
 /** Says how many of the task's latest rounds have made no progress. */
 export function findLastRepeats({ entries }: History, task: string): Repeated | undefined {
@@ -63,14 +70,11 @@ export function detectRepeats(
   history: History,
   task: string,
 ): Repeated | undefined {
-  const signature = hashToolCalls(round);
   if (
     !isCut &&
     !history.entries.some(
       (entry) =>
-        entry.task === task &&
-        entry.type === "round" &&
-        hashToolCalls(entry.messages) === signature,
+        entry.task === task && entry.type === "round" && isSameRound(entry.messages, round),
     )
   )
     return undefined;

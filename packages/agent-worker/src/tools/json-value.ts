@@ -6,6 +6,7 @@ import type { Json } from "@triad/protocol";
  * objects, or lists of pairs if a key is not a text.
  */
 export function asJson(value: unknown): Json {
+  if (typeof value === "string") return value;
   return JSON.parse(
     JSON.stringify(value, (_name, item: unknown) => toPlainValue(item)) ?? "null",
   ) as Json;
