@@ -23,12 +23,12 @@ export interface TextAffinity {
 export interface MatchResult {
   /** The nearest agents that may take the text, and the incumbent. */
   readonly fits: ReadonlyMap<string, TextAffinity>;
-  /** See `RoutingDecision`. */
+  /** How sure the choice of this agent is, and which lessons from feedback speak for it. */
   readonly assessChoice?: (agent: string) => {
     readonly confidence: number;
     readonly lessons: number;
   };
-  /** Replaces the one in the settings. */
+  /** The head start of the agent that answered last. It replaces that of the settings. */
   readonly incumbentBonus?: number;
 }
 
@@ -42,7 +42,7 @@ export interface TextMatch {
   embed(input: string, isAddressed: boolean): Uint8Array | undefined;
   /** Undefined if the text can't decide. @param members how many agents are needed */
   match(text: RoutedText, excluded: readonly string[], members: number): MatchResult | undefined;
-  /** The records that hold what agents have learned begin with this. The agent's name follows. */
+  /** The key prefix of the records that hold what agents have learned. The agent's name follows. */
   readonly prefix: string;
   /** Reads such a record again. */
   refresh(tx: StateReader, agent: string): void;

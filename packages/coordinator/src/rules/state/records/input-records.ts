@@ -19,7 +19,9 @@ import type {
  */
 export interface InputRecord {
   readonly input: string;
+  /** Messages that enter the conversation before the input, such as a caller's history. */
   readonly observations: readonly Heard[];
+  /** Earlier messages of an application's chat, as its page shows them. */
   readonly imported?: readonly ImportedMessage[];
   readonly facts: FactsDelta;
   readonly files?: readonly FileView[];
@@ -44,7 +46,10 @@ export interface InputRecord {
    * originals.
    */
   readonly rewritten?: Rewritten;
-  /** The tasks of other versions of its chat, whose calls its model is told. From level 5 on. */
+  /**
+   * An edit makes a new version of a chat. These tasks belong to other versions, and this task's
+   * model is told what they have done. From level 5 on.
+   */
   readonly otherVersions?: readonly string[];
 }
 

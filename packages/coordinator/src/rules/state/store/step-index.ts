@@ -25,7 +25,7 @@ export const readSearch = (tx: StateReader, task: string): SearchRecord | undefi
 export const isIndexed = (tx: StateReader, task: TaskRecord): boolean =>
   task.isIndexed === true || readSearch(tx, task.id)?.isDone === true;
 
-/** The step has a call with an undo. The steps that have called its task can then be undone too. */
+/** Marks a step that has a call with an undo, and the step of each caller above it. */
 export function markUndoable(tx: Transaction, task: string, step: number): void {
   const key = keys.undoPage(task, getPageNumber(step));
   const page = readPage(tx, key);
