@@ -59,8 +59,9 @@ export class Controls {
     return controls;
   }
 
-  isFailing(nowMs: number): boolean {
-    return nowMs < this.failsUntilMs;
+  /** Whether the latest control has failed. @param ownAtMs a request is not its own control */
+  hasFailed(ownAtMs: number | undefined): boolean {
+    return this.latest?.result === "failed" && this.latest.beganAtMs !== ownAtMs;
   }
 
   /** C1. A request has ended that was under no suspicion. */
@@ -81,7 +82,7 @@ export class Controls {
       // If that one throws, its own step gets the error.
       while (this.sending !== undefined) await Promise.allSettled([this.sending]);
       ports.signal().throwIfAborted();
-      if (this.isFailing(ports.nowMs())) return "failed";
+      if (ports.nowMs() < this.failsUntilMs) return "failed";
       if (this.latest !== undefined && this.latest.beganAtMs > sinceMs) return this.latest.result;
       this.sending = this.send(route, line, ports).finally(() => {
         this.sending = undefined;

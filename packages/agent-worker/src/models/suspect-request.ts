@@ -17,6 +17,7 @@ export class SuspectRequest {
   /** What this start has added to the task's spent budget. */
   chargedUsd = 0;
   private controlledAtMs: number;
+  private firstTryAtMs: number | undefined;
   private readonly ports: ModelPorts;
 
   constructor(service: string, ports: ModelPorts) {
@@ -30,15 +31,19 @@ export class SuspectRequest {
     return this.suspicion.strikes >= STRIKES_TO_BLAME - 1;
   }
 
-  /** A control has just failed, so the fault is not this request's. */
+  /**
+   * The latest control has failed, so the fault is not this request's. Its age does not count: after
+   * a 429, the next control may wait for minutes behind other calls.
+   */
   get isCleared(): boolean {
-    return this.route !== undefined && Controls.of(this.route.model).isFailing(this.ports.nowMs());
+    return this.route !== undefined && Controls.of(this.route.model).hasFailed(this.firstTryAtMs);
   }
 
   /** A first try is the control of other requests. */
   noteFirstTry(result: ControlResult, beganAtMs: number): void {
     if (this.route !== undefined) Controls.of(this.route.model).note(result, beganAtMs);
     this.controlledAtMs = beganAtMs;
+    this.firstTryAtMs = beganAtMs;
   }
 
   async control(failure: Failure, line: string, ports: ModelPorts): Promise<ControlResult> {
