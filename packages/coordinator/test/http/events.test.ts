@@ -97,6 +97,23 @@ test("an event stream delivers events as they come, and ends cleanly after the l
   expect(s.feed.returned).toBe(true);
 });
 
+test("a reader that asks for keep-alive can use its connection again", async () => {
+  await using s = await streaming({}, { connection: "keep-alive" });
+  s.feed.end();
+  await s.reader.until("\r\n0\r\n\r\n");
+  s.reader.socket.write("GET /v1/cluster HTTP/1.1\r\nhost: localhost\r\n\r\n");
+  await s.reader.until('"triad-a"');
+  expect(s.reader.text.match(/HTTP\/1\.1 200/g)).toHaveLength(2);
+});
+
+test("a server that closes does not wait for the connection of a stream with keep-alive", async () => {
+  const s = await streaming({}, { connection: "keep-alive" });
+  await s.reader.until("\r\n\r\n");
+  await s[Symbol.asyncDispose]();
+  await s.reader.closed();
+  expect(s.reader.endedCleanly).toBe(true);
+});
+
 test("fetch can read an event stream, and Last-Event-ID sets where it begins", async () => {
   await using h = harness();
   h.api.addTask("t-1");
