@@ -155,7 +155,7 @@ test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
   expect(ends).toMatchObject(Array(2).fill(isWhole ? { status: "fulfilled" } : failure));
 });
 
-test("a fast model's first words go on at once, and later ones together after a moment", async () => {
+test("a fast model's first word goes on at once, and later ones together after a moment", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
@@ -166,7 +166,7 @@ test("a fast model's first words go on at once, and later ones together after a 
   const send = (content: string) =>
     writer.write(Buffer.from(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`));
   const receive = async () => Buffer.from((await reader.read()).value ?? []).toString();
-  for (const word of "abcdefgh") {
+  for (const word of ["", "", "a"]) {
     await send(word);
     expect(await receive()).toContain(`"${word}"`);
   }

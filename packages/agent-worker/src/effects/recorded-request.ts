@@ -34,9 +34,8 @@ export function toRecord(
   if (sent === undefined || sent.selection.length > SELECTION_LENGTH_MAX) return undefined;
   const digests = known.get(recorder) ?? new BoundedMap<true>(TEXTS_KEPT);
   known.set(recorder, digests);
-  const all = sent.texts.map((whole) => {
-    const text = whole.slice(0, SENT_TEXT_LENGTH_MAX).toWellFormed();
-    const digest = hash("sha256", text, "hex").slice(0, SENT_DIGEST_LENGTH);
+  const all = sent.texts.map((whole, position) => {
+    const { text, digest } = hashText(whole, position);
     return { text, digest, key: `${task} ${digest}` };
   });
   const texts = all.map(({ text, digest, key }) =>
@@ -52,4 +51,23 @@ export function toRecord(
       for (const { key } of all) digests.set(key, true, 1);
     },
   };
+}
+
+interface HashedText {
+  readonly whole: string;
+  /** The part of it that is stored. */
+  readonly text: string;
+  readonly digest: string;
+}
+
+/** The texts of the last request. The next one mostly has the same, and comparing is cheaper. */
+const lastTexts: HashedText[] = [];
+
+function hashText(whole: string, position: number): HashedText {
+  const last = lastTexts[position];
+  if (last?.whole === whole) return last;
+  const text = whole.slice(0, SENT_TEXT_LENGTH_MAX).toWellFormed();
+  const hashed = { whole, text, digest: hash("sha256", text, "hex").slice(0, SENT_DIGEST_LENGTH) };
+  lastTexts[position] = hashed;
+  return hashed;
 }
