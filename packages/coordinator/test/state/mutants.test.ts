@@ -56,28 +56,28 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "second outcome of an effect accepted",
-    file: `${STATE}/tasks/effects.ts`,
-    find: 'if (before.state !== "intended" && !(isAsleep && before.state === "asked"))\n    return { outcome: "duplicate", task: command.task };',
+    file: `${STATE}/tasks/effect-done.ts`,
+    find: 'if (!isOpen) return { outcome: "duplicate", task: command.task };',
     replace: "",
   },
   {
     name: "outcome of an effect from another start accepted",
-    file: `${STATE}/tasks/effects.ts`,
+    file: `${STATE}/tasks/effect-done.ts`,
     find: "if (before === undefined || (before.fence !== command.fence && !isAsleep)) {",
     replace: "if (before === undefined) {",
   },
   {
     name: "effect with a result called again",
-    file: `${STATE}/tasks/effects.ts`,
-    find: "if (before.again !== true)\n        return refuseCommand(",
+    file: `${STATE}/tasks/effect-intended.ts`,
+    find: "if (before.again === true) return callWithNewKey(app, owner, before, command);",
     replace:
-      "if (before.again !== true) return markIntended(app, task, before, member) ?? refuseCommand(",
+      "if (before.again === true) return callWithNewKey(app, owner, before, command); else return markIntended(app, owner, before);",
   },
   {
     name: "no question asked about an effect in doubt",
-    file: `${STATE}/tasks/effects.ts`,
-    find: 'case "ask":\n      return waitForAnswer(app, task, member, before, command);',
-    replace: 'case "ask":\n      return markIntended(app, task, before, member);',
+    file: `${STATE}/tasks/effect-intended.ts`,
+    find: 'case "ask":\n      return waitForAnswer(app, owner, before, command);',
+    replace: 'case "ask":\n      return markIntended(app, owner, before);',
   },
   {
     name: "journal kept after its task is removed",

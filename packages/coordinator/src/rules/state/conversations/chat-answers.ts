@@ -8,7 +8,7 @@ import { keys } from "../records/keys.ts";
 import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/admission.ts";
-import { applyEffectResolved } from "../tasks/effects.ts";
+import { applyEffectResolved } from "../tasks/effect-resolved.ts";
 import { openTask } from "../tasks/task-lifecycle.ts";
 import { checkRequestFiles, takeFiles } from "./files.ts";
 

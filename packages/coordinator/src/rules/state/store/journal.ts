@@ -4,7 +4,7 @@
  * calls.
  *
  * This file reads the journal, and removes it with its task. Until then, people can see in it what
- * the step did. effects.ts and steps.ts write it.
+ * the step did. tasks/effect-*.ts and tasks/steps.ts decide what is written.
  *
  * Each run of the step's code is a start, and each agent in the step (a member) has its own
  * journal. Results have a sequence number, `seq`, so that every replay gets them in the same order.
@@ -53,7 +53,15 @@ export function putJournal(
   app.tx.put(keys.journal(task, step, member), journal);
 }
 
-interface OpenWait {
+export function writeEffect(
+  app: Application,
+  { task, step, member }: JournalAddress,
+  effect: EffectRecord,
+): void {
+  app.tx.put(keys.effect(task, step, member, effect.n), effect);
+}
+
+export interface OpenWait {
   readonly member: Member;
   readonly effect: EffectRecord;
 }

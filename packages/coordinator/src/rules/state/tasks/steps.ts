@@ -11,6 +11,8 @@
 import {
   type Assign,
   type CommandResult,
+  type EffectDone,
+  type EffectIntended,
   getDefaults,
   limits,
   type StepFailed,
@@ -86,6 +88,19 @@ export function findOwnedStep(app: Application, report: StepReport): OwnedStep |
   if (isBeingCancelled(app.tx, task))
     return { outcome: "ended", task: task.id, status: "cancelled" };
   return { task: task as OwnedStep["task"], member };
+}
+
+/**
+ * Returns the member that may write to the journal. A finished step accepts no more effects from
+ * any fence.
+ */
+export function findJournalWriter(
+  app: Application,
+  command: EffectIntended | EffectDone,
+): OwnedStep | CommandResult {
+  const found = findOwnedStep(app, command);
+  if (isOwned(found) || found.outcome !== "duplicate") return found;
+  return { outcome: "ended", task: command.task };
 }
 
 function rejectFenced(

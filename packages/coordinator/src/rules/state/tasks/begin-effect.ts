@@ -1,0 +1,187 @@
+/**
+ * Begins an effect that effect-intended.ts has allowed, and writes its record into the step's
+ * journal. There are three cases:
+ *
+ * - A call of a tool or a model is marked as intended, and the worker makes it.
+ * - A call of a subagent (`command.call`) also opens the subagent's task.
+ * - A question or a sleep (`command.question`) parks the step: suspends it, and frees its worker.
+ *
+ * `owner` is the task and the member (one agent's part in the step) that the worker runs. A start
+ * is one run of the step's code, and its fence (fencing token) identifies it.
+ */
+
+import { type CommandResult, type EffectIntended, isAgentsDeed, limits } from "@triad/protocol";
+import { noteActingTask } from "../conversations/acting-tasks.ts";
+import { getOpenStatus } from "../conversations/conversation-order.ts";
+import type { EffectRecord, Member } from "../records/records.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
+import { noteAsked, putJournal, readJournal, writeEffect } from "../store/journal.ts";
+import { announceQuestion } from "./announce-question.ts";
+import { openCall, parkStep } from "./calls.ts";
+import { compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
+import { computeFanOutTotals } from "./results.ts";
+import { awaitSignal } from "./signal-waits.ts";
+import type { OwnedStep } from "./steps.ts";
+import { addressRepairQuestion } from "./undo-by-hand.ts";
+
+/** What an effect keeps from one try to the next. */
+type LastingFields = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
+
+/** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
+export function addEffect(
+  app: Application,
+  owner: OwnedStep,
+  command: EffectIntended,
+): CommandResult {
+  const journal = readJournal(app.tx, command);
+  const { count, undos = 0 } = journal;
+  const isUndo = owner.task.undoing !== undefined;
+  const isSubagentCall = command.call !== undefined && !isUndo;
+  // Calls of subagents (the fan-out) have their own totals and their own limit.
+  const fanOut =
+    journal.fanOut ?? (isSubagentCall ? computeFanOutTotals(app.tx, command) : undefined);
+  const subagentCalls = fanOut?.count ?? 0;
+
+  // Undos have no limit, or a step that has reached it could not be undone.
+  if (isSubagentCall) {
+    if (subagentCalls >= limits.CALLS_MAX)
+      return refuseTooMany(`${limits.CALLS_MAX} calls of agents`);
+  } else if (!isUndo) {
+    // The intents of a fan-out may arrive out of order, so its effects are counted without `n`.
+    const allEffects = fanOut === undefined ? command.n : count + 1;
+    if (allEffects - undos - subagentCalls > limits.EFFECTS_MAX)
+      return refuseTooMany(`${limits.EFFECTS_MAX} effects`);
+  }
+
+  // The first effect fixes the last event that the step sees, so that replays read the same
+  // history.
+  const { sees } = owner.member;
+  const pinsHistory = count === 0 && command.pinned === true && sees !== undefined;
+  putJournal(app, command, {
+    ...journal,
+    ...(pinsHistory && { sees }),
+    count: count + 1,
+    ...(isSubagentCall && fanOut && { fanOut: { ...fanOut, count: subagentCalls + 1 } }),
+    ...(isUndo && { undos: undos + 1 }),
+  });
+  return beginEffect(app, owner, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
+}
+
+function refuseTooMany(limit: string): CommandResult {
+  const message = `more than ${limit} in one step: hand the rest on, to the same agent if you like`;
+  return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
+}
+
+/** Begins an effect that is new, or that is tried again. */
+export function beginEffect(
+  app: Application,
+  owner: OwnedStep,
+  command: EffectIntended,
+  lasting: LastingFields,
+): CommandResult {
+  const { task, member } = owner;
+  const { question, call: subagentCall } = command;
+  const fresh = createEffectRecord(app, member, command, lasting);
+  const asksOrDelegates = question !== undefined || subagentCall !== undefined;
+  const mayActOutside = fresh.readOnly !== true && (isAgentsDeed(fresh) || asksOrDelegates);
+  if (mayActOutside) noteActingTask(app, task);
+  const record = compareWithEqualCalls(app, task, command, fresh);
+
+  if (question !== undefined) return waitForAnswer(app, owner, record, command);
+  if (subagentCall !== undefined) {
+    const calledTaskId = subagentCall.undoes ?? subagentCall.task;
+    const reply = markIntended(app, owner, { ...record, call: calledTaskId });
+    openCall(app, task, command, command.n, subagentCall, command.assign ?? []);
+    return reply;
+  }
+  const reply = markIntended(app, owner, record);
+  updateOpenApprovals(app, task, record);
+  return reply;
+}
+
+/** Stores the effect as intended by this start. The reply lets the worker make the call. */
+export function markIntended(
+  app: Application,
+  { task, member }: OwnedStep,
+  record: EffectRecord,
+): CommandResult {
+  const { fence, attempt } = member;
+  const address = { task: task.id, step: task.step.n, member: member.member };
+  writeEffect(app, address, { ...record, fence, attempt, state: "intended", outcome: null });
+  app.emit({ kind: "journal", task: task.id, outcome: "intended" });
+  return { ...ok, task: task.id, effect: { round: record.round, parked: false } };
+}
+
+/**
+ * Releases the step's worker and waits for a person. If the step has more questions or calls
+ * (`more`), it keeps its worker until it sends StepWaits.
+ */
+export function waitForAnswer(
+  app: Application,
+  { task, member }: OwnedStep,
+  record: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  const open: EffectRecord = { ...record, fence: member.fence, state: "asked" };
+  writeEffect(app, command, open);
+  noteAsked(app, command, record.n);
+  if (open.signal !== undefined) awaitSignal(app, command, open);
+  app.emit({ kind: "journal", task: task.id, outcome: "asked" });
+
+  // A person who was already asked is not told again because another branch continued.
+  const isNewQuestion = record.state !== "asked" && open.signal === undefined;
+  const announced = isNewQuestion
+    ? { ...announceQuestion(app, task, member, record), step: task.step }
+    : task;
+  const isParked = command.more !== true;
+  if (isParked) parkStep(app, announced, member, command);
+  else app.putTask({ ...announced, status: getOpenStatus(app.tx, announced) });
+  return { ...ok, task: task.id, effect: { round: record.round, parked: isParked } };
+}
+
+/** Most fields are copied from the command, if it has them. `EffectRecord` explains each. */
+function createEffectRecord(
+  app: Application,
+  { fence, attempt }: Member,
+  command: EffectIntended,
+  { round, doubt, undoes, key, equality }: LastingFields,
+): EffectRecord {
+  const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
+  // A person may have to say whether this call has happened, or undo it by hand.
+  const mayNeedRepair =
+    undoes !== undefined ||
+    (isAgentsDeed(command) && (onDoubt === "ask" || question !== undefined));
+  return {
+    n,
+    name,
+    inputDigest,
+    onDoubt,
+    question: question ?? null,
+    round,
+    fence,
+    attempt,
+    state: "intended",
+    outcome: null,
+    startedAt: app.at,
+    ...(doubt === undefined ? {} : { doubt }),
+    ...(undoes === undefined ? {} : { undoes }),
+    ...(mayNeedRepair && addressRepairQuestion(app)),
+    ...(like === undefined ? {} : { like }),
+    ...(input === undefined ? {} : { input }),
+    ...(answer === undefined ? {} : { answer }),
+    ...(after === undefined ? {} : { after }),
+    ...(command.kind === undefined ? {} : { kind: command.kind }),
+    ...(command.approves === undefined ? {} : { approves: command.approves }),
+    ...(command.undo === undefined ? {} : { undo: command.undo }),
+    ...(command.readOnly === undefined ? {} : { readOnly: command.readOnly }),
+    ...(command.toolCall === undefined ? {} : { toolCall: command.toolCall }),
+    ...(answer?.withinMs === undefined
+      ? {}
+      : { until: command.signal?.until ?? app.at + answer.withinMs }),
+    ...(command.signal && { signal: command.signal }),
+    ...(command.equality && { equality: command.equality }),
+    ...(command.inTool && { inTool: command.inTool }),
+    // A key that was taken over from an equal call holds only for the same tool and input.
+    ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
+  };
+}
