@@ -10,7 +10,7 @@
 import { CHECK_STEP, isAgentsDeed, kindOf } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { listUndoableSteps } from "../store/step-index.ts";
+import { listUndoableSteps } from "../store/undo-index.ts";
 import {
   type Call,
   describeState,

@@ -45,6 +45,7 @@ import { findTaskPerson, readUser } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
+import { readCalledTaskFacts } from "../store/called-facts.ts";
 import {
   type JournalAddress,
   putJournal,
@@ -53,7 +54,7 @@ import {
   readUndeliveredResults,
 } from "../store/journal.ts";
 import { createWorkBudget, postponeEnd } from "../store/postponed.ts";
-import { PAGE_STEPS, readCalledTaskFacts } from "../store/step-index.ts";
+import { PAGE_STEPS } from "../store/step-index.ts";
 import { clearWaits, replaceMember } from "./assignment.ts";
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";

@@ -22,9 +22,9 @@ import { appendCopies, type CopiedEvent, countEventBytes } from "../conversation
 import type { PinnedView } from "../conversations/pinned-view.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
+import { readCalledTaskFacts } from "../store/called-facts.ts";
 import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readCalledTaskFacts } from "../store/step-index.ts";
 import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
 
 /**

@@ -28,7 +28,7 @@ import {
 } from "../store/journal.ts";
 import { releaseRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
-import { markUndoable } from "../store/step-index.ts";
+import { markUndoable } from "../store/undo-index.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
 import { continueCall, openCall, parkStep } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";

@@ -13,7 +13,7 @@ import type { EffectRecord, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { markUndoable } from "../store/step-index.ts";
+import { markUndoable } from "../store/undo-index.ts";
 import { findRootTask } from "../store/version-choice.ts";
 import {
   getAddress,

@@ -7,14 +7,10 @@ import { CHECK_STEP } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { WorkBudget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
-import {
-  indexCalledFacts,
-  isIndexed,
-  markUndoable,
-  readSearch,
-  unmarkUndoable,
-} from "../store/step-index.ts";
+import { indexCalledFacts } from "../store/called-facts.ts";
+import { isIndexed, readSearch } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
+import { markUndoable, unmarkUndoable } from "../store/undo-index.ts";
 import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 

@@ -23,7 +23,7 @@ import { isHeldByGuardrail } from "../store/guardrail-state.ts";
 import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { createWorkBudget, type PostponedRecord, postponeEnd } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { unmarkUndoable } from "../store/step-index.ts";
+import { unmarkUndoable } from "../store/undo-index.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
 import { abortOtherMembers, NO_MEMBER } from "./assignment.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";

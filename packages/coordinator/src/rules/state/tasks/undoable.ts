@@ -6,8 +6,8 @@
 import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
+import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../store/undo-index.ts";
 import { countMembers, createMember } from "./members.ts";
 
 /**

@@ -18,7 +18,7 @@ import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/re
 import type { Application } from "../store/application.ts";
 import { createWorkBudget } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { listUndoableSteps } from "../store/step-index.ts";
+import { listUndoableSteps } from "../store/undo-index.ts";
 import { countMembers } from "./members.ts";
 import { canUndo, isExternalCall } from "./undoable.ts";
 
