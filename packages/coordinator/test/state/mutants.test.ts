@@ -50,7 +50,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "chunks of partial answers never released",
-    file: `${STATE}/retention/removal.ts`,
+    file: `${STATE}/store/step-outputs.ts`,
     find: "app.release((record as PartialRecord).output);",
     replace: "",
   },
@@ -81,7 +81,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "journal kept after its task is removed",
-    file: `${STATE}/retention/removal.ts`,
+    file: `${STATE}/retention/removal-batches.ts`,
     find: "removeJournal(app, { task: id, step: n, member })",
     replace: "[]",
   },

@@ -5,7 +5,7 @@
  *
  * - F1: Large conversations would stop everything for seconds. So their tasks only become due, some
  *   with each command, and are removed like all others. The conversation of a called task follows
- *   when the call's record goes (removal.ts).
+ *   when the call's record goes (removal-batches.ts).
  * - F2: Meanwhile, the conversation takes no new task, which would keep its transcript.
  * - F3: A task that has not ended refuses the request. The command looks only at the newest
  *   records. The API has looked at all of them before.

@@ -24,7 +24,8 @@ import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
 import { FORGOTTEN_AT, forgetSomeConversations, readRemoval } from "./forget.ts";
 import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
-import { beginRemoval, continueRemoval } from "./removal.ts";
+import { beginRemoval } from "./removal.ts";
+import { continueRemoval } from "./removal-batches.ts";
 
 /** The records that every task has, and that its removal reads. */
 const TASK_RECORDS = 4;

@@ -43,11 +43,11 @@ import type {
 } from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
 import { addStep } from "../records/step-pages.ts";
-import { listStepBodies } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { toEventText } from "../store/bodies.ts";
 import { indexCalledFacts } from "../store/called-facts.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { listStepBodies } from "../store/step-outputs.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { noteVersionSuccess } from "../team/version-trial.ts";

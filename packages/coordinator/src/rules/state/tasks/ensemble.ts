@@ -42,9 +42,9 @@ import type {
   StepMember,
   TaskRecord,
 } from "../records/records.ts";
-import { removePartials } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { toComparableText, toEventText } from "../store/bodies.ts";
+import { removePartials } from "../store/step-outputs.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { abortOtherMembers, assignPicks } from "./assignment.ts";

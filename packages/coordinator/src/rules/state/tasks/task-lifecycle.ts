@@ -59,7 +59,6 @@ import type {
   TaskRecord,
 } from "../records/records.ts";
 import { checkRemoval } from "../retention/forget.ts";
-import { removePartials } from "../retention/removal.ts";
 import { scheduleRemoval } from "../retention/retention.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
@@ -69,6 +68,7 @@ import {
   isUnchecked,
 } from "../store/guardrail-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
+import { removePartials } from "../store/step-outputs.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "./assignment.ts";
