@@ -1,7 +1,7 @@
 /**
  * Writes a note into a conversation when the state of earlier tool calls has changed, for example
  * when a booking was undone. Otherwise the model would still take it for done. The note has one
- * text for people and one for the model. told-calls.ts decides which calls it names.
+ * text for people and one for the model. compare-calls.ts decides which calls it names.
  */
 
 import type { WatchedTask } from "../records/effect-records.ts";

@@ -37,7 +37,7 @@ import {
   readChatMessage,
 } from "./chat-store.ts";
 import { countFactBytes, readFactsAt } from "./facts.ts";
-import { inheritWatchedTasks } from "./told-calls.ts";
+import { inheritWatchedTasks } from "./watched-tasks.ts";
 
 const NO_CHAT = refuseCommand("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 

@@ -38,14 +38,10 @@ import {
 import { takeFiles } from "../conversations/files.ts";
 import { readLinkedFiles } from "../conversations/linked-files.ts";
 import { buildStoppedAnswer } from "../conversations/stopped-answer.ts";
-import {
-  announceToSources,
-  tellChanges,
-  tellOpenStep,
-  watchTasks,
-} from "../conversations/told-calls.ts";
+import { tellChanges, tellOpenStep } from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
 import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
+import { announceToSources, watchTasks } from "../conversations/watched-tasks.ts";
 import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
 import { listIgnoredQuestions } from "../learning/router-question.ts";

@@ -12,7 +12,7 @@
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
 import { dropEffectFiles, dropFilesFromStep, losesFiles } from "../conversations/answer-files.ts";
 import { isInRounds } from "../conversations/pinned-view.ts";
-import { watchTasks } from "../conversations/told-calls.ts";
+import { watchTasks } from "../conversations/watched-tasks.ts";
 import { keys } from "../records/keys.ts";
 import type { UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";

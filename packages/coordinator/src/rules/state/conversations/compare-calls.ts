@@ -1,0 +1,116 @@
+/**
+ * Finds the tool calls of one task that a model must be told about (told-calls.ts). It compares the
+ * state of each call with `told`, the state that the conversation last heard of. If a booking was
+ * told as "done" and is now "undone", it is reported. A call that the model has never heard of, and
+ * that has changed nothing, usually is not.
+ *
+ * The calls of the task's subagents count too. `origin` says whether the task is the conversation's
+ * own, or belongs to another, such as another version of an edited chat.
+ */
+
+import type { WatchedTask } from "../records/effect-records.ts";
+import type { TaskRecord } from "../records/records.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import {
+  type CallSearch,
+  type FoundCall,
+  findAgent,
+  hasLastingEffect,
+  isAgentCall,
+  isSuperseded,
+} from "../tasks/call-search.ts";
+import { isInUndo } from "../tasks/call-states.ts";
+import type { CallChanges } from "./call-changes.ts";
+import { tellsItsCalls } from "./call-notes.ts";
+import { isInHistory } from "./watched-tasks.ts";
+
+export interface Comparison extends CallChanges {
+  readonly watched: WatchedTask;
+  /** `watched` differs from the stored entry. */
+  readonly hasChanged: boolean;
+  /** Only a retry could change one of its calls. */
+  readonly isSettled: boolean;
+}
+
+/** @param startingStep that step tells its own calls when it ends */
+export function compareCalls(
+  tx: StateReader,
+  before: WatchedTask,
+  task: TaskRecord,
+  search: CallSearch,
+  startingStep: number | undefined,
+): Comparison {
+  const { settled, isStale, ...watched } = before;
+  const allCalls = search.find(task);
+  const changed = allCalls.filter(
+    (call) =>
+      getOutermostCall(call).step !== startingStep && toToldState(call) !== before.told[call.id],
+  );
+  const toReport = changed.filter((call) => needsReport(tx, before, call));
+  // A call that nobody has heard of is compared again. Its caller may be undone later.
+  const toRemember = changed.filter((call) => call.id in before.told || toReport.includes(call));
+  const told = Object.fromEntries(toRemember.map((call) => [call.id, toToldState(call)]));
+  return {
+    task,
+    origin: before.origin,
+    calls: toReport,
+    isComplete: search.isComplete,
+    watched: { ...watched, told: { ...before.told, ...told } },
+    hasChanged: toRemember.length > 0 || settled !== undefined || isStale !== undefined,
+    isSettled: task.phase === "ended" && allCalls.every(({ state }) => state !== "undoing"),
+  };
+}
+
+/** A model can't tell a running call from a waiting one, but it reads whether the call has begun. */
+export function toToldState({ state, hasBegun }: FoundCall): string {
+  if (state !== "running" && state !== "waiting") return state;
+  return hasBegun ? "begun" : "asked";
+}
+
+/** For a subagent's call: the task's own call that has led to it. Otherwise the call itself. */
+const getOutermostCall = (call: FoundCall): FoundCall => call.callers[0] ?? call;
+
+/**
+ * Whether the note must name this call, whose state differs from what the conversation was told.
+ */
+function needsReport(
+  tx: StateReader,
+  { origin, told, isStale }: WatchedTask,
+  call: FoundCall,
+): boolean {
+  const wasTold = call.id in told || isStale === true;
+  // A repeat has taken this call over, and is reported in its place.
+  if (isSuperseded(call)) return false;
+  if (!wasTold && isInUndo(call.state) && isFromBeforeNotes(tx, call)) return false;
+  // Of a call of a subagent, only the undo is news. The subagent's own calls are judged one by one.
+  if (isAgentCall(call))
+    return isInHistory(origin) && call.callers.length === 0 && call.state === "undone";
+  if (isInHistory(origin) && isInUndo(call.state)) return true;
+  if (origin === "own") return needsOwnReport(tx, call, wasTold);
+  return wasTold || hasLastingEffect(call);
+}
+
+/** The same for a task of this conversation, whose history may show the call already. */
+function needsOwnReport(tx: StateReader, call: FoundCall, wasTold: boolean): boolean {
+  const outermostCall = getOutermostCall(call);
+  if (!tellsItsCalls(tx, outermostCall.task, findAgent(tx, outermostCall))) return wasTold;
+  // A committed step has put its calls into the history itself.
+  const isCommitted = outermostCall.step <= outermostCall.task.steps;
+  if (outermostCall === call) {
+    // A call of custom step code is only corrected, never introduced.
+    const isOfCustomCode = call.input === undefined;
+    return isOfCustomCode ? wasTold : !isCommitted;
+  }
+  // The answer of a called agent comes with a report of its calls.
+  const hasAnswered =
+    isAgentCall(outermostCall) &&
+    (outermostCall.state === "done" || outermostCall.state === "failed");
+  const isInAnswer = isCommitted && hasAnswered;
+  return wasTold || (hasLastingEffect(call) && !isInAnswer);
+}
+
+/** A step that began before feature level 3 keeps its release's transcript, which has no such notes. */
+function isFromBeforeNotes(tx: StateReader, call: FoundCall): boolean {
+  const { task, step, member } = getOutermostCall(call);
+  return task.isIndexed !== true && tx.journal(task.id, step, member)?.sees === undefined;
+}

@@ -1,0 +1,111 @@
+/**
+ * The list of tasks that a conversation watches, because its history may show their tool calls
+ * wrongly or not at all. For example, a failed task's booking may still be undone. told-calls.ts
+ * goes through the list before each step, and tells the model what has changed.
+ *
+ * In an entry, `told` has the state of each call as the conversation last heard of it, and `since`
+ * is the number of the event at which the watch began. A task is settled once it has ended and all
+ * its calls are reported.
+ *
+ * Editing a chat starts a branch: a new conversation with the first events of its source. A
+ * rehearsal (the leader's dry run of a command) skips all this.
+ */
+
+import type { ToldCallsRecord, WatchedTask } from "../records/effect-records.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+/** So many ended tasks are remembered, for a retry or for a new branch of the chat. */
+const SETTLED_KEPT = 256;
+/**
+ * Whether the task's message is in this conversation's history. The other origins are a task in
+ * another version of an edited chat, and an earlier request to the same subagent.
+ */
+export const isInHistory = (origin: WatchedTask["origin"]): boolean =>
+  origin === "own" || origin === "source";
+
+export const readWatched = (tx: StateReader, conversation: string): readonly WatchedTask[] =>
+  (tx.get(keys.toldCalls + conversation) as ToldCallsRecord | undefined)?.watched ?? [];
+
+export function writeWatched(
+  { tx }: Application,
+  conversation: string,
+  all: readonly WatchedTask[],
+): void {
+  const dropped = all.filter(({ settled }) => settled !== undefined).slice(0, -SETTLED_KEPT);
+  const watched = all.filter((one) => !dropped.includes(one));
+  // By this entry, the record is found and removed with its conversation.
+  const listing = keys.listing(conversation, keys.toldCalls);
+  if (watched.length > 0) {
+    tx.put(keys.toldCalls + conversation, { watched });
+    tx.put(listing, { list: keys.toldCalls });
+  } else {
+    tx.remove(keys.toldCalls + conversation);
+    tx.remove(listing);
+  }
+}
+
+/** From now on, the conversation learns what becomes of the calls of these tasks. */
+export function watchTasks(
+  app: Application,
+  { id, events: eventCount }: ConversationRecord,
+  tasks: readonly string[],
+  origin: WatchedTask["origin"],
+): void {
+  if (app.rehearsal || tasks.length === 0) return;
+  const watched = readWatched(app.tx, id);
+  const added = tasks
+    .filter((task) => !watched.some((one) => one.task === task))
+    .map((task) => ({ task, origin, since: eventCount, told: {} }));
+  if (added.length > 0) writeWatched(app, id, [...watched, ...added]);
+}
+
+/**
+ * A new branch has only the beginning of its source. It is told anew of each task that had not
+ * settled by then.
+ */
+export function inheritWatchedTasks(
+  app: Application,
+  source: ConversationRecord,
+  branch: ConversationRecord,
+): void {
+  if (app.rehearsal) return;
+  // `place` numbers the tasks of a conversation, and the branch has the first `opened` of them.
+  const isBeforeEdit = (id: string): boolean =>
+    (app.tx.task(id)?.place ?? Infinity) <= branch.opened;
+  const isKnownToBranch = ({ task, origin, since }: WatchedTask): boolean =>
+    isInHistory(origin) ? isBeforeEdit(task) : since < branch.events;
+  const inherited = readWatched(app.tx, source.id)
+    .filter(isKnownToBranch)
+    .map((watched) => copyForBranch(watched, branch));
+  if (inherited.length > 0) writeWatched(app, branch.id, inherited);
+  const openTasks = [...(source.busy === null ? [] : [source.busy]), ...source.queue];
+  watchTasks(app, branch, openTasks.filter(isBeforeEdit), "source");
+}
+
+function copyForBranch(watched: WatchedTask, branch: ConversationRecord): WatchedTask {
+  const { task, origin, since, settled } = watched;
+  const copy = { task, since, origin: origin === "own" ? "source" : origin } as const;
+  const hasAllNotes = settled !== undefined && settled.seq <= branch.events;
+  // Stale: the branch may have some notes about the task, but it is not known which.
+  return hasAllNotes ? { ...watched, ...copy } : { ...copy, told: {}, isStale: true };
+}
+
+/**
+ * Makes the sources of this branch watch the task. A task that still waits there may resume, and
+ * must then know of this one's calls.
+ */
+export function announceToSources(app: Application, { id, conversation }: TaskRecord): void {
+  if (app.rehearsal) return;
+  for (const { task, origin, settled } of readWatched(app.tx, conversation)) {
+    if (origin !== "source" || settled?.isFinal) continue;
+    const earlier = app.tx.task(task);
+    if (earlier === undefined) continue;
+    const mayResume = earlier.phase !== "ended" || earlier.status === "failed";
+    if (!mayResume) continue;
+    const source = app.tx.conversation(earlier.conversation);
+    if (source !== undefined) watchTasks(app, source, [id], "otherVersion");
+  }
+}
