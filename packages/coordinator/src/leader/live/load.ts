@@ -15,14 +15,10 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import { getParty, NOBODY } from "./fair-queue.ts";
+import { comparePlaceCounts, countPlaces, type RunningSteps } from "./fair-shares.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
-import {
-  comparePlaceCounts,
-  countPlaces,
-  type RunningSteps,
-  type WaitingQueue,
-} from "./waiting-queue.ts";
+import type { WaitingQueue } from "./waiting-queue.ts";
 
 export class Load {
   private readonly index: LiveIndex;

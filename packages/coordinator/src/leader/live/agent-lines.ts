@@ -1,0 +1,136 @@
+/**
+ * Holds the tasks that have found an agent full, and says whose turn it is. waiting-queue.ts tries
+ * them when a place (capacity for one step) is freed.
+ *
+ * Each agent has a line. A line consists of groups, whose tasks have the same needs (`wants`). The
+ * next task is that of the party (a tenant's space and a user) with the fewest places at the agent,
+ * whatever its group. The order of each map is the order of the turns, and decides a tie.
+ */
+
+import { FairQueue, moveToEnd, NOBODY, type Party, type PlaceCounts } from "./fair-queue.ts";
+import { comparePlaceCounts, estimateTasksAhead } from "./fair-shares.ts";
+import { PartyCounts } from "./party-counts.ts";
+
+/** Stands for the name of the full agent if the task waits for no particular one. */
+export const NO_AGENT = "";
+/** Groups of one line that are compared for a place. */
+const GROUPS_COMPARED_MAX = 16;
+
+export interface TaskGroup {
+  readonly agent: string;
+  readonly wants: string;
+  readonly tasks: FairQueue;
+}
+
+interface NextTask {
+  readonly group: TaskGroup;
+  readonly item: string;
+  readonly party: Party;
+}
+
+export class AgentLines {
+  /** Agent → wants → group. */
+  private readonly lines = new Map<string, Map<string, TaskGroup>>();
+  private readonly groupOf = new Map<string, TaskGroup>();
+  private readonly counts = new PartyCounts();
+
+  /** The number of lines. None of them is empty. */
+  get size(): number {
+    return this.lines.size;
+  }
+
+  has(agent: string): boolean {
+    return this.lines.has(agent);
+  }
+
+  listAgents(): string[] {
+    return [...this.lines.keys()];
+  }
+
+  findGroup(task: string): TaskGroup | undefined {
+    return this.groupOf.get(task);
+  }
+
+  /** A task that is in this group already keeps its position. */
+  add(task: string, agent: string, wants: string, party: Party): void {
+    const before = this.groupOf.get(task);
+    if (before?.agent === agent && before.wants === wants) return;
+    this.remove(task);
+    const line = this.lines.get(agent) ?? new Map<string, TaskGroup>();
+    const group = line.get(wants) ?? { agent, wants, tasks: new FairQueue() };
+    this.lines.set(agent, line.set(wants, group));
+    group.tasks.add(task, party);
+    this.groupOf.set(task, group);
+    this.counts.add(agent, party, 1);
+  }
+
+  remove(task: string): void {
+    const group = this.groupOf.get(task);
+    if (group === undefined) return;
+    const { agent, wants, tasks } = group;
+    this.groupOf.delete(task);
+    this.counts.add(agent, tasks.findParty(task) ?? NOBODY, -1);
+    tasks.delete(task);
+    const line = this.lines.get(agent);
+    if (tasks.size === 0) line?.delete(wants);
+    if (line?.size === 0) this.lines.delete(agent);
+  }
+
+  clear(): void {
+    for (const part of [this.lines, this.groupOf, this.counts]) part.clear();
+  }
+
+  /** The task whose turn it is at this agent. It stays in its group. */
+  findNextTask(
+    agent: string,
+    places: PlaceCounts,
+    except?: ReadonlySet<TaskGroup>,
+  ): NextTask | undefined {
+    let best: NextTask | undefined;
+    let compared = 0;
+    for (const group of this.lines.get(agent)?.values() ?? []) {
+      if (except?.has(group)) continue;
+      const candidate = group.tasks.next(places);
+      if (candidate === undefined) continue;
+      if (best === undefined || comparePlaceCounts(best.party, candidate.party, places) > 0)
+        best = { group, ...candidate };
+      if (++compared >= GROUPS_COMPARED_MAX) break;
+    }
+    return best;
+  }
+
+  /** The party and the group have had their turn. */
+  markServed(group: TaskGroup, party: Party): void {
+    group.tasks.markServed(party);
+    const line = this.lines.get(group.agent);
+    if (line !== undefined) moveToEnd(line, group.wants);
+  }
+
+  /** The agent's line has had its turn. */
+  moveToEnd(agent: string): void {
+    moveToEnd(this.lines, agent);
+  }
+
+  /**
+   * Estimates how many tasks the agent would serve before this one: those of the same user, plus
+   * one of each other user and space per turn. `task` is "" for a new task.
+   *
+   * For a task that is in this agent's line already, the result is 0 if a place is free, because it
+   * is next. Otherwise the rest of the line counts, so that the router may prefer another agent.
+   */
+  countAhead(task: string, agent: string, placeFree: boolean, { space, user }: Party): number {
+    const atAgent = this.counts.of(agent);
+    const isInLine = this.groupOf.get(task)?.agent === agent;
+    if (atAgent.count === 0 || (isInLine && placeFree)) return 0;
+    const inSpace = atAgent.of(space);
+    const aheadOfSameUser = inSpace.of(user).count - (isInLine ? 1 : 0);
+    const aheadInSpace = estimateTasksAhead(inSpace, user, aheadOfSameUser);
+    return estimateTasksAhead(atAgent, space, aheadInSpace);
+  }
+
+  /** How many tasks wait for a place at each agent. */
+  countByAgent(): readonly (readonly [agent: string, tasks: number])[] {
+    const agents = this.listAgents().filter((agent) => agent !== NO_AGENT);
+    return agents.map((agent) => [agent, this.counts.of(agent).count]);
+  }
+}
