@@ -22,12 +22,12 @@ import { keys } from "../../rules/state/records/keys.ts";
 import type { Member } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { AssignedStep, LiveIndex } from "../live/live-index.ts";
+import { buildDispatch } from "./dispatch-body.ts";
 import {
-  buildDispatch,
   readLastEvents,
   readWholeTranscript,
   type SentTranscript,
-} from "./dispatch-body.ts";
+} from "./dispatched-transcript.ts";
 import { SentTranscripts } from "./sent-transcripts.ts";
 
 interface SentDispatch {

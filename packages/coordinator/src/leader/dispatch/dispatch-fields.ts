@@ -1,0 +1,121 @@
+/**
+ * The fields of a dispatch (the message that tells a worker to run a step) that only some steps
+ * have. Each function serves one feature, and dispatch-body.ts puts them together.
+ *
+ * A member is one agent's part in the step; only an ensemble has several. Effects are its recorded
+ * calls, numbered by `n`.
+ */
+
+import type { DispatchBody, JournalEntry } from "@triad/protocol";
+import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
+import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
+import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
+import type {
+  InputRecord,
+  Member,
+  OpenStep,
+  TaskRecord,
+} from "../../rules/state/records/records.ts";
+import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { sumStepUsage } from "../../rules/state/store/usage.ts";
+import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
+import { findStepToUndo } from "../../rules/state/tasks/undoable.ts";
+
+/** The user's long-term memory, and whether somebody else has answered a question of the task. */
+export function buildMemoryFields(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+): Pick<DispatchBody, "userFacts" | "hasOthersAnswer"> {
+  const userFacts = readUserFactsAt(tx, task, step);
+  if (userFacts === undefined) return {};
+  return hasOthersAnswer(tx, task) ? { userFacts, hasOthersAnswer: true } : { userFacts };
+}
+
+/**
+ * Each member gets an equal share of the remaining budget. The cost of the step's own model calls
+ * is added back, because the worker subtracts it again as it replays them.
+ */
+export function buildBudgetFields(
+  tx: StateReader,
+  task: TaskRecord,
+  step: OpenStep,
+): Pick<DispatchBody, "budgetLeftUsd"> {
+  const budget = findTightestBudget(tx, task);
+  if (budget === undefined) return {};
+  const leftUsd = getRemainingUsd(budget) + (sumStepUsage(tx, task.id, step)?.costUsd ?? 0);
+  const clampedUsd = Math.min(budget.limitUsd, Math.max(0, leftUsd));
+  return { budgetLeftUsd: clampedUsd / step.members.length };
+}
+
+/**
+ * The step that runs the input guardrails gets what they examine (`check`). Later steps learn that
+ * the message has passed, so that they don't check it again.
+ */
+export function buildGuardrailFields(
+  task: TaskRecord,
+  input: InputRecord,
+): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
+  if (isInGuardrailStep(task))
+    return {
+      check: { openedAt: task.openedAt, facts: input.facts, ...listEarlierMessages(input) },
+    };
+  const checkedFor = task.check?.passedFor;
+  // Only an agent's first step needs to know whose guardrails have passed the message.
+  const mayBeAgentsFirstStep = task.rounds === undefined || task.handoffs > 0;
+  return {
+    ...(task.check !== undefined && task.step?.n === 1 ? { checked: true } : {}),
+    ...(checkedFor !== undefined && mayBeAgentsFirstStep ? { checkedFor } : {}),
+  };
+}
+
+/** For a step that undoes its work: names the subagent calls that have nothing to undo. */
+export function buildUndoFields(
+  tx: StateReader,
+  effects: readonly JournalEntry[],
+): Pick<DispatchBody, "undoes" | "callsWithoutUndo"> {
+  const callsWithoutUndo = effects
+    .filter(
+      ({ call: calledTaskId }) => calledTaskId !== undefined && hasNothingToUndo(tx, calledTaskId),
+    )
+    .map(({ n }) => n);
+  return {
+    undoes: true,
+    ...(tx.level() >= 6 && callsWithoutUndo.length > 0 && { callsWithoutUndo }),
+  };
+}
+
+function hasNothingToUndo(tx: StateReader, taskId: string): boolean {
+  const task = tx.task(taskId);
+  // The search through a task without an index has no bound.
+  const canSearch = task?.status === "completed" && task.isIndexed === true;
+  return canSearch && findStepToUndo(tx, task) === undefined;
+}
+
+/**
+ * Tells the worker whether this run retries an unavailable service, and which waits were given up.
+ */
+export function buildOutageFields({
+  outage,
+  endedWaits = [],
+}: Member): Pick<DispatchBody, "pastWaits"> {
+  if (outage === undefined && endedWaits.length === 0) return {};
+  const broken = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
+  const suspected = outage?.suspicions && { suspicions: outage.suspicions };
+  return {
+    pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken, ...suspected },
+  };
+}
+
+/** For a step that joins answers: the agents that gave them. The texts are in the transcript. */
+export function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins"> {
+  const { strategy } = task;
+  if (task.step?.joins !== true || strategy.kind !== "ensemble") return {};
+  return {
+    joins: {
+      aggregate: strategy.aggregate,
+      agents: listAnswersToJoin({ tx }, task).map(({ agent }) => agent),
+    },
+  };
+}
