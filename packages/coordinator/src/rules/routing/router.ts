@@ -16,6 +16,7 @@
  * - No candidate is excluded because of its load. If the chosen agent has no free worker, the step
  *   waits.
  */
+
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
 import type { RoutingCandidate } from "./candidate.ts";
@@ -82,6 +83,160 @@ export function route(
   return describePick(choice.picked, ranked, choice.reason, required);
 }
 
+/** The eligible candidates, best first. */
+export function rankCandidates(
+  request: RoutingRequest,
+  required: readonly SkillShare[],
+  candidates: readonly RoutingCandidate[],
+  settings: RouterSettings,
+): readonly ScoredCandidate[] {
+  const eligible = listEligible(request, required, candidates);
+  // An agent with few measurements is assumed to be about as fast and costly as the others.
+  const poolMean = computePoolMean(eligible, settings.poolWeight) ?? {
+    serviceMs: settings.serviceMsPrior,
+    costUsd: 0,
+  };
+  const incumbent = {
+    agent: request.incumbent,
+    bonus: request.incumbentBonus ?? settings.incumbentBonus,
+  };
+  return eligible
+    .map((candidate, order) =>
+      scoreCandidate(candidate, order, required, incumbent, poolMean, settings),
+    )
+    .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
+}
+
+/**
+ * The candidates that can take the step. With requirements: those that declare all of them. With a
+ * text only: those with example texts, if there are any, because an affinity of 0 says nothing
+ * about the others. Otherwise all.
+ */
+function listEligible(
+  request: RoutingRequest,
+  required: readonly SkillShare[],
+  candidates: readonly RoutingCandidate[],
+): readonly RoutingCandidate[] {
+  const excluded = new Set(request.exclude);
+  const allowed = candidates.filter((candidate) => !excluded.has(candidate.agent));
+  if (required.length > 0) {
+    return allowed.filter((candidate) =>
+      required.every(({ skill }) => Object.hasOwn(candidate.skills, skill)),
+    );
+  }
+  const withExamples = request.hasText ? allowed.filter((candidate) => candidate.hasExamples) : [];
+  return withExamples.length > 0 ? withExamples : allowed;
+}
+
+/** Takes the best of the ranked candidates, with three exceptions. Null if there is none. */
+export function chooseCandidate(
+  request: RoutingRequest,
+  ranked: readonly ScoredCandidate[],
+  hasRequiredSkills: boolean,
+  settings: RouterSettings,
+): { readonly picked: ScoredCandidate; readonly reason: RouteReason } | null {
+  const best = ranked[0];
+  if (best === undefined) return null;
+  if (ranked.length === 1) return { picked: best, reason: "only" };
+  const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
+
+  // 1. Now and then a new agent is tried. Not for a text alone: given to an agent for another
+  //    subject, it teaches nothing and costs a wrong answer.
+  const mayExplore = incumbent === undefined && hasRequiredSkills;
+  const newcomer = mayExplore ? pickNewcomer(request, ranked, settings) : undefined;
+  if (newcomer !== undefined)
+    return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
+
+  // 2. Among nearly equal scores, the load decides.
+  const nearBest = ranked.filter((scored) => best.score - scored.score <= settings.nearTie);
+  const leastLoaded = findLeastLoaded(best, nearBest);
+
+  // 3. The incumbent stays, unless that choice leads by more than the bonus in its score.
+  if (incumbent !== undefined && incumbent.score >= leastLoaded.score) {
+    const scoreWithoutBonus = incumbent.score - incumbent.parts.incumbent;
+    const bestAnyway = ranked.every(
+      (scored) => scored === incumbent || scored.score <= scoreWithoutBonus,
+    );
+    return { picked: incumbent, reason: bestAnyway ? "best" : "incumbent" };
+  }
+  return { picked: leastLoaded, reason: leastLoaded === best ? "best" : "nearTie" };
+}
+
+/**
+ * Of the candidates close to the best, the one that uses the smallest share of its capacity. `near`
+ * is sorted, so the better one wins a tie.
+ */
+function findLeastLoaded(best: ScoredCandidate, near: readonly ScoredCandidate[]): ScoredCandidate {
+  return near.reduce(
+    (least, scored) => (scored.utilisation < least.utilisation ? scored : least),
+    best,
+  );
+}
+
+/**
+ * Returns the agent with the fewest steps (`samples`), if it is new while others are not.
+ */
+function pickNewcomer(
+  request: RoutingRequest,
+  ranked: readonly ScoredCandidate[],
+  settings: RouterSettings,
+): ScoredCandidate | undefined {
+  const isDrawn = request.explore !== undefined && request.explore < settings.exploreShare;
+  if (!isDrawn) return undefined;
+  const isNew = ({ samples }: ScoredCandidate): boolean => samples < settings.newBelowSamples;
+  if (ranked.every(isNew)) return undefined;
+
+  const [best] = ranked as readonly [ScoredCandidate];
+  // If its other skills show that it takes much longer, we would only learn that it is slow.
+  const isWorthTrying = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
+    sumMeasurements(candidate).steps < settings.newBelowSamples ||
+    expectedMs <= settings.exploreSlowdown * best.expectedMs;
+  const newest = ranked.reduce(
+    (least, scored) => (scored.samples < least.samples && isWorthTrying(scored) ? scored : least),
+    best,
+  );
+  return isNew(newest) ? newest : undefined;
+}
+
+/** Adds the scores and the reason, which are stored with the step to explain the choice. */
+export function describePick(
+  picked: ScoredCandidate,
+  ranked: readonly ScoredCandidate[],
+  reason: RouteReason,
+  required: readonly SkillShare[],
+): RoutedAgent {
+  const shown = listShownCandidates(picked, ranked, required);
+  return {
+    agent: picked.candidate.agent,
+    decision: {
+      score: picked.score,
+      runnerUp: ranked.find((scored) => scored !== picked)?.candidate.agent ?? null,
+      candidates: shown.map(
+        ({ candidate, score, parts }): CandidateScore => ({ agent: candidate.agent, score, parts }),
+      ),
+      reason,
+    },
+    requires: Object.fromEntries(
+      selectSkillShares(picked.candidate, required).map(({ skill, share }) => [skill, share]),
+    ),
+  };
+}
+
+/** The best few. The last of them gives way to a candidate that must be shown. */
+function listShownCandidates(
+  picked: ScoredCandidate,
+  ranked: readonly ScoredCandidate[],
+  required: readonly SkillShare[],
+): readonly ScoredCandidate[] {
+  const shown = ranked.slice(0, SHOWN_MAX);
+  // A model may be asked to decide for a text, and must know who had the conversation.
+  const incumbent =
+    required.length > 0 ? undefined : ranked.find(({ parts }) => parts.incumbent > 0);
+  if (incumbent !== undefined && !shown.includes(incumbent)) shown[shown.length - 1] = incumbent;
+  if (!shown.includes(picked)) shown[shown.length - 1] = picked;
+  return shown;
+}
+
 /**
  * Routes to the agent that a hand-off names. There is no choice, but the decision has a score like
  * any other.
@@ -133,155 +288,12 @@ export function routeEnsemble(
   return { picks };
 }
 
+/** How much the agent's answer counts in an ensemble, by its quality in the step's skills. */
 export function computeVoteWeight(
   candidate: RoutingCandidate,
   requires: Requirements | undefined,
 ): number {
-  return voteWeight(
-    computeGeometricMean(
-      candidate,
-      selectSkillShares(candidate, toSkillShares(requires)),
-      (skill) => skill.quality,
-    ),
-  );
-}
-
-/**
- * The candidates that can take the step. With requirements: those that declare all of them. With a
- * text only: those with example texts, if there are any, because an affinity of 0 says nothing
- * about the others. Otherwise all.
- */
-function listEligible(
-  request: RoutingRequest,
-  required: readonly SkillShare[],
-  candidates: readonly RoutingCandidate[],
-): readonly RoutingCandidate[] {
-  const excluded = new Set(request.exclude);
-  const allowed = candidates.filter((candidate) => !excluded.has(candidate.agent));
-  if (required.length > 0) {
-    return allowed.filter((candidate) =>
-      required.every(({ skill }) => Object.hasOwn(candidate.skills, skill)),
-    );
-  }
-  const withExamples = request.hasText ? allowed.filter((candidate) => candidate.hasExamples) : [];
-  return withExamples.length > 0 ? withExamples : allowed;
-}
-
-/** The eligible candidates, best first. */
-export function rankCandidates(
-  request: RoutingRequest,
-  required: readonly SkillShare[],
-  candidates: readonly RoutingCandidate[],
-  settings: RouterSettings,
-): readonly ScoredCandidate[] {
-  const eligible = listEligible(request, required, candidates);
-  const poolMean = computePoolMean(eligible, settings.poolWeight) ?? {
-    serviceMs: settings.serviceMsPrior,
-    costUsd: 0,
-  };
-  const incumbent = {
-    agent: request.incumbent,
-    bonus: request.incumbentBonus ?? settings.incumbentBonus,
-  };
-  return eligible
-    .map((candidate, order) =>
-      scoreCandidate(candidate, order, required, incumbent, poolMean, settings),
-    )
-    .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
-}
-
-export function chooseCandidate(
-  request: RoutingRequest,
-  ranked: readonly ScoredCandidate[],
-  hasRequiredSkills: boolean,
-  settings: RouterSettings,
-): { readonly picked: ScoredCandidate; readonly reason: RouteReason } | null {
-  const best = ranked[0];
-  if (best === undefined) return null;
-  if (ranked.length === 1) return { picked: best, reason: "only" };
-  const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
-  const newcomer =
-    incumbent === undefined && hasRequiredSkills
-      ? pickNewcomer(request, ranked, settings)
-      : undefined;
-  if (newcomer !== undefined)
-    return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
-
-  const leastLoaded = findLeastLoaded(
-    best,
-    ranked.filter((scored) => best.score - scored.score <= settings.nearTie),
-  );
-  // The incumbent's score includes its bonus, so it stays unless the choice leads by more than
-  // that.
-  if (incumbent !== undefined && incumbent.score >= leastLoaded.score) {
-    const scoreWithoutBonus = incumbent.score - incumbent.parts.incumbent;
-    const bestAnyway = ranked.every(
-      (scored) => scored === incumbent || scored.score <= scoreWithoutBonus,
-    );
-    return { picked: incumbent, reason: bestAnyway ? "best" : "incumbent" };
-  }
-  return { picked: leastLoaded, reason: leastLoaded === best ? "best" : "nearTie" };
-}
-
-/**
- * Of the candidates close to the best, the one that uses the smallest share of its capacity. `near`
- * is sorted, so the better one wins a tie.
- */
-function findLeastLoaded(best: ScoredCandidate, near: readonly ScoredCandidate[]): ScoredCandidate {
-  return near.reduce(
-    (least, scored) => (scored.utilisation < least.utilisation ? scored : least),
-    best,
-  );
-}
-
-/**
- * Returns the agent with the fewest steps if it is new while others are not, and the random number
- * selects it. Only used if the request names skills, because a text given to an agent for another
- * subject teaches nothing and costs a wrong answer. Not used if the agent's other skills show that
- * it takes much longer, because we would only learn that it is slow.
- */
-function pickNewcomer(
-  request: RoutingRequest,
-  ranked: readonly ScoredCandidate[],
-  settings: RouterSettings,
-): ScoredCandidate | undefined {
-  if (request.explore === undefined || request.explore >= settings.exploreShare) return undefined;
-  if (ranked.every((scored) => scored.samples < settings.newBelowSamples)) return undefined;
-  const [best] = ranked as readonly [ScoredCandidate];
-  const isWorthTrying = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
-    sumMeasurements(candidate).steps < settings.newBelowSamples ||
-    expectedMs <= settings.exploreSlowdown * best.expectedMs;
-  const newest = ranked.reduce(
-    (least, scored) => (scored.samples < least.samples && isWorthTrying(scored) ? scored : least),
-    best,
-  );
-  return newest.samples < settings.newBelowSamples ? newest : undefined;
-}
-
-export function describePick(
-  picked: ScoredCandidate,
-  ranked: readonly ScoredCandidate[],
-  reason: RouteReason,
-  required: readonly SkillShare[],
-): RoutedAgent {
-  const shown = ranked.slice(0, SHOWN_MAX);
-  // The routing agent must know who had the conversation.
-  const incumbent =
-    required.length > 0 ? undefined : ranked.find(({ parts }) => parts.incumbent > 0);
-  if (incumbent !== undefined && !shown.includes(incumbent)) shown[shown.length - 1] = incumbent;
-  if (!shown.includes(picked)) shown[shown.length - 1] = picked;
-  return {
-    agent: picked.candidate.agent,
-    decision: {
-      score: picked.score,
-      runnerUp: ranked.find((scored) => scored !== picked)?.candidate.agent ?? null,
-      candidates: shown.map(
-        ({ candidate, score, parts }): CandidateScore => ({ agent: candidate.agent, score, parts }),
-      ),
-      reason,
-    },
-    requires: Object.fromEntries(
-      selectSkillShares(picked.candidate, required).map(({ skill, share }) => [skill, share]),
-    ),
-  };
+  const skillShares = selectSkillShares(candidate, toSkillShares(requires));
+  const quality = computeGeometricMean(candidate, skillShares, (skill) => skill.quality);
+  return voteWeight(quality);
 }
