@@ -30,9 +30,10 @@ import { releaseRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
 import { markUndoable } from "../store/undo-index.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
-import { continueCall, openCall, parkStep } from "./calls.ts";
+import { continueCall, openCall } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls } from "./equal-calls.ts";
+import { parkStep } from "./park-step.ts";
 import { addOutcomeBytes, countOutcomeBytes } from "./results.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "./steps.ts";
 

@@ -26,7 +26,7 @@ import {
   type OpenWait,
   writeEffect,
 } from "../store/journal.ts";
-import { resumeStep } from "./calls.ts";
+import { resumeStep } from "./park-step.ts";
 import { createResult, type EffectResult, writeResult } from "./results.ts";
 import { timeOutSignalWait } from "./signal-waits.ts";
 import { continueUndo } from "./task-lifecycle.ts";

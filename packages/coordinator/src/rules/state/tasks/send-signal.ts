@@ -17,7 +17,7 @@ import {
   listKeptSignals,
   readWaiters,
 } from "../store/signal-store.ts";
-import { resumeStep } from "./calls.ts";
+import { resumeStep } from "./park-step.ts";
 import { receiveSignal } from "./signal-waits.ts";
 
 const WAITERS_AT_ONCE = 32;
