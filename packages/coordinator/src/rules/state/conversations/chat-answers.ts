@@ -9,7 +9,7 @@ import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/admission.ts";
 import { applyEffectResolved } from "../tasks/effect-resolved.ts";
-import { openTask } from "../tasks/task-lifecycle.ts";
+import { openTask } from "../tasks/open-task.ts";
 import { checkRequestFiles, takeFiles } from "./files.ts";
 
 /** Each answer takes two events, and all must fit the message that sends a step to its worker. */

@@ -41,11 +41,11 @@ import { collectCallerMessages, collectCallFacts, computeCallLimits } from "./ca
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
+import { openTask } from "./open-task.ts";
 import { resumeStep } from "./park-step.ts";
 import { type EffectResult, writeResult } from "./results.ts";
 import { markTaskOpen, reopenTask } from "./retry.ts";
 import { indexSteps } from "./step-search.ts";
-import { openTask } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 import { findStepToUndo } from "./undoable.ts";
 

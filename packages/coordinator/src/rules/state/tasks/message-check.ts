@@ -24,7 +24,8 @@ import type { Member, OpenStep, StepRecord, TaskRecord } from "../records/record
 import type { Application } from "../store/application.ts";
 import { chargeTask, sumStepUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
-import { endTask, getConversation, interruptEarlierTasks, startIfFree } from "./task-lifecycle.ts";
+import { interruptEarlierTasks } from "./open-task.ts";
+import { endTask, getConversation, startIfFree } from "./task-lifecycle.ts";
 
 export function finishCheck(
   app: Application,

@@ -24,7 +24,7 @@ import { keys } from "../records/keys.ts";
 import type { ScheduleRecord } from "../records/schedule-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { validateTaskOrder } from "./admission.ts";
-import { openTask } from "./task-lifecycle.ts";
+import { openTask } from "./open-task.ts";
 
 const refuseUnknownSchedule = (id: string): CommandResult =>
   refuseCommand("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);

@@ -27,7 +27,7 @@ import { removeScorings } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { hashToFraction } from "../store/version-choice.ts";
 import { beginTitle, noteTitle } from "./chat-titles.ts";
-import { addTask } from "./task-lifecycle.ts";
+import { addTask } from "./open-task.ts";
 
 const truncateReason = (text: string): string =>
   text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`;

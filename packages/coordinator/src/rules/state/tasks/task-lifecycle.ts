@@ -1,10 +1,10 @@
 /**
- * Opens, starts and ends tasks, and manages the queue of their conversation. The tasks of one
- * conversation run one after the other, in log order.
+ * Starts and ends tasks. The tasks of one conversation run one after the other, in log order: its
+ * `busy` names the running one, and its `queue` the others. open-task.ts has accepted them.
  *
- * `openTask` accepts a request. `startTask` adds its message to the conversation and opens step 1.
- * `endTask` records the end, after undoing the work of a task that did not complete, and starts the
- * next task. A task that waits for a person lets others run, and returns through `resumeTask`.
+ * `startTask` adds a task's message to the conversation and opens step 1. `endTask` records the
+ * end, after undoing the work of a task that did not complete, and starts the next task. A task
+ * that waits for a person lets others run, and returns through `resumeTask`.
  *
  * A check is the extra first step that runs input guardrails. Picks are the agents and workers that
  * the leader has chosen for the steps that open now.
@@ -16,231 +16,36 @@ import {
   CHECK_STEP,
   type CommandResult,
   type EndStatus,
-  labelsOf,
-  type OpenTask,
   REFUSED,
   type StartTask,
   type TaskError,
   type TaskStatus,
 } from "@triad/protocol";
-import { noteWriter } from "../accounts/owners.ts";
-import { checkSpaceLimits } from "../accounts/spaces.ts";
-import { countForUser } from "../accounts/user-limit.ts";
-import { listEarlierTasks } from "../conversations/acting-tasks.ts";
-import { checkChatPlace, enterChat } from "../conversations/chats.ts";
 import { getOpenStatus, isFree, waitsForPeople } from "../conversations/conversation-order.ts";
-import {
-  appendCopies,
-  checkFromStep,
-  inheritFilesAndAuthors,
-  readSeenEvents,
-} from "../conversations/copied-events.ts";
-import { takeFiles } from "../conversations/files.ts";
-import { readLinkedFiles } from "../conversations/linked-files.ts";
+import { readSeenEvents } from "../conversations/copied-events.ts";
+import { appendHistory, appendMessage } from "../conversations/opening-events.ts";
 import { buildStoppedAnswer } from "../conversations/stopped-answer.ts";
 import { tellChanges, tellOpenStep } from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
-import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
-import { announceToSources, watchTasks } from "../conversations/watched-tasks.ts";
+import { rememberExchange } from "../conversations/user-memory.ts";
+import { watchTasks } from "../conversations/watched-tasks.ts";
 import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
 import { chooseFirstAgent } from "../learning/first-agent.ts";
-import { listIgnoredQuestions } from "../learning/router-question.ts";
-import { getAgentInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
-import type {
-  ConversationRecord,
-  InputRecord,
-  OpenStep,
-  ParentRecord,
-  TaskRecord,
-} from "../records/records.ts";
-import { checkRemoval } from "../retention/forget.ts";
+import type { ConversationRecord, OpenStep, TaskRecord } from "../records/records.ts";
 import { scheduleRemoval } from "../retention/retention.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import {
-  hasInputGuardrails,
-  isHeldByGuardrail,
-  isInGuardrailStep,
-  isUnchecked,
-} from "../store/guardrail-state.ts";
+import { isHeldByGuardrail, isInGuardrailStep, isUnchecked } from "../store/guardrail-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
 import { removePartials } from "../store/step-outputs.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
-import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "./assignment.ts";
-import { recallEvents } from "./earlier-calls.ts";
 import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "./undo.ts";
 
-export function createConversation(id: string): ConversationRecord {
-  return {
-    id,
-    root: "",
-    events: 0,
-    busy: null,
-    queue: [],
-    opened: 0,
-    tasks: 0,
-    factBytes: 0,
-    factNames: 0,
-    team: [],
-    lastAgent: null,
-    lastWorker: null,
-    lastTurn: null,
-  };
-}
-
-/**
- * @param parent the effect that calls this task
- * @param earlierCalls those that the called agent remembers
- */
-export function openTask(
-  app: Application,
-  command: OpenTask,
-  parent?: ParentRecord,
-  earlierCalls: readonly TaskRecord[] = [],
-): CommandResult {
-  const spaceRefusal =
-    parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
-  const duplicateOrRefusal =
-    findDuplicate(app, command) ??
-    checkRemoval(app.tx, command) ??
-    spaceRefusal ??
-    checkAdmission(app, command, parent === undefined ? "user" : "agent");
-  // Each check returns undefined if the task may open.
-  return (
-    duplicateOrRefusal ??
-    checkChatPlace(app.tx, command) ??
-    checkFromStep(app.tx, command) ??
-    countForUser(app, command) ??
-    addTask(app, command, parent === undefined ? {} : { parent }, earlierCalls)
-  );
-}
-
-/**
- * Opens a task without admission control.
- * @param origin `parent` for a subagent's task, `scores` for a task that scores another, and empty
- * for a user's request
- */
-export function addTask(
-  app: Application,
-  command: OpenTask,
-  origin: Pick<TaskRecord, "parent" | "scores">,
-  earlierCalls: readonly TaskRecord[] = [],
-): CommandResult {
-  const { tx } = app;
-  const needsGuardrails =
-    origin.parent === undefined && origin.scores === undefined && hasInputGuardrails(tx);
-  const interrupts = command.whenBusy === "interrupt";
-  // A message with guardrails interrupts others only once it has passed them.
-  if (interrupts && !needsGuardrails)
-    interruptEarlierTasks(app, {
-      id: command.task,
-      conversation: command.conversation,
-      place: Number.POSITIVE_INFINITY,
-    });
-  const { replaced: editedTasks = [], reported: tasksToReport = [] } =
-    command.sender?.otherVersions ?? {};
-  cancelEditedTasks(app, editedTasks);
-  if (origin.scores === undefined) endRouterQuestions(app, command);
-  const before = enterChat(
-    app,
-    tx.conversation(command.conversation) ??
-      recallEvents(app, createConversation(command.conversation), earlierCalls),
-    command,
-  );
-  const task: TaskRecord = {
-    id: command.task,
-    conversation: command.conversation,
-    place: before.opened + 1,
-    key: command.key ?? null,
-    requestDigest: command.requestDigest,
-    openedAt: app.at,
-    deadlineAt: command.deadlineAt ?? null,
-    maxTransitions: command.maxTransitions,
-    ...(command.budgetUsd === undefined
-      ? {}
-      : { budget: { limitUsd: command.budgetUsd, spentUsd: 0 } }),
-    ...origin,
-    ...(before.chat === undefined ? {} : { chat: before.chat }),
-    ...(command.to === undefined ? {} : { to: command.to }),
-    ...(command.whenBusy === "steer" ? { steers: true as const } : {}),
-    ...(needsGuardrails ? { check: { state: "open", ...(interrupts ? { interrupts } : {}) } } : {}),
-    ...labelsOf(command),
-    ...(command.traceparent && { traceparent: command.traceparent }),
-    ...(command.hasPage && { hasPage: command.hasPage }),
-    ...(command.startAt === undefined || command.startAt <= app.at
-      ? {}
-      : { startAt: command.startAt }),
-    strategy: command.strategy,
-    requires: command.requires ?? null,
-    phase: "queued",
-    status: "running",
-    step: null,
-    steps: 0,
-    handoffs: 0,
-    events: 0,
-    firstAgent: null,
-    endedAt: null,
-    output: null,
-    error: null,
-    agreement: null,
-    missing: null,
-    feedback: [],
-    resolutions: [],
-    isIndexed: true,
-  };
-  const input: InputRecord = {
-    input: command.input,
-    observations: command.observations,
-    ...(command.imported === undefined ? {} : { imported: command.imported }),
-    facts: command.facts,
-    ...takeFiles(app, command),
-    embedding: command.embedding ?? null,
-    bytes: countRequestBytes(command),
-    ...(tasksToReport.length > 0 && { otherVersions: tasksToReport }),
-    ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
-    ...(command.fromStep && { fromStep: command.fromStep }),
-    ...(needsGuardrails && command.history !== undefined ? { history: command.history } : {}),
-  };
-  tx.put(keys.input(task.id), input);
-  tx.put(keys.open(task.id), { openedAt: app.at });
-  if (command.key !== undefined) {
-    tx.put(keys.idempotency(command.key), {
-      task: task.id,
-      requestDigest: command.requestDigest,
-      at: app.at,
-    });
-  }
-  tx.put(keys.conversationTask(before.id, task.place), { task: task.id });
-  countTask(app, task, 1);
-  if (task.parent === undefined) noteWriter(app, before.id, task.user);
-  const conversation = { ...before, opened: before.opened + 1, tasks: before.tasks + 1 };
-  const announced = app.tell(task, { event: "accepted" });
-  if (task.startAt === undefined) startOrEnqueue(app, announced, conversation, command.assign);
-  else {
-    app.putTask({ ...announced, status: "queued" });
-    app.putConversation(conversation);
-  }
-  return { ...ok, task: task.id, conversation: conversation.id, status: "running" };
-}
-
-function endRouterQuestions(app: Application, command: OpenTask): void {
-  const error = {
-    code: "TRIAD_INTERRUPTED",
-    message: "the user wrote another message in place of an answer to the router's question",
-  };
-  for (const task of listIgnoredQuestions(app.tx, command))
-    endTask(app, task, getConversation(app, task), "cancelled", {
-      error,
-      picks: [],
-      keepsWork: true,
-    });
-}
-
 /** Starts the task now, or queues it behind earlier ones. */
-function startOrEnqueue(
+export function startOrEnqueue(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
@@ -285,50 +90,6 @@ function checkServable(app: Application, task: TaskRecord): TaskError | undefine
   return task.scores === undefined
     ? (checkNamedAgent(app.tx, task) ?? checkRequirements(app, task, task.requires))
     : undefined;
-}
-
-/**
- * The user now wants the newest task, so all earlier ones are cancelled. The queued ones come
- * first, so that none of them starts.
- */
-export function interruptEarlierTasks(
-  app: Application,
-  { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">,
-): void {
-  const { queue = [], busy = null } = app.tx.conversation(conversation) ?? {};
-  const error = {
-    code: "TRIAD_INTERRUPTED",
-    message: `task ${id} of the same conversation took its place`,
-  };
-  for (const earlier of [...queue, ...(busy === null ? [] : [busy])]) {
-    const before = app.tx.task(earlier);
-    if (
-      before !== undefined &&
-      before.place < place &&
-      before.phase !== "ended" &&
-      before.undoing === undefined
-    )
-      endTask(app, before, getConversation(app, before), "cancelled", { error, picks: [] });
-  }
-}
-
-/**
- * An edit has taken these messages back. A stored chat may show them again, so it keeps their
- * memory.
- */
-function cancelEditedTasks(app: Application, ids: readonly string[]): void {
-  const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
-  const conversationsWithoutChat = new Set<string>();
-  for (const id of ids) {
-    const task = app.tx.task(id);
-    if (task === undefined) continue;
-    const conversation = getConversation(app, task);
-    if (conversation.chat === undefined) conversationsWithoutChat.add(conversation.id);
-    if (task.phase !== "ended" && task.undoing === undefined)
-      endTask(app, task, conversation, "cancelled", { error, picks: [] });
-  }
-  for (const conversation of conversationsWithoutChat)
-    forgetExchanges(app, conversation, ({ task }) => ids.includes(task));
 }
 
 /** Starts a task whose start time has come. */
@@ -378,61 +139,24 @@ export function startTask(
     endTask(app, task, before, "failed", { error: copiedEvents, picks });
     return;
   }
-  if (copiedEvents !== undefined) {
-    inheritFilesAndAuthors(app, task, copiedEvents);
-    conversation = appendCopies(app, conversation, copiedEvents.before);
-  }
-  for (const observed of input.imported?.flatMap(({ events }) => events) ?? [])
-    conversation = app.append(conversation, {
-      type: "observed",
-      task: task.id,
-      step: 0,
-      ...observed,
-      facts: {},
-    });
-  for (const [n, observed] of input.observations.entries()) {
-    // Guardrails may have dropped or rewritten the messages that came with the request.
-    if (input.dropped?.includes(n) === true) continue;
-    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? observed;
-    conversation = app.append(conversation, {
-      type: "observed",
-      task: task.id,
-      step: 0,
-      ...observed,
-      text,
-      facts: {},
-    });
-  }
-  if (task.parent === undefined)
-    watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
-  else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
-  announceToSources(app, task);
-  conversation = tellChanges(app, conversation, task);
+
+  conversation = appendHistory(app, conversation, task, input, copiedEvents);
   const factsResult = setFacts(app, task, conversation, input.facts, {
     task: task.id,
     step: 0,
     agent: "",
   });
+  // If its facts are refused, the message is still written, and the task then fails.
   const withFacts = "error" in factsResult ? { task, conversation, facts: {} } : factsResult;
-  // The user of a called task has not written its input.
-  const author = task.parent === undefined ? labelsOf(task) : {};
-  const files = input.files ?? copiedEvents?.opened.files;
-  const message = {
-    ...author,
-    text: getAgentInput(input),
-    ...readLinkedFiles(app.tx, task),
-    facts: withFacts.facts,
-    ...(files === undefined ? {} : { files }),
-  };
-  conversation = app.append(withFacts.conversation, {
-    type: "opened",
-    task: task.id,
-    step: 0,
-    by: "user",
-    ...message,
-  });
-  if (copiedEvents !== undefined)
-    conversation = appendCopies(app, conversation, copiedEvents.after);
+  conversation = appendMessage(
+    app,
+    withFacts.conversation,
+    task,
+    input,
+    withFacts.facts,
+    copiedEvents,
+  );
+
   const started: TaskRecord = {
     ...withFacts.task,
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
@@ -483,16 +207,18 @@ export function endTask(
   ending: EndOptions,
 ): void {
   const { tx } = app;
+  // 1. Tell the conversation of the open step's calls. If there is work to undo, `continueUndo`
+  //    ends the task afterwards.
   const step = ending.failedStep ?? before.step;
   const conversation =
     ending.isUndone === true || isHeldByGuardrail(before)
       ? earlier
       : tellOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
-  // If there is work to undo, `continueUndo` ends the task afterwards.
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
-  // The usage of a committed step was counted already, and the step is no longer open.
+
+  // 2. Stop the open step, and count its usage. That of a committed step was counted already.
   const task =
     before.step === null
       ? before
@@ -501,22 +227,9 @@ export function endTask(
     abortOtherMembers(app, task.step, NO_MEMBER);
     removePartials(app, task.id);
   }
-  const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);
-  const { shown: _, ...withoutStreamedText } = task;
-  const ended: TaskRecord = {
-    // A stored chat keeps the text that was streamed before a stop, to show it when it is reopened.
-    ...(task.chat === undefined ? withoutStreamedText : task),
-    phase: "ended",
-    status,
-    step: null,
-    endedAt: app.at,
-    output: ending.output ?? null,
-    error: ending.error ?? null,
-    missing: ending.missing ?? null,
-    ...(ending.keepsWork && { keepsWork: true }),
-    ...(endedStep === null ? {} : { failedStep: endedStep }),
-    ...(ending.quality === undefined ? {} : { quality: ending.quality }),
-  };
+
+  // 3. Record the end.
+  const ended = createEndedRecord(task, status, ending, app.at);
   // After this command, calls.ts cancels the open subagent calls of these, and answers the caller.
   if (isInGuardrailStep(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
@@ -531,13 +244,35 @@ export function endTask(
     app.emit({ kind: "taskEnded", task: task.id, status });
     scheduleRemoval(app, ended);
   }
-  leaveConversation(
-    app,
-    ended,
-    conversation,
-    { ...ending, stopped: buildStoppedAnswer(task) },
-    !isHeldByGuardrail(task) && (task.phase === "open" || task.step !== null),
-  );
+
+  // 4. Let the next task run.
+  const hasBegun = !isHeldByGuardrail(task) && (task.phase === "open" || task.step !== null);
+  const stopped = buildStoppedAnswer(task);
+  leaveConversation(app, ended, conversation, { ...ending, stopped }, hasBegun);
+}
+
+function createEndedRecord(
+  task: TaskRecord,
+  status: EndStatus,
+  ending: EndOptions,
+  at: number,
+): TaskRecord {
+  const endedStep = ending.failedStep ?? (status === "completed" ? null : task.step);
+  const { shown: _, ...withoutStreamedText } = task;
+  return {
+    // A stored chat keeps the text that was streamed before a stop, to show it when it is reopened.
+    ...(task.chat === undefined ? withoutStreamedText : task),
+    phase: "ended",
+    status,
+    step: null,
+    endedAt: at,
+    output: ending.output ?? null,
+    error: ending.error ?? null,
+    missing: ending.missing ?? null,
+    ...(ending.keepsWork && { keepsWork: true }),
+    ...(endedStep === null ? {} : { failedStep: endedStep }),
+    ...(ending.quality === undefined ? {} : { quality: ending.quality }),
+  };
 }
 
 /** The task's open step is undone. An earlier step follows, or the task ends. */
@@ -591,12 +326,7 @@ function leaveConversation(
     startIfFree(app, { ...before, queue }, ending.picks);
     return;
   }
-  const text =
-    task.refusal === "input"
-      ? REFUSED
-      : ending.error === undefined
-        ? task.status
-        : `${task.status}: ${ending.error.code}`;
+  const text = describeEnd(task, ending.error);
   // A note would separate an answer from its end. The next start tells what is left.
   const told = task.status === "completed" ? before : tellEarlyEnd(app, before, task, ending);
   const conversation = app.append(
@@ -607,6 +337,11 @@ function leaveConversation(
   // Another task may have started while this one waited for a person.
   if (conversation.busy !== task.id) app.putConversation(conversation);
   else startNext(app, { ...conversation, busy: null }, ending.picks);
+}
+
+function describeEnd({ refusal, status }: TaskRecord, error: TaskError | undefined): string {
+  if (refusal === "input") return REFUSED;
+  return error === undefined ? status : `${status}: ${error.code}`;
 }
 
 export function getConversation(app: Application, task: TaskRecord): ConversationRecord {
@@ -641,11 +376,10 @@ export function startIfFree(
 function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskRecord | undefined {
   for (const id of queue) {
     const task = tx.task(id);
-    if (
-      task !== undefined &&
-      !(isHeldByGuardrail(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))
-    )
-      return task;
+    if (task === undefined) continue;
+    const isCheckStalled =
+      isHeldByGuardrail(task) && (task.undoing !== undefined || waitsForPeople(tx, task));
+    if (!isCheckStalled) return task;
   }
   return undefined;
 }
@@ -682,18 +416,26 @@ export function resumeTask(
 ): TaskStatus {
   const task: TaskRecord = { ...before, status: getOpenStatus(app.tx, before) };
   const conversation = getConversation(app, task);
-  if (isHeldByGuardrail(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
+  if (isHeldByGuardrail(task)) {
+    // A check runs beside the conversation's running task, and stays in the queue.
     const { queue } = conversation;
-    if (isHeldByGuardrail(task))
-      app.putConversation({
-        ...conversation,
-        queue: queue.includes(task.id) ? queue : [...queue, task.id],
-      });
-    else if (conversation.busy !== task.id)
-      app.putConversation(occupyConversation(app, conversation, task.id));
-    app.putTask(assignPicks(app, task, picks));
-    return task.status;
+    app.putConversation({
+      ...conversation,
+      queue: queue.includes(task.id) ? queue : [...queue, task.id],
+    });
+  } else if (conversation.busy !== task.id) {
+    if (!isFree(app.tx, conversation)) return enqueueFirst(app, task, conversation);
+    app.putConversation(occupyConversation(app, conversation, task.id));
   }
+  app.putTask(assignPicks(app, task, picks));
+  return task.status;
+}
+
+function enqueueFirst(
+  app: Application,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+): TaskStatus {
   app.putConversation({
     ...conversation,
     queue: [task.id, ...conversation.queue.filter((id) => id !== task.id)],

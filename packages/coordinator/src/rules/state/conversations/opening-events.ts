@@ -1,0 +1,102 @@
+/**
+ * Writes a task's request into its conversation when the task starts: first the history that a
+ * model must know, and then the user's message. Each function returns the updated conversation.
+ *
+ * A task with `fromStep` repeats a step of another task. `copiedEvents` are then the events that
+ * that step saw, before and after its own message. A task with a `parent` is a subagent's.
+ */
+
+import { type FactsDelta, labelsOf } from "@triad/protocol";
+import { getAgentInput } from "../records/input-records.ts";
+import type { ConversationRecord, InputRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { listEarlierTasks } from "./acting-tasks.ts";
+import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
+import { readLinkedFiles } from "./linked-files.ts";
+import { tellChanges } from "./told-calls.ts";
+import { announceToSources, watchTasks } from "./watched-tasks.ts";
+
+export function appendHistory(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  input: InputRecord,
+  copiedEvents: SeenEvents | undefined,
+): ConversationRecord {
+  let conversation = before;
+  if (copiedEvents !== undefined) {
+    inheritFilesAndAuthors(app, task, copiedEvents);
+    conversation = appendCopies(app, conversation, copiedEvents.before);
+  }
+  conversation = appendObservations(app, conversation, task, input);
+
+  // A note reports the tool calls that this history lacks: those for a message that was edited, or
+  // those for a subagent's earlier requests (told-calls.ts).
+  if (task.parent === undefined)
+    watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
+  else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
+  announceToSources(app, task);
+  return tellChanges(app, conversation, task);
+}
+
+/** Appends the earlier messages that came with the request, such as a client's chat history. */
+function appendObservations(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  input: InputRecord,
+): ConversationRecord {
+  let conversation = before;
+  for (const observed of input.imported?.flatMap(({ events }) => events) ?? [])
+    conversation = app.append(conversation, {
+      type: "observed",
+      task: task.id,
+      step: 0,
+      ...observed,
+      facts: {},
+    });
+  for (const [n, observed] of input.observations.entries()) {
+    // Guardrails may have dropped or rewritten the messages that came with the request.
+    if (input.dropped?.includes(n) === true) continue;
+    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? observed;
+    conversation = app.append(conversation, {
+      type: "observed",
+      task: task.id,
+      step: 0,
+      ...observed,
+      text,
+      facts: {},
+    });
+  }
+  return conversation;
+}
+
+/** @param facts the named values that the request has set */
+export function appendMessage(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  input: InputRecord,
+  facts: FactsDelta,
+  copiedEvents: SeenEvents | undefined,
+): ConversationRecord {
+  // The user of a called task has not written its input.
+  const author = task.parent === undefined ? labelsOf(task) : {};
+  const files = input.files ?? copiedEvents?.opened.files;
+  const message = {
+    ...author,
+    text: getAgentInput(input),
+    ...readLinkedFiles(app.tx, task),
+    facts,
+    ...(files === undefined ? {} : { files }),
+  };
+  const conversation = app.append(before, {
+    type: "opened",
+    task: task.id,
+    step: 0,
+    by: "user",
+    ...message,
+  });
+  if (copiedEvents === undefined) return conversation;
+  return appendCopies(app, conversation, copiedEvents.after);
+}
