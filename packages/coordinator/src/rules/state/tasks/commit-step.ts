@@ -9,28 +9,18 @@
  */
 
 import {
-  type Assignment,
+  type FactsDelta,
   holdsMessages,
   type NextMove,
-  type StepFinished,
-  type TaskError,
+  type RoutingDecision,
   type TranscriptEvent,
-  type Usage,
-  type Verdict,
 } from "@triad/protocol";
-import { findExhaustedBudget } from "../accounts/budget.ts";
-import { noteFileOwner } from "../accounts/owners.ts";
 import { addAnswerFiles, TOO_MANY_FILES } from "../conversations/answer-files.ts";
 import { mergeConcurrentFacts } from "../conversations/concurrent-facts.ts";
 import { tellOpenStep } from "../conversations/told-calls.ts";
 import { selectAllowedFacts, setFacts } from "../conversations/user-facts.ts";
 import { watchTasks } from "../conversations/watched-tasks.ts";
-import { countCandidates } from "../learning/candidates.ts";
-import { isForAnybody } from "../learning/first-agent.ts";
-import { countHandOff } from "../learning/handoff-counts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../learning/learning.ts";
-import { learnRouting } from "../learning/lessons.ts";
-import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
@@ -38,9 +28,9 @@ import type {
   Member,
   OpenStep,
   PartialRecord,
-  StepMember,
   StepRecord,
   TaskRecord,
+  TeamRecord,
 } from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
 import { addStep } from "../records/step-pages.ts";
@@ -52,39 +42,28 @@ import { listStepBodies } from "../store/step-outputs.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { noteVersionSuccess } from "../team/version-trial.ts";
-import { assignPicks } from "./assignment.ts";
+import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
 import { keepRoutingChoice } from "./failover.ts";
-import { countMembers, createStep } from "./members.ts";
+import { createStep } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
-import { clearStep, reuseStepRecords } from "./undo.ts";
+import { clearStep } from "./undo.ts";
 import { settleUndoable } from "./undoable.ts";
 
-/** A task remembers so many earlier tasks whose work it has taken over. */
-const STEERED_KEPT = 32;
+interface FinishedStep {
+  readonly task: TaskRecord & { readonly step: OpenStep };
+  readonly member: Member;
+  readonly agent: string;
+  readonly routing: RoutingDecision;
+  /** The version of the team that has run it. */
+  readonly version: string | undefined;
+  readonly partial: PartialRecord;
+  readonly next: NextMove;
+  readonly options: CommitOptions;
+}
 
-interface CommitOptions {
-  readonly picks: readonly Assignment[];
-  /** Members of an ensemble that had not answered at the deadline. */
-  readonly missing: readonly number[];
-  readonly members: readonly StepMember[] | null;
-  /** The usage of the step's other members. */
-  readonly others: Usage;
-  /** How several answers became one. This field and the following ones exist from level 1 on. */
-  readonly verdict?: Verdict;
-  /**
-   * The winning answer's share of an ensemble's votes. Replaces the agreement of the team's
-   * contexts.
-   */
-  readonly share?: number;
-  /** The next step joins the answers of this one. */
-  readonly joins?: true;
-  /** The answers are committed, but the task fails with this error. */
-  readonly error?: TaskError;
-  /** The messages of this round of a tool loop: the model's response, and its tools' results. */
-  readonly round?: StepFinished["round"] | undefined;
-  readonly goesOn?: StepFinished["goesOn"] | undefined;
-  /** Set if a guardrail has refused the input or the output. */
-  readonly refusal?: StepFinished["refusal"] | undefined;
+interface TimeAndCost {
+  readonly serviceMs: number;
+  readonly costUsd: number;
 }
 
 /** Commits `partial` by `member` as the result of the task's open step. */
@@ -99,17 +78,16 @@ export function commitStep(
   const { tx } = app;
   const team = tx.team();
   const stored = tx.conversation(task.conversation);
-  if (
-    team === undefined ||
-    stored === undefined ||
-    member.agent === null ||
-    member.routing === null
-  ) {
+  const { agent, routing } = member;
+  if (team === undefined || stored === undefined || agent === null || routing === null) {
     throw new Error(
       `task ${task.id}: a step is committed without team, conversation or assignment`,
     );
   }
-  const agentName = member.agent;
+  const version = findVersionByWorkerId(tx, member.worker);
+  const finished: FinishedStep = { task, member, agent, routing, version, partial, next, options };
+
+  // 1. Merge its facts and files. If they are refused, the task fails.
   const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
   const { facts, conversation: before } = mergeConcurrentFacts(
     app,
@@ -123,124 +101,127 @@ export function commitStep(
     ? setFacts(app, withFiles, before, facts, {
         task: task.id,
         step: task.step.n,
-        agent: agentName,
+        agent,
       })
     : { error: TOO_MANY_FILES };
   if ("error" in factsResult) {
     endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
     return;
   }
+
+  // 2. Append its messages to the conversation.
   const { round, goesOn, refusal } = options;
   const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
   const event = {
     task: task.id,
     step: task.step.n,
-    by: agentName,
+    by: agent,
     ...shown,
     facts: factsResult.facts,
   };
   let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
-  const version = findVersionByWorkerId(tx, member.worker);
-  // The rounds of a tool loop are summed up, and count as one step in the agent's statistics.
-  const { count = 0, serviceMs = 0, costUsd = 0 } = task.rounds ?? {};
-  const measure = {
-    serviceMs: serviceMs + partial.serviceMs,
-    costUsd: costUsd + partial.usage.costUsd,
+  // If a judge chose an answer, that answer's agent counts as the last one.
+  if (refusal !== "input")
+    conversation = {
+      ...conversation,
+      lastAgent: options.verdict?.chosen ?? agent,
+      lastWorker: member.worker,
+    };
+
+  // 3. Update the statistics of the agent, and of the team's version.
+  const measure = measureRounds(task, partial);
+  updateStatistics(app, finished, measure);
+
+  // 4. Close the step, and store its record.
+  leaveSubagents(app, task, conversation);
+  const record = createStepRecord(app, finished, team, facts);
+  storeStep(app, task, conversation, record, shown.text);
+
+  // 5. Tell clients, and update the task.
+  const committed = advanceTask(app, factsResult.task, finished, record, measure);
+
+  // 6. Go on with the next round, hand off, or finish.
+  if (goesOn !== undefined) {
+    const nextRound = createStep(record.n + 1, task.step.requires, agent, 1);
+    openNextRound(app, committed, conversation, nextRound, options.picks);
+  } else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
+  else if (next.kind === "finish")
+    finishTask(app, committed, conversation, partial, options, agent);
+}
+
+/** A step that goes on has only its round. Any other has its calls first, and then its output. */
+function appendStepEvents(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "type">,
+  { round, goesOn }: CommitOptions,
+): ConversationRecord {
+  const { step, by } = event;
+  const roundEvent = {
+    type: "round",
+    task: task.id,
+    step,
+    by,
+    ...toEventText(round ?? ""),
+    facts: goesOn === undefined ? {} : event.facts,
+  } as const;
+  const isOfToolLoop = round !== undefined || goesOn !== undefined;
+  const withRound = isOfToolLoop
+    ? app.append(before, roundEvent)
+    : tellOpenStep(app, before, task, "committed");
+  const conversation =
+    goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
+  if (
+    !app.rehearsal &&
+    task.strategy.kind === "single" &&
+    app.tx.agent(by)?.manifest.instructed !== undefined
+  ) {
+    // The step's recorded calls have the same texts as this event. They refer to it, to save space.
+    const sharedEvent = app.tx.event(
+      before.id,
+      (round === undefined ? conversation : withRound).events,
+    );
+    if (sharedEvent !== undefined)
+      shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
+  }
+  return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
+}
+
+/** The rounds of a tool loop are summed up, and count as one step in the agent's statistics. */
+function measureRounds({ rounds }: TaskRecord, partial: PartialRecord): TimeAndCost {
+  return {
+    serviceMs: (rounds?.serviceMs ?? 0) + partial.serviceMs,
+    costUsd: (rounds?.costUsd ?? 0) + partial.usage.costUsd,
   };
+}
+
+function updateStatistics(app: Application, finished: FinishedStep, measure: TimeAndCost): void {
+  const { task, member, agent, routing, version, partial } = finished;
+  const { goesOn, refusal } = finished.options;
   const hasAgentFinished = goesOn === undefined && refusal !== "input";
   if (!app.rehearsal && hasAgentFinished)
-    learnCommitted(app, task, agentName, member.requires, measure, partial.quality, version, [
+    learnCommitted(app, task, agent, member.requires, measure, partial.quality, version, [
       task.id,
       task.step.n,
     ]);
   // Routing and scoring run none of the agents' code, so their steps prove nothing.
-  if (member.routing.reason !== "deferred" && task.scores === undefined)
-    noteVersionSuccess(app, version);
+  if (routing.reason !== "deferred" && task.scores === undefined) noteVersionSuccess(app, version);
+}
+
+/** Subagents that still run are cancelled. The conversation learns what becomes of their calls. */
+function leaveSubagents(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  conversation: ConversationRecord,
+): void {
+  const { tx } = app;
   const hasRunningSubagents = task.step.members.some(
     (one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0,
   );
   // After this command, calls.ts cancels the subagents of the steps in `app.over`.
   if (hasRunningSubagents) app.over.push({ task: task.id, step: task.step.n });
   if (hasUnreportedCalls(tx, task)) watchTasks(app, conversation, [task.id], "own");
-  // If a judge chose an answer, that answer's agent counts as the last one.
-  if (refusal !== "input")
-    conversation = {
-      ...conversation,
-      lastAgent: options.verdict?.chosen ?? agentName,
-      lastWorker: member.worker,
-    };
-  const agreement = options.share ?? null;
-  const record: StepRecord = {
-    n: task.step.n,
-    agent: agentName,
-    worker: member.worker,
-    attempt: member.attempt,
-    start: member.start,
-    fences: task.step.members
-      .filter((m) => m.state === "finished" || m.member === member.member)
-      .map((m) => m.fence),
-    outcome: goesOn === undefined ? next.kind : "continue",
-    // Answers that will be joined are stored with their members.
-    output: options.joins === true ? "" : partial.output,
-    facts,
-    requires: member.requires,
-    routing: member.routing,
-    agreement,
-    terms: buildNegotiationTerms(team, tx.agent(agentName)),
-    usage: partial.usage,
-    view: partial.view,
-    startedAt: member.assignedAt,
-    finishedAt: app.at,
-    members: options.members,
-    ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
-    ...(version === undefined ? {} : { version }),
-  };
-  // A rehearsal has no event for the output.
-  if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
-  else
-    addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
-  // A task that is retried after an undo may still have an old record of the next step.
-  clearStep(app, task, record.n + 1);
-  indexCalledFacts(tx, task, record.n);
-  settleUndoable(tx, task, record.n);
-  for (const body of listStepBodies(record)) app.retain(body);
-  const { worker, attempt, fence } = member;
-  const announced = app.tell(factsResult.task, {
-    event: "step",
-    step: record.n,
-    agent: agentName,
-    worker,
-    attempt,
-    fence,
-  });
-  const charged = chargeTask(
-    announced,
-    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
-  );
-  const rounds = {
-    count: count + Number(round !== undefined && goesOn !== "summary"),
-    ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
-  };
-  const committed: TaskRecord = {
-    ...charged,
-    status: "running",
-    step: null,
-    steps: record.n,
-    agreement,
-    ...(goesOn === undefined ? {} : keepRoutingChoice(tx, task, member)),
-    ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
-  };
-  if (next.kind === "finish" && goesOn === undefined)
-    finishTask(app, committed, conversation, partial, options, agentName);
-  else if (goesOn !== undefined)
-    openNextRound(
-      app,
-      committed,
-      conversation,
-      createStep(record.n + 1, task.step.requires, agentName, 1),
-      options.picks,
-    );
-  else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
 }
 
 /**
@@ -261,193 +242,93 @@ function hasUnreportedCalls(
   );
 }
 
-/** A step that goes on has only its round. Any other has its calls first, and then its output. */
-function appendStepEvents(
+function createStepRecord(
   app: Application,
-  before: ConversationRecord,
-  task: TaskRecord,
-  event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "type">,
-  { round, goesOn }: CommitOptions,
-): ConversationRecord {
-  const { step, by } = event;
-  const roundEvent = {
-    type: "round",
-    task: task.id,
-    step,
-    by,
-    ...toEventText(round ?? ""),
-    facts: goesOn === undefined ? {} : event.facts,
-  } as const;
-  const withRound =
-    (round ?? goesOn) === undefined
-      ? tellOpenStep(app, before, task, "committed")
-      : app.append(before, roundEvent);
-  const conversation =
-    goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
-  if (
-    !app.rehearsal &&
-    task.strategy.kind === "single" &&
-    app.tx.agent(by)?.manifest.instructed !== undefined
-  ) {
-    // The step's recorded calls have the same texts as this event. They refer to it, to save space.
-    const sharedEvent = app.tx.event(
-      before.id,
-      (round === undefined ? conversation : withRound).events,
-    );
-    if (sharedEvent !== undefined)
-      shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
-  }
-  return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
-}
-
-function openNextRound(
-  app: Application,
-  task: TaskRecord,
-  conversation: ConversationRecord,
-  step: OpenStep,
-  picks: readonly Assignment[],
-): void {
-  if (yieldToSteeringTask(app, task, conversation, step.named ?? "", picks)) return;
-  app.putConversation(conversation);
-  app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
-}
-
-/**
- * If a message with `whenBusy: "steer"` is queued, ends this task and lets that one continue its
- * work. Returns whether it did. The conversation has all that the agent knows, so nothing is
- * undone.
- * @param to the next agent
- */
-function yieldToSteeringTask(
-  app: Application,
-  task: TaskRecord,
-  conversation: ConversationRecord,
-  to: string,
-  picks: readonly Assignment[],
-): boolean {
-  const steering = conversation.queue
-    .map((id) => app.tx.task(id))
-    .find((one) => one?.steers === true && one.step === null);
-  if (steering === undefined) return false;
-  const inheritsAgent =
-    steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
-  const { outputFiles, steered = [] } = task;
-  for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, file);
-  app.putTask({
-    ...steering,
-    ...(inheritsAgent ? { to } : {}),
-    ...(outputFiles && { outputFiles }),
-    steered: [...steered, task.id].slice(-STEERED_KEPT),
-  });
-  const message = `task ${steering.id} of the same conversation goes on with its work`;
-  const error = { code: "TRIAD_INTERRUPTED", message, details: { steeredBy: steering.id } };
-  endTask(app, task, conversation, "cancelled", { error, picks, keepsWork: true });
-  return true;
-}
-
-function finishTask(
-  app: Application,
-  task: TaskRecord,
-  conversation: ConversationRecord,
-  partial: PartialRecord,
-  options: CommitOptions,
-  finalAgent: string,
-): void {
-  const { error, refusal } = options;
-  if (error !== undefined) {
-    endTask(app, task, conversation, "failed", { error, picks: options.picks });
-    return;
-  }
-  if (refusal === undefined) learnRouting(app, task, finalAgent);
-  else app.emit({ kind: "refused", agent: finalAgent, refusal });
-  const ending = {
-    output: partial.output,
-    picks: options.picks,
-    ...(partial.quality === null ? {} : { quality: partial.quality }),
+  { task, member, agent, routing, version, partial, next, options }: FinishedStep,
+  team: TeamRecord,
+  facts: FactsDelta,
+): StepRecord {
+  return {
+    n: task.step.n,
+    agent,
+    worker: member.worker,
+    attempt: member.attempt,
+    start: member.start,
+    fences: task.step.members
+      .filter((one) => one.state === "finished" || one.member === member.member)
+      .map((one) => one.fence),
+    outcome: options.goesOn === undefined ? next.kind : "continue",
+    // Answers that will be joined are stored with their members.
+    output: options.joins === true ? "" : partial.output,
+    facts,
+    requires: member.requires,
+    routing,
+    agreement: options.share ?? null,
+    terms: buildNegotiationTerms(team, app.tx.agent(agent)),
+    usage: partial.usage,
+    view: partial.view,
+    startedAt: member.assignedAt,
+    finishedAt: app.at,
+    members: options.members,
+    ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
+    ...(version === undefined ? {} : { version }),
   };
-  // The files are a part of the answer that the guardrail has refused.
-  const { outputFiles: _, ...withoutFiles } = task;
-  endTask(
-    app,
-    refusal === undefined ? task : { ...withoutFiles, refusal },
-    conversation,
-    "completed",
-    options.missing.length === 0 ? ending : { ...ending, missing: options.missing },
-  );
 }
 
-function handOff(
+/** @param text that of the conversation's last event. The step refers to it for its output */
+function storeStep(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
-  next: Extract<NextMove, { kind: "handoff" }>,
-  { picks, joins, round }: CommitOptions,
+  record: StepRecord,
+  text: string,
 ): void {
-  if (round !== undefined && yieldToSteeringTask(app, task, conversation, next.to ?? "", picks))
-    return;
-  const error = checkHandoff(app, task, next, joins === true);
-  if (error !== undefined) {
-    endTask(app, task, conversation, "failed", { error, picks });
-    return;
-  }
-  app.emit({ kind: "handoff" });
-  app.putConversation(conversation);
-  const requires = next.to === undefined ? (next.requires ?? null) : null;
-  if (joins === true) {
-    const step: OpenStep = { ...createStep(task.steps + 1, requires, next.to ?? null, 1), joins };
-    app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
-    return;
-  }
-  countHandOff(
-    app,
-    conversation.lastAgent,
-    next.to ?? picks.find((pick) => pick.task === task.id)?.agent,
-  );
-  const step = createStep(task.steps + 1, requires, next.to ?? null, countMembers(task));
-  app.putTask(
-    assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
-  );
+  const { tx } = app;
+  // A rehearsal has no event for the output.
+  if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
+  else addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
+  // A task that is retried after an undo may still have an old record of the next step.
+  clearStep(app, task, record.n + 1);
+  indexCalledFacts(tx, task, record.n);
+  settleUndoable(tx, task, record.n);
+  for (const body of listStepBodies(record)) app.retain(body);
 }
 
-/**
- * Returns why a hand-off is impossible. The step's output is committed anyway, but the task fails
- * with this error.
- */
-function checkHandoff(
+/** Returns the task with the step and its usage counted, and with no open step. */
+function advanceTask(
   app: Application,
-  task: TaskRecord,
-  next: Extract<NextMove, { kind: "handoff" }>,
-  joins: boolean,
-): TaskError | undefined {
-  if (!joins && task.handoffs + 1 > task.maxTransitions) {
-    return {
-      code: "TRIAD_MAX_TRANSITIONS",
-      message: `one hand-off more than maxTransitions ${task.maxTransitions}`,
-    };
-  }
-  const budget = findExhaustedBudget(app.tx, task);
-  if (budget !== undefined) {
-    const { limitUsd, spentUsd } = budget;
-    // The budget of a called task may be that of a caller.
-    const spent =
-      task.parent === undefined ? "its committed steps cost" : "the calls of models have cost";
-    const message = `${spent} ${spentUsd} US dollars of budgetUsd ${limitUsd}; a hand-off would spend more`;
-    return { code: "TRIAD_BUDGET_EXCEEDED", message, details: { budgetUsd: limitUsd, spentUsd } };
-  }
-  if (next.to !== undefined && app.tx.agent(next.to) === undefined) {
-    return {
-      code: "TRIAD_HANDOFF_UNKNOWN_AGENT",
-      message: `there is no agent "${next.to}" to hand off to`,
-    };
-  }
-  if (
-    next.to === undefined &&
-    countCandidates(app, next.requires ?? {}, joins ? "user" : "agent") === 0
-  ) {
-    return {
-      code: "TRIAD_HANDOFF_NO_CANDIDATE",
-      message: `no agent has all of: ${formatNames(Object.keys(next.requires ?? {}))}`,
-    };
-  }
-  return undefined;
+  withFacts: TaskRecord,
+  { task, member, agent, partial, options }: FinishedStep,
+  record: StepRecord,
+  measure: TimeAndCost,
+): TaskRecord {
+  const { tx } = app;
+  const { round, goesOn } = options;
+  const { worker, attempt, fence } = member;
+  const announced = app.tell(withFacts, {
+    event: "step",
+    step: record.n,
+    agent,
+    worker,
+    attempt,
+    fence,
+  });
+  const charged = chargeTask(
+    announced,
+    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
+  );
+  const countsAsRound = round !== undefined && goesOn !== "summary";
+  const rounds = {
+    count: (task.rounds?.count ?? 0) + (countsAsRound ? 1 : 0),
+    ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
+  };
+  return {
+    ...charged,
+    status: "running",
+    step: null,
+    steps: record.n,
+    agreement: record.agreement,
+    ...(goesOn === undefined ? {} : keepRoutingChoice(tx, task, member)),
+    ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
+  };
 }
