@@ -9,20 +9,16 @@
  * fence identifies one assignment of a step.
  */
 
-import { type Command, type CommandResult, type Heartbeat, limits } from "@triad/protocol";
+import type { Command, CommandResult, Heartbeat } from "@triad/protocol";
 import { schedulePass } from "../../passes.ts";
 import type { Clock, Messenger } from "../../ports.ts";
 import { getMonthStart } from "../../rules/state/accounts/spaces.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
-import type { ConfigRecord, TaskRecord, WorkerRecord } from "../../rules/state/records/records.ts";
-import { isAnythingDue } from "../../rules/state/retention/retention.ts";
+import type { ConfigRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";
-import { canRunGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Writes } from "../../rules/state/store/transaction.ts";
-import { getWorkerVersion } from "../../rules/state/store/version-choice.ts";
-import { isVersionFailing } from "../../rules/state/team/version-trial.ts";
 import type { WaitingPlan } from "../commit/planner.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { LiveIndex } from "../live/live-index.ts";
@@ -31,8 +27,10 @@ import type { WaitingQueue } from "../live/waiting-queue.ts";
 import type { WorkerDirectory } from "../live/worker-directory.ts";
 import { WorkerWatch } from "../live/worker-watch.ts";
 import { listDueCommands, listDueTimes } from "./due-work.ts";
+import { HeartbeatCheck } from "./heartbeat-check.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
+import { TickDuty } from "./tick-duty.ts";
 import { SpaceTimers } from "./timer-queue.ts";
 
 const PASS_MS = 50;
@@ -42,15 +40,7 @@ const PASS_MS = 50;
  */
 const STALL_MS = 500;
 const SILENCE_CHECK_MS = 250;
-/** The time between ticks while expired records are left. */
-const CATCH_UP_MS = 1000;
 const PROPOSE_AGAIN_MS = 1000;
-/** The token in the heartbeats of a worker that is not registered yet. */
-const NO_TOKEN = 0;
-/** The pause after a tick of a long removal, as a multiple of the time that the tick took. */
-const PAUSE_BY_TICK = 2;
-const PAUSE_MS_MAX = 100;
-
 export interface LeaderPorts {
   readonly state: StateReader;
   readonly index: LiveIndex;
@@ -91,29 +81,33 @@ export class LeaderDuties {
   private readonly timers = new SpaceTimers();
   private readonly assigner: TaskAssigner;
   private readonly schedules: ScheduleDuty;
+  private readonly ticks: TickDuty;
+  private readonly heartbeats: HeartbeatCheck;
   private readonly watch: WorkerWatch;
   private leading = false;
   private cancelPass: (() => void) | undefined;
   private lastPassMs = 0;
   private lastCheckMs = 0;
-  private lastTickAt = 0;
   /** When the current month began, as of the last pass. */
   private month = 0;
-  private isCleanupBehind = false;
-  private isTicking = false;
   private connected = false;
   /** A `SetConfig` is in flight. */
   private configuring = false;
 
   constructor(ports: LeaderPorts) {
     this.ports = ports;
-    this.assigner = new TaskAssigner({ ...ports, leads: () => this.leading });
+    const leads = (): boolean => this.leading;
+    const send = (command: Command): void => this.proposeOwnCommand(command);
+    const noteAlive = (worker: string): void => this.noteWorkerAlive(worker);
+    this.assigner = new TaskAssigner({ ...ports, leads });
+    this.ticks = new TickDuty({ ...ports, leads, send });
+    this.heartbeats = new HeartbeatCheck({ ...ports, noteAlive, send });
     const { state, warn, messenger, directory, workerSilenceMs: silenceMs } = ports;
     this.watch = new WorkerWatch({ messenger, silent: directory.silent, silenceMs });
     this.schedules = new ScheduleDuty({
       state,
       embed: (order) => ports.index.texts.embedTask(state, order),
-      send: (command) => this.proposeOwnCommand(command),
+      send,
       warn,
     });
   }
@@ -129,7 +123,7 @@ export class LeaderDuties {
     this.timers.clear();
     this.ports.waiting.clear();
     this.proposeSettings();
-    for (const worker of this.ports.state.workers()) this.dismissIfOutdated(worker);
+    for (const worker of this.ports.state.workers()) this.heartbeats.dismissIfOutdated(worker);
     for (const task of index.waiting()) this.assigner.changed(task);
     for (const task of index.workingTasks().values()) {
       this.setTimers(task);
@@ -203,39 +197,54 @@ export class LeaderDuties {
     let mayHaveFreedCapacity = false;
     for (const event of events) {
       mayHaveFreedCapacity ||= CAPACITY_EVENTS.has(event.kind);
-      if (event.kind === "routed") this.ports.dispatcher.enqueue(event.pick.worker, event.fence);
-      else if (event.kind === "reached") this.ports.index.outages.noteAnswer(event.service);
-      else if (event.kind === "takenBack") {
-        const { version, reason } = event;
-        this.ports.warn("the new version of the team failed; the previous one is in use again", {
-          version,
-          reason,
-        });
-      } else if (event.kind === "voided") this.ports.dispatcher.abort(event.worker, [event.fence]);
-      // A registration counts as a sign of life. Otherwise a returning worker would be declared
-      // lost before its first heartbeat.
-      else if (event.kind === "worker") {
-        this.noteWorkerAlive(event.worker);
-        if (this.ports.state.worker(event.worker)?.state === "down")
-          this.ports.dispatcher.forgetWorker(event.worker);
-      }
+      this.handleEvent(event);
     }
     writes.forEach((record, key) => {
       if (!key.startsWith(TASK_PREFIX) || record === undefined) return;
-      const task = record as TaskRecord;
-      this.assigner.changed(task.id);
-      if (task.phase === "ended") return;
-      // A resting task only waits for a person, a signal or a time.
-      if (task.rests !== undefined) {
-        if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
-        return;
-      }
-      this.setTimers(task);
-      if (writes.has(keys.open(task.id)) && task.deadlineAt !== null)
-        this.timers.add({ at: task.deadlineAt, task: task.id });
+      this.handleTaskChange(record as TaskRecord, writes);
     });
     this.schedules.applied(writes);
     this.assigner.applied(mayHaveFreedCapacity);
+  }
+
+  private handleEvent(event: StateEvent): void {
+    const { dispatcher, index, state, warn } = this.ports;
+    switch (event.kind) {
+      case "routed":
+        dispatcher.enqueue(event.pick.worker, event.fence);
+        break;
+      case "voided":
+        dispatcher.abort(event.worker, [event.fence]);
+        break;
+      case "reached":
+        index.outages.noteAnswer(event.service);
+        break;
+      case "takenBack":
+        warn("the new version of the team failed; the previous one is in use again", {
+          version: event.version,
+          reason: event.reason,
+        });
+        break;
+      case "worker":
+        // A registration counts as a sign of life. Otherwise a returning worker would be declared
+        // lost before its first heartbeat.
+        this.noteWorkerAlive(event.worker);
+        if (state.worker(event.worker)?.state === "down") dispatcher.forgetWorker(event.worker);
+    }
+  }
+
+  private handleTaskChange(task: TaskRecord, writes: Writes): void {
+    this.assigner.changed(task.id);
+    if (task.phase === "ended") return;
+    // A resting task only waits for a person, a signal or a time.
+    if (task.rests !== undefined) {
+      if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
+      return;
+    }
+    this.setTimers(task);
+    const hasJustOpened = writes.has(keys.open(task.id));
+    if (hasJustOpened && task.deadlineAt !== null)
+      this.timers.add({ at: task.deadlineAt, task: task.id });
   }
 
   private setTimers(task: TaskRecord): void {
@@ -247,77 +256,13 @@ export class LeaderDuties {
     if (this.ports.directory.noteReport(message)) this.assigner.applied(true);
   }
 
-  /**
-   * Compares a worker's view with the state. A token is the number (`seq`) of the command that
-   * registered the worker, so a lower one is older. `bootId` identifies its process.
-   */
   heartbeat(message: Heartbeat): void {
     if (!this.leading) return;
-    const tx = this.ports.state;
-    const worker = tx.worker(message.worker);
-    const { dispatcher } = this.ports;
-    // The answer to its registration may be on its way.
-    if (worker?.bootId === message.bootId && message.token < worker.token)
-      this.noteWorkerAlive(worker.id);
-    if (message.token === NO_TOKEN) return;
-    if (worker === undefined) {
-      if (message.token <= tx.meta().seq)
-        dispatcher.tell(message.worker, { kind: "reregister", token: message.token });
-      return;
-    }
-    if (worker.state !== "down" && worker.bootId !== message.bootId) {
-      if (message.token < worker.token)
-        dispatcher.tell(message.worker, { kind: "replaced", bootId: message.bootId });
-      return;
-    }
-    if (worker.token !== message.token || worker.state === "down") {
-      // A higher token than ours belongs to an entry that is not yet applied here.
-      if (message.token <= tx.meta().seq)
-        dispatcher.tell(message.worker, { kind: "reregister", token: message.token });
-      return;
-    }
-    if (this.dismissIfOutdated(worker)) return;
-    this.noteWorkerAlive(worker.id);
-    this.completeRegistration(worker, message);
-    if (worker.state === "draining") dispatcher.tell(worker.id, { kind: "drain" });
-    // A worker of 0.6.0 does not report this, and would not understand the message.
-    const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
-    if ((message.isVersionFailing ?? isFailing) !== isFailing)
-      dispatcher.tell(worker.id, { kind: "versionVerdict", isFailing });
-    const firstUnissuedFence = (tx.meta().seq + 1) * limits.FENCE_STRIDE;
-    dispatcher.compare(message, firstUnissuedFence);
+    this.heartbeats.check(message);
   }
 
   private noteWorkerAlive(worker: string): void {
     if (this.watch.hear(worker, this.ports.clock.monotonicMs())) this.assigner.applied(true);
-  }
-
-  /** Its steps go to other workers, and it can't register again. */
-  private dismissIfOutdated({ id, token, state }: WorkerRecord): boolean {
-    if (state === "down" || !this.ports.isOutdated(id)) return false;
-    this.proposeOwnCommand({ type: "WorkerLost", worker: id, token, reason: "left" });
-    return true;
-  }
-
-  /**
-   * Registers what the worker could not register at an earlier feature level: its team's version,
-   * and whether it checks messages.
-   */
-  private completeRegistration(record: WorkerRecord, { version, checksMessages }: Heartbeat): void {
-    const { id: worker, bootId, digest, pid, threads, http } = record;
-    const addsGuardrails = checksMessages !== undefined && !canRunGuardrails(record);
-    if (version === undefined || (record.version !== undefined && !addsGuardrails)) return;
-    this.proposeOwnCommand({
-      type: "RegisterWorker",
-      worker,
-      bootId,
-      digest,
-      pid,
-      threads,
-      http,
-      version,
-      ...(addsGuardrails ? { checksMessages } : {}),
-    });
   }
 
   /**
@@ -354,7 +299,7 @@ export class LeaderDuties {
     this.connected = messenger.connected;
     const at = Math.max(this.ports.state.meta().at, clock.wallMs());
     this.assigner.pass(at);
-    if (waitsForTicks(this.ports.state.meta())) this.continueBatchedWork();
+    if (waitsForTicks(this.ports.state.meta())) this.ticks.continueBatchedWork();
     this.runTimers(at);
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
@@ -371,56 +316,7 @@ export class LeaderDuties {
         reason: "silent",
       });
     }
-    this.proposeTickIfDue(tx);
-  }
-
-  /**
-   * Proposes an empty entry if something is due or the cluster is idle. It advances log time, so
-   * that expired records are removed and the last changes get a checkpoint.
-   */
-  private proposeTickIfDue(tx: StateReader): void {
-    if (this.continueBatchedWork()) return;
-    const { at: before } = tx.meta();
-    const at = Math.max(before, this.ports.clock.wallMs());
-    // Each tick removes only some records. So while more are due, the next tick comes soon.
-    const isTime = at - this.lastTickAt >= (this.isCleanupBehind ? CATCH_UP_MS : limits.TICK_MS);
-    const isDue = isTime && isAnythingDue({ tx }, at);
-    if (isTime) this.isCleanupBehind = isDue;
-    const isQuiet =
-      at - Math.max(before, this.lastTickAt) >= limits.CHECKPOINT_MS && this.ports.unsaved();
-    if (!isDue && !isQuiet) return;
-    this.lastTickAt = at;
-    this.proposeOwnCommand({ type: "Tick" });
-  }
-
-  /**
-   * Work that is done in pieces, such as a long removal, takes hundreds of ticks. A pause follows
-   * each, which leaves most of the time to running tasks. Returns whether one is on its way.
-   */
-  private continueBatchedWork(): boolean {
-    const { clock, state, propose, warn } = this.ports;
-    const meta = state.meta();
-    // A deletion on request backdates the ends of its tasks to 0 (forget.ts).
-    const hasDeletedTasks = meta.oldestTask === 0;
-    const hasWork = meta.isRemoving === true || hasDeletedTasks || waitsForTicks(meta);
-    if (this.isTicking || !this.leading || !hasWork) return this.isTicking;
-    this.isTicking = true;
-    const sinceMs = clock.monotonicMs();
-    propose({ type: "Tick" }).then(
-      () =>
-        clock.schedule(
-          Math.min(PAUSE_MS_MAX, PAUSE_BY_TICK * (clock.monotonicMs() - sinceMs)),
-          () => {
-            this.isTicking = false;
-            this.continueBatchedWork();
-          },
-        ),
-      (error: unknown) => {
-        this.isTicking = false;
-        warn("a command of this leader was not committed", { type: "Tick", error: String(error) });
-      },
-    );
-    return true;
+    this.ticks.proposeTickIfDue(tx);
   }
 
   private runTimers(at: number): void {

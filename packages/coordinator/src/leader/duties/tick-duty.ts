@@ -1,0 +1,88 @@
+/**
+ * Decides when the leader proposes a tick, an empty command. The state changes only when a command
+ * is applied, and its clock (log time) is that of the last one. Without ticks, an idle cluster
+ * would never remove an expired task or finish a long undo.
+ */
+
+import { type Command, type CommandResult, limits } from "@triad/protocol";
+import type { Clock } from "../../ports.ts";
+import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
+import { isAnythingDue } from "../../rules/state/retention/retention.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+
+/** The time between ticks while expired records are left. */
+const CATCH_UP_MS = 1000;
+/** The pause after a tick of a long removal, as a multiple of the time that the tick took. */
+const PAUSE_BY_TICK = 2;
+const PAUSE_MS_MAX = 100;
+
+interface TickPorts {
+  readonly state: StateReader;
+  readonly clock: Clock;
+  readonly leads: () => boolean;
+  readonly propose: (command: Command) => Promise<CommandResult>;
+  /** Proposes a command without waiting for its result. */
+  readonly send: (command: Command) => void;
+  /** Whether anything was applied since the last checkpoint. */
+  readonly unsaved: () => boolean;
+  readonly warn: (message: string, details: object) => void;
+}
+
+export class TickDuty {
+  private readonly ports: TickPorts;
+  private lastTickAt = 0;
+  private isCleanupBehind = false;
+  private isTicking = false;
+
+  constructor(ports: TickPorts) {
+    this.ports = ports;
+  }
+
+  /**
+   * Proposes an empty entry if something is due or the cluster is idle. It advances log time, so
+   * that expired records are removed and the last changes get a checkpoint.
+   */
+  proposeTickIfDue(tx: StateReader): void {
+    if (this.continueBatchedWork()) return;
+    const { at: before } = tx.meta();
+    const at = Math.max(before, this.ports.clock.wallMs());
+    // Each tick removes only some records. So while more are due, the next tick comes soon.
+    const isTime = at - this.lastTickAt >= (this.isCleanupBehind ? CATCH_UP_MS : limits.TICK_MS);
+    const isDue = isTime && isAnythingDue({ tx }, at);
+    if (isTime) this.isCleanupBehind = isDue;
+    const isQuiet =
+      at - Math.max(before, this.lastTickAt) >= limits.CHECKPOINT_MS && this.ports.unsaved();
+    if (!isDue && !isQuiet) return;
+    this.lastTickAt = at;
+    this.ports.send({ type: "Tick" });
+  }
+
+  /**
+   * Work that is done in pieces, such as a long removal, takes hundreds of ticks. A pause follows
+   * each, which leaves most of the time to running tasks. Returns whether one is on its way.
+   */
+  continueBatchedWork(): boolean {
+    const { clock, state, propose, warn } = this.ports;
+    const meta = state.meta();
+    // A deletion on request backdates the ends of its tasks to 0 (forget.ts).
+    const hasDeletedTasks = meta.oldestTask === 0;
+    const hasWork = meta.isRemoving === true || hasDeletedTasks || waitsForTicks(meta);
+    if (this.isTicking || !this.ports.leads() || !hasWork) return this.isTicking;
+    this.isTicking = true;
+    const sinceMs = clock.monotonicMs();
+    propose({ type: "Tick" }).then(
+      () => {
+        const pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_BY_TICK * (clock.monotonicMs() - sinceMs));
+        clock.schedule(pauseMs, () => {
+          this.isTicking = false;
+          this.continueBatchedWork();
+        });
+      },
+      (error: unknown) => {
+        this.isTicking = false;
+        warn("a command of this leader was not committed", { type: "Tick", error: String(error) });
+      },
+    );
+    return true;
+  }
+}
