@@ -12,14 +12,14 @@ const ENGINE = "packages/coordinator/src/leader";
 const MUTANTS: readonly Mutant[] = [
   {
     name: "fence not compared",
-    file: `${STATE}/tasks/steps.ts`,
+    file: `${STATE}/tasks/step-owner.ts`,
     find: "if (task.step === null || member === undefined || member.fence !== report.fence)\n    return rejectFenced(app, task, member);",
     replace:
       "if (task.step === null || member === undefined) return rejectFenced(app, task, member);",
   },
   {
     name: "duplicate StepFinished applied",
-    file: `${STATE}/tasks/steps.ts`,
+    file: `${STATE}/tasks/step-owner.ts`,
     find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned" || hasLostWorker(app.tx, member))\n    return rejectFenced(app, task, member);',
     replace: "",
   },

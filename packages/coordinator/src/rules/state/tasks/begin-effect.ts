@@ -22,7 +22,7 @@ import { compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
 import { parkStep } from "./park-step.ts";
 import { computeFanOutTotals } from "./results.ts";
 import { awaitSignal } from "./signal-waits.ts";
-import type { OwnedStep } from "./steps.ts";
+import type { OwnedStep } from "./step-owner.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
 
 /** What an effect keeps from one try to the next. */

@@ -35,7 +35,7 @@ import { replaceMember } from "./assignment.ts";
 import { checkEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
 import { addOutcomeBytes, countOutcomeBytes, countOwnBytes } from "./results.ts";
-import { findJournalWriter, isOwned, type OwnedStep } from "./steps.ts";
+import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
 import { clearDeaths } from "./suspects.ts";
 
 export function applyEffectDone(app: Application, command: EffectDone): CommandResult {

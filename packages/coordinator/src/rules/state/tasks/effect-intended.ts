@@ -35,7 +35,7 @@ import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls } from "./equal-calls.ts";
 import { parkStep } from "./park-step.ts";
 import { addOutcomeBytes, countOutcomeBytes } from "./results.ts";
-import { findJournalWriter, isOwned, type OwnedStep } from "./steps.ts";
+import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);

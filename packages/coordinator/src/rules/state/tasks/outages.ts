@@ -21,7 +21,7 @@ import type { Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { assignPicks, clearOutage, replaceMember } from "./assignment.ts";
 import { failOverAtOnce, findReplacement } from "./failover.ts";
-import type { OwnedStep } from "./steps.ts";
+import type { OwnedStep } from "./step-owner.ts";
 
 /**
  * The pauses between tries. The last one repeats, and bounds how long a task still waits after the

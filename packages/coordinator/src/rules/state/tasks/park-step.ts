@@ -32,7 +32,7 @@ import { clearWaits, replaceMember } from "./assignment.ts";
 import { isKept, keepStep } from "./kept-steps.ts";
 import { waitForService } from "./outages.ts";
 import { awaitSignal } from "./signal-waits.ts";
-import { findOwnedStep, isOwned, type OwnedStep } from "./steps.ts";
+import { findOwnedStep, isOwned, type OwnedStep } from "./step-owner.ts";
 import { clearDeaths } from "./suspects.ts";
 import { freeConversation, resumeTask } from "./task-lifecycle.ts";
 

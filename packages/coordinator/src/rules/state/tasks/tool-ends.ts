@@ -9,7 +9,7 @@ import type { ToolEnded } from "@triad/protocol/internal";
 import { type Application, ok } from "../store/application.ts";
 import { putEffect } from "./call-lists.ts";
 import { updateOpenApprovals } from "./equal-calls.ts";
-import { findOwnedStep, isOwned } from "./steps.ts";
+import { findOwnedStep, isOwned } from "./step-owner.ts";
 
 export function applyToolEnded(app: Application, command: ToolEnded): CommandResult {
   const found = findOwnedStep(app, command);

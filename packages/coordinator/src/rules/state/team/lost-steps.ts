@@ -10,7 +10,7 @@ import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
 import { hasLostWorker, replaceMember } from "../tasks/assignment.ts";
-import { loseAssignment } from "../tasks/steps.ts";
+import { loseAssignment } from "../tasks/step-failures.ts";
 import { countDeath } from "../tasks/suspects.ts";
 import { failIfUnchecked } from "./gone-agents.ts";
 
