@@ -1,9 +1,11 @@
 /** Failures that only controls can judge. The services are simulated. `RUNS=500 SEED=7` tries more. */
+
 import { createOpenAI } from "@ai-sdk/openai";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
+import { inlineEarlierAnswers } from "../../src/adapters/models/stored-items.ts";
 import { type AnyTeamConfig, defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
 import { TurnModels } from "../../src/steps/turn-models.ts";
@@ -182,6 +184,15 @@ test("an MCP tool that only reads and always gets 504 fails soon", async () => {
   );
   expect((await chat.say("Find it.")).output).toBe("Sorry.");
   expect(countMinutes()).toBeLessThan(1);
+});
+
+test("a provider that gets whole items keeps their ids and its reasoning", () => {
+  const providerOptions = { xai: { itemId: "rs_1" } };
+  const prompt: Parameters<typeof inlineEarlierAnswers>[0]["prompt"] = [
+    { role: "assistant", content: [{ type: "reasoning", text: "Pots.", providerOptions }] },
+    { role: "user", content: [{ type: "text", text: "Another." }] },
+  ];
+  expect(inlineEarlierAnswers({ prompt })).toEqual(prompt);
 });
 
 test.each([

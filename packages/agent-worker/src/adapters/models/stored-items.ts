@@ -13,6 +13,10 @@ const VALUE_LENGTH_MAX = 4_000;
 const hasItemId = ({ providerOptions = {} }: Part): boolean =>
   Object.values(providerOptions).some((options) => "itemId" in options);
 
+/** Only OpenAI's package sends references. Others, such as xAI's, send each item with its id. */
+const isSentAsReference = ({ providerOptions = {} }: Part): boolean =>
+  ["openai", "azure"].some((provider) => providerOptions[provider]?.["itemId"] !== undefined);
+
 /** Returns the same answer if it names no item. */
 export function inlineStoredItems(answer: Answer): Answer {
   const isStored = answer.content.some((part) => hasItemId(part) || part.type === "tool-result");
@@ -27,6 +31,10 @@ export function inlineEarlierAnswers({
   prompt,
   tools = [],
 }: LanguageModelV4CallOptions): LanguageModelV4Message[] {
+  const hasReferences = prompt.some(
+    ({ role, content }) => role === "assistant" && content.some(isSentAsReference),
+  );
+  if (!hasReferences) return prompt;
   const lastOfUser = prompt.findLastIndex(({ role }) => role === "user");
   const painter = tools.find(
     (tool) => tool.type === "provider" && tool.id.endsWith(".image_generation"),
