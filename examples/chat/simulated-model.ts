@@ -95,8 +95,10 @@ export const simulatedModel = new MockLanguageModelV4({
         ? request.content.flatMap((part) => (part.type === "text" ? [part.text] : []))
         : [];
     const order = /A-\d+/.exec(JSON.stringify(prompt[0]))?.[0];
+    // After an edit, a note of Triad names the calls that still stand. It is no request.
+    const words = (texts.at(-1) ?? "").replace(/<triad>.*?<\/triad>/gs, "");
     const chunks = script(
-      texts.at(-1) ?? "",
+      words,
       order,
       JSON.stringify(later.filter(({ role }) => role === "tool")),
     );

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import { eventually, freePorts, TestCluster } from "@triad/testkit";
@@ -22,6 +22,13 @@ export const chatExample: Part = {
 
 async function useExample(root: string, folder: string, checks: Checks): Promise<void> {
   const { openPage, startBrowser } = await import("../../test/integration/support/page-browser.ts");
+  const hasStoredChats = existsSync(join(folder, "page/thread.tsx"));
+  // The simulated model of 0.6.0 takes the note about a refund for a request, also on 0.6.0 itself.
+  if (hasStoredChats)
+    copyFileSync(
+      join(root, "examples/chat/simulated-model.ts"),
+      join(folder, "simulated-model.ts"),
+    );
   await using cluster = await TestCluster.start({
     team: join(folder, "team.ts"),
     coordinators: 3,
@@ -39,7 +46,7 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
   });
   const [address] = await once(server.stdout, "data", { signal: AbortSignal.timeout(60_000) });
   await using browser = await startBrowser();
-  if (existsSync(join(folder, "page/thread.tsx"))) {
+  if (hasStoredChats) {
     const { useStoredChats } = await import("./chat-product.ts");
     await useStoredChats(
       {
