@@ -6,7 +6,7 @@ import { toNameKey } from "../../rules/state/accounts/person.ts";
 import { readFileRecord } from "../../rules/state/conversations/files.ts";
 import type { FileMark } from "../../rules/state/records/file-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
-import type { OwnedRecord } from "../../rules/state/records/user-records.ts";
+import type { OwnedItemRecord } from "../../rules/state/records/user-records.ts";
 
 /** A user without `space` stands for the people of that name in all spaces. */
 export type FileHolder =
@@ -29,7 +29,7 @@ export function listFiles(state: HistoryReader, holder: FileHolder, after?: stri
         : [key.slice(prefix.length), holder.conversation];
     const file = readFileRecord(state, id);
     if (file === undefined) return [];
-    const { name = "file" } = record as OwnedRecord | FileMark;
+    const { name = "file" } = record as OwnedItemRecord | FileMark;
     return {
       id,
       name,

@@ -29,6 +29,7 @@ export class UnreadTexts {
 
   /** Returns the warning for the log if it begins with this choice. */
   count(tx: StateReader, pick: Assignment): string | undefined {
+    // Only a choice that was made by a text has a confidence.
     if (pick.routing.confidence === undefined) return undefined;
     this.latest.set(pick.task, !isReadByModel(tx) && isUnread(tx, pick));
     if (this.latest.size > WINDOW) this.latest.delete(this.latest.keys().next().value!);
@@ -42,10 +43,17 @@ export class UnreadTexts {
   }
 }
 
-/** With an embedding model, `modelBelow` is 1. A model that chooses must see all agents to help. */
+/**
+ * Whether a model reads what the table can't. It gets the texts with a confidence below
+ * `modelBelow`.
+ */
 function isReadByModel(tx: StateReader): boolean {
   const modelBelow = readRoutingSettings(tx)?.modelBelow ?? 0;
-  return modelBelow === 1 || (modelBelow > 0 && getDefaults(tx.team()).routesByProbability);
+  const readsEveryText = modelBelow === 1;
+  const readsUncertainTexts = modelBelow > 0;
+  // With older defaults, the model only chooses among the table's best guesses.
+  const choosesAmongAllAgents = getDefaults(tx.team()).routesByProbability;
+  return readsEveryText || (readsUncertainTexts && choosesAmongAllAgents);
 }
 
 function isUnread(tx: StateReader, { task, routing }: Assignment): boolean {

@@ -10,7 +10,7 @@
 import { type FileView, spaceOf } from "@triad/protocol";
 import type { StoredRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
-import type { CountedFileRecord, ListingRecord, OwnedRecord } from "../records/user-records.ts";
+import type { CountedFileRecord, ListingRecord, OwnedItemRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -73,7 +73,7 @@ export const hasUploaded = (tx: StateReader, user: string, file: string): boolea
 
 export function removeUpload(app: Application, user: string, file: string): void {
   const key = getFileListKey(user, file) + UPLOAD;
-  const upload = app.tx.get(key) as OwnedRecord | undefined;
+  const upload = app.tx.get(key) as OwnedItemRecord | undefined;
   if (upload === undefined) return;
   cancelExpiry(app, "record", key, upload.until ?? undefined);
   expireRecord(app, key);

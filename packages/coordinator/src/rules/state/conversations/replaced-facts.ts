@@ -1,6 +1,6 @@
 /**
  * Erases the old values of user facts that tasks keep for an undo. If a task changes `user:city`
- * from Rome to Oslo, it keeps "Rome" in a numbered note (`KnownRecord`). When the user's data is
+ * from Rome to Oslo, it keeps "Rome" in a numbered note (`FactNoteRecord`). When the user's data is
  * deleted, that copy must go too, or an undo would bring it back.
  *
  * A task with such a note is a holder. It is indexed under the user, and under the conversation
@@ -9,7 +9,7 @@
 
 import { keys } from "../records/keys.ts";
 import type { WorkBudget } from "../records/long-task-records.ts";
-import type { HolderRecord, KnownRecord } from "../records/user-records.ts";
+import type { FactHolderRecord, FactNoteRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
@@ -26,7 +26,7 @@ export function setHolder(
   { tx }: Application,
   task: string,
   person: string,
-  note: KnownRecord,
+  note: FactNoteRecord,
   holds: boolean,
 ): void {
   for (const [, fact] of "before" in note ? note.before : []) {
@@ -58,7 +58,7 @@ export function forgetReplaced(app: Application, source: FactSource, budget: Wor
   // Read at once, because each search would pass the removed ones again. The budget ends before a
   // full list does.
   for (const [key, record] of tx.first(keys.holders(toSourceKey(source)), budget.records)) {
-    const holder = record as HolderRecord;
+    const holder = record as FactHolderRecord;
     // A task that is being removed has no record, and will lose its notes.
     const count = tx.task(holder.task)?.known?.count ?? 0;
     let { done = 0 } = holder;
@@ -74,10 +74,10 @@ export function forgetReplaced(app: Application, source: FactSource, budget: Wor
 function forgetInNote(
   { tx }: Application,
   source: FactSource,
-  { task }: HolderRecord,
+  { task }: FactHolderRecord,
   k: number,
 ): void {
-  const note = tx.get(keys.known(task, k)) as KnownRecord;
+  const note = tx.get(keys.known(task, k)) as FactNoteRecord;
   if (!("before" in note)) return;
   const before = note.before.map(([name, fact, isRemoved]) => {
     const isGone =

@@ -24,7 +24,7 @@ import { toPersonKey } from "../accounts/person.ts";
 import { keys } from "../records/keys.ts";
 import type { NotesWalk, WorkBudget } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
-import type { KnownRecord, UserFact } from "../records/user-records.ts";
+import type { FactNoteRecord, UserFact } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import { listCallChain } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -49,7 +49,7 @@ import {
 function addNote(
   { tx }: Application,
   task: TaskRecord,
-  record: KnownRecord,
+  record: FactNoteRecord,
   version: number = task.known?.version ?? 0,
 ): TaskRecord {
   const count = (task.known?.count ?? 0) + 1;
@@ -58,9 +58,9 @@ function addNote(
 }
 
 /** Newest first. */
-function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<KnownRecord> {
+function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<FactNoteRecord> {
   for (let noteNumber = known?.count ?? 0; noteNumber > 0; noteNumber--)
-    yield tx.get(keys.known(id, noteNumber)) as KnownRecord;
+    yield tx.get(keys.known(id, noteNumber)) as FactNoteRecord;
 }
 
 /** Removes one note of a task that is gone. */
@@ -70,7 +70,7 @@ export function removeNote(
   person: string,
   noteNumber: number,
 ): void {
-  setHolder(app, task, person, app.tx.get(keys.known(task, noteNumber)) as KnownRecord, false);
+  setHolder(app, task, person, app.tx.get(keys.known(task, noteNumber)) as FactNoteRecord, false);
   app.tx.remove(keys.known(task, noteNumber));
 }
 
@@ -214,7 +214,7 @@ export function setFacts(
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = readUser(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
-  const replaced: KnownRecord = {
+  const replaced: FactNoteRecord = {
     step: origin.step,
     before: userFactNames.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
   };
@@ -239,7 +239,7 @@ export function walkNotes(
   const keptNames = new Set(progress.lasting);
   let { left: noteNumber } = progress;
   for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
-    const record = tx.get(keys.known(task.id, noteNumber)) as KnownRecord;
+    const record = tx.get(keys.known(task.id, noteNumber)) as FactNoteRecord;
     for (const [name, , isRemoved] of "before" in record ? record.before : []) {
       if (!isUndone(record.step, name)) keptNames.add(name);
       // The oldest undone note has the value to restore. The newest tells if the fact was removed.
@@ -263,7 +263,7 @@ export function undoUserFacts(app: Application, task: TaskRecord, { earlier }: N
     const isLastWriter =
       currentFacts[name] === undefined ? isRemoved : currentFacts[name].task === task.id;
     const record = isLastWriter
-      ? (app.tx.get(keys.known(task.id, noteNumber)) as KnownRecord)
+      ? (app.tx.get(keys.known(task.id, noteNumber)) as FactNoteRecord)
       : undefined;
     return record !== undefined && "before" in record
       ? [[name, record.before.find(([one]) => one === name)?.[1] ?? null]]

@@ -10,7 +10,7 @@ const CUSTOMER_HASHES = 65_535;
 
 /**
  * The customer is the task's space (tenant) if it has one, because a tenant can invent any number
- * of users. Otherwise it is the user. The hash is too short to identify anybody. 0 means anonymous.
+ * of users. Otherwise it is the user. The hash has 16 bits, and 0 means anonymous.
  */
 export function hashCustomer({ id, user }: TaskRecord): number {
   const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;

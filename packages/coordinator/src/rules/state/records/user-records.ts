@@ -45,25 +45,32 @@ export interface TraceRecord {
   readonly item: number | string;
 }
 
+/** What a task stores about its user's facts. */
+export type FactNoteRecord = FactsSnapshot | ReplacedFacts;
+
+/** The facts that the task's steps read, from `step` on. So a replay reads the same values. */
+interface FactsSnapshot {
+  readonly step: number;
+  readonly seen: FactsDelta;
+}
+
 /**
- * A task's notes about its user's facts. `seen`: as its steps see them from this one on. `before`:
- * what this step has replaced.
+ * The facts that `step` has changed, so that an undo can restore them. `oldFact` is null if there
+ * was none, or if it was erased since. `isRemoved` says that the step removed the fact.
  */
-export type KnownRecord =
-  | { readonly step: number; readonly seen: FactsDelta }
-  | {
-      readonly step: number;
-      readonly before: readonly (readonly [
-        name: string,
-        fact: UserFact | null,
-        isRemoved: boolean,
-      ])[];
-    };
+interface ReplacedFacts {
+  readonly step: number;
+  readonly before: readonly (readonly [
+    name: string,
+    oldFact: UserFact | null,
+    isRemoved: boolean,
+  ])[];
+}
 
 /**
  * A task that keeps old values of this person's facts for an undo. A deletion must erase these too.
  */
-export interface HolderRecord {
+export interface FactHolderRecord {
   readonly task: string;
   readonly person: string;
   /** A deletion has gone through this many of its notes. From level 4 on. */
@@ -71,10 +78,11 @@ export interface HolderRecord {
 }
 
 /**
- * An entry in one of a person's lists (owners.ts). That of an upload ends at `until`. From level 4
- * on, like the types below.
+ * An entry in a list of what a person owns, such as their files (owners.ts). From level 4 on, like
+ * the types below.
  */
-export interface OwnedRecord {
+export interface OwnedItemRecord {
+  /** When the entry of an upload expires. */
   readonly until: number | null;
   /** Of a file, from level 5 on. */
   readonly name?: string;
@@ -86,7 +94,7 @@ export interface CountedFileRecord {
   readonly bytes: number;
 }
 
-/** The list that has an entry for a conversation. */
+/** Points from a conversation to a list that names it, so that its deletion finds that entry. */
 export interface ListingRecord {
   readonly list: string;
 }
@@ -101,9 +109,9 @@ export type UserRecords =
   | UserRecord
   | Exchange
   | TraceRecord
-  | KnownRecord
-  | HolderRecord
-  | OwnedRecord
+  | FactNoteRecord
+  | FactHolderRecord
+  | OwnedItemRecord
   | CountedFileRecord
   | ListingRecord
   | MinuteRecord;

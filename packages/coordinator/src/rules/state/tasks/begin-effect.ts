@@ -25,7 +25,15 @@ import { awaitSignal } from "./signal-waits.ts";
 import type { OwnedStep } from "./step-owner.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
 
-/** What an effect keeps from one try to the next. */
+/**
+ * What an effect keeps from one try to the next:
+ *
+ * - `round`: how often it was repeated under a new idempotency key.
+ * - `doubt`: one of its tries may have happened, but has no result.
+ * - `undoes`: it is a part of an undo, of one "call" or of a whole "step".
+ * - `equality`: the digest of its tool and input, by which equal calls are found.
+ * - `key`: the idempotency key that it has taken over from an equal call.
+ */
 type LastingFields = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
 
 /** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
@@ -48,7 +56,7 @@ export function addEffect(
     if (subagentCalls >= limits.CALLS_MAX)
       return refuseTooMany(`${limits.CALLS_MAX} calls of agents`);
   } else if (!isUndo) {
-    // The intents of a fan-out may arrive out of order, so its effects are counted without `n`.
+    // Effects are numbered from 1, so `n` is their count. But in a fan-out they arrive out of order.
     const allEffects = fanOut === undefined ? command.n : count + 1;
     if (allEffects - undos - subagentCalls > limits.EFFECTS_MAX)
       return refuseTooMany(`${limits.EFFECTS_MAX} effects`);
@@ -84,12 +92,16 @@ export function beginEffect(
   const { question, call: subagentCall } = command;
   const fresh = createEffectRecord(app, member, command, lasting);
   const asksOrDelegates = question !== undefined || subagentCall !== undefined;
-  const mayActOutside = fresh.readOnly !== true && (isAgentsDeed(fresh) || asksOrDelegates);
+  const callsToolOrService = isAgentsDeed(fresh);
+  const mayActOutside = fresh.readOnly !== true && (callsToolOrService || asksOrDelegates);
   if (mayActOutside) noteActingTask(app, task);
+  // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
+  // approval.
   const record = compareWithEqualCalls(app, task, command, fresh);
 
   if (question !== undefined) return waitForAnswer(app, owner, record, command);
   if (subagentCall !== undefined) {
+    // The undo of a subagent's work names the task that did the work.
     const calledTaskId = subagentCall.undoes ?? subagentCall.task;
     const reply = markIntended(app, owner, { ...record, call: calledTaskId });
     openCall(app, task, command, command.n, subagentCall, command.assign ?? []);

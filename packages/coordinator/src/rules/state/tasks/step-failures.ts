@@ -70,8 +70,8 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 
   // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
-  // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls
-  // may be found.
+  // An undo retries each of its calls itself. It also replays the step to find them, and code that
+  // reads `turn.attempt` could take another path in a new attempt.
   const mayRetry = !command.terminal && task.undoing === undefined;
   const hasAttemptsLeft = member.attempt - (member.forgiven ?? 0) < attemptsMax;
   if (retriesOnOldVersion || (mayRetry && hasAttemptsLeft)) {

@@ -1,8 +1,15 @@
 /**
- * Records the result of a tool call that has no journal record (effect) for it, so that views and
- * later approvals know how the call has ended. That happens if the tool has `effect: false`, or if
- * `once` has given it an earlier result after its approval. The result is added to the call's last
- * record. No replay reads it.
+ * Records how a tool call has ended, where its journal does not show that. Views and later
+ * approvals need to know it. No replay reads it.
+ *
+ * A tool usually runs as one effect, whose journal record has the result. There are two exceptions:
+ *
+ * - A tool with `effect: false` is plain code. Only its approval and the effects that it makes
+ *   itself have records.
+ * - A tool with `once` never runs twice with the same input. If it gets an earlier result after its
+ *   approval, only the approval has a record.
+ *
+ * The worker names the last of these records (`command.n`), and the result is added there.
  */
 import type { CommandResult } from "@triad/protocol";
 import type { ToolEnded } from "@triad/protocol/internal";
