@@ -399,6 +399,9 @@ importers:
       marked:
         specifier: 18.4.4
         version: 18.4.4
+      pdfjs-dist:
+        specifier: 6.5.438
+        version: 6.5.438
       preact:
         specifier: 11.2.0
         version: 11.2.0
