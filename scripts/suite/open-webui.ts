@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { openSync, readFileSync } from "node:fs";
+import { mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { type TaskRow, TriadClient } from "@triad/client";
@@ -63,8 +63,11 @@ async function useWindow(root: string, folder: string): Promise<Counts> {
   const env = { ...process.env, ...OFFLINE, ...settingsOfManual(root, url), DATA_DIR: folder };
   const log = openSync(join(folder, "log"), "w");
   const args = ["serve", "--host", "127.0.0.1", "--port", String(port)];
+  // It imports Python modules from the parent of its folder, so that must not be a shared one.
+  const cwd = join(folder, "server");
+  mkdirSync(cwd);
   const server = spawn(join(bin, "open-webui"), args, {
-    cwd: folder,
+    cwd,
     env,
     stdio: ["ignore", log, log],
   });
