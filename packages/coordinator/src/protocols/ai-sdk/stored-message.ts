@@ -19,7 +19,12 @@ import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { type AskedBefore, listQuestions } from "../chats/asked-before.ts";
+import {
+  type AskedBefore,
+  findAnswered,
+  listOpenAsked,
+  listQuestions,
+} from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";
 import { ChatMessage, type ChatTask, getTaskInput, OVERTAKEN } from "../chats/chats.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
@@ -377,8 +382,11 @@ class StoredMessage {
     const where = goesOn
       ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
       : {};
+    const latest = chat.record()?.open === 0 ? [] : chat.latest();
     const asking = new Map(
-      (chat.record()?.open === 0 ? [] : chat.latest()).map((one) => [one.id, this.questionOf(one)]),
+      latest
+        .filter((one) => this.questionOf(one) !== undefined)
+        .map((one) => [one.id, listOpenAsked(state, one)]),
     );
     // A message that has entered the branch was told of all that had ended before it.
     // From level 6 on, the state knows what a branch was told.
@@ -397,7 +405,8 @@ class StoredMessage {
     );
     // The conversation has taken the message as the answer to an earlier task's question with
     // `inChat`.
-    const question = asking.get(task);
+    const openBefore = asking.get(task) ?? [];
+    const question = findAnswered(state, openBefore) ?? openBefore[0];
     if (question === undefined) return { task, mark: "", notice, left: nothingLeft };
     return this.noteReply(task, this.replyTo(question));
   }

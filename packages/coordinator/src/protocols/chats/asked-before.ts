@@ -93,3 +93,18 @@ export function findQuestion(
   }
   return over;
 }
+
+/** The task's open questions, the latest first. */
+export const listOpenAsked = (state: StateReader, task: TaskRecord): readonly AskedBefore[] =>
+  [...listQuestions(state, task)].flatMap(([question]) => (question.isOpen ? question : []));
+
+/** Of the questions that were open before a message: the one that has taken it as its answer. */
+export function findAnswered(
+  state: StateReader,
+  openBefore: readonly AskedBefore[],
+): AskedBefore | undefined {
+  return openBefore.findLast(({ task, asked, member, n }) => {
+    const effect = state.effect(task, asked, member, n);
+    return effect?.answer?.inChat === true && effect.state !== "asked";
+  });
+}

@@ -21,7 +21,13 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
-import { type AskedBefore, findQuestion, gotAnswer } from "./asked-before.ts";
+import {
+  type AskedBefore,
+  findAnswered,
+  findQuestion,
+  gotAnswer,
+  listOpenAsked,
+} from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, resolveChatNames, type Said } from "./chat-request.ts";
 import { type Earlier, findEarlierTask, findTasksByDigest } from "./earlier-task.ts";
@@ -151,9 +157,11 @@ export class ChatMessage {
     const unfinished = await findUnfinishedTask(ports, request, digests, previous);
     if (unfinished === undefined) return undefined;
     const question = findQuestion(ports.state, unfinished);
+    const openBefore = listOpenAsked(ports.state, unfinished);
     const task = await this.continued(unfinished, Math.max(previous, this.lastAnswer));
     // The conversation has taken the message as the answer to a question with `inChat`.
-    if (task === unfinished.id && question !== undefined) return shownAfter(unfinished, question);
+    if (task === unfinished.id && question !== undefined)
+      return shownAfter(unfinished, findAnswered(ports.state, openBefore) ?? question);
     return task === undefined ? undefined : this.opened(task);
   }
 
@@ -242,8 +250,10 @@ export class ChatMessage {
     const { task: asker, asked, member, n } = question;
     if (this.ports.state.effect(asker, asked, member, n)?.answer?.inChat !== true)
       return { ...shownAfter(task, question), complaint: WORDS_ONLY };
+    const openBefore = listOpenAsked(this.ports.state, task);
     const taken = await this.submit({ conversation: task.conversation }, [], task.id, false);
-    return taken === task.id ? shownAfter(task, question) : this.opened(taken);
+    if (taken !== task.id) return this.opened(taken);
+    return shownAfter(task, findAnswered(this.ports.state, openBefore) ?? question);
   }
 
   /** @param unsent what was said before the messages of the request */
