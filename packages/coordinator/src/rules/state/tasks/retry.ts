@@ -48,7 +48,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
   }
   if (!isAwaited(tx, task)) {
-    const message = `task ${task.id} can't be retried: its caller has gone on without it, so its work could be done twice`;
+    const message = `task ${task.id} can't be retried: its caller has gone on without it or has ended for good, so its work could be done twice`;
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
   const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
@@ -71,7 +71,9 @@ function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
   return (
     caller?.phase === "ended" &&
     caller.failedStep?.n === parent.step &&
-    (effect?.outcome === null || effect?.again === true)
+    (effect?.outcome === null || effect?.again === true) &&
+    // A subagent resumes with its own caller. Any other task can be retried only if it has failed.
+    (caller.parent === undefined ? caller.status === "failed" : isAwaited(tx, caller))
   );
 }
 
