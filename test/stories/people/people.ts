@@ -48,6 +48,8 @@ export class People {
         return channel.regenerate?.();
       case "read":
         return channel.waitUntilIdle?.();
+      case "disconnect":
+        return channel.disconnect?.();
       case "reload":
         return channel.reload?.();
       case "switchVersion":

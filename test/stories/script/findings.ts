@@ -124,6 +124,35 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: {}, pay2: { undo: "works" } },
     actions: [say(failing(job([job(["pay1", "pay2"])]))), { do: "edit", job: job() }],
   },
+  "a typed message answers one of two calls of the page, and the other is shown": {
+    channel: "keptChat",
+    tools: { pay1: { kind: "browser" }, pay2: { approval: "staff" } },
+    actions: [say(job(["pay1", "pay1", "pay2"])), { do: "disconnect", at: 1 }, say(job())],
+  },
+  "a round that is retried after an undo has its message, and repeats no call with `once`": {
+    channel: "tasks",
+    tools: {
+      pay1: { undo: "works", isLong: true },
+      pay2: { once: true, isLong: true, bank: "hangs", failsStep: true },
+      pay3: { once: true, approval: "user", undo: "works", bank: "dropsTwice", failsStep: true },
+      pay4: { approval: "anybody", isLong: true },
+    },
+    actions: [
+      say(job(["pay1"], ["pay1", "pay1", "pay1"], ["pay2", "pay3", "pay3"])),
+      say(job(["pay4", "pay2"]), { whenBusy: "steer" }),
+      { do: "finish" },
+      { do: "retry" },
+    ],
+  },
+  "the subagent of a cancelled task is not retried": {
+    channel: "tasks",
+    tools: { pay1: { undo: "works" }, pay2: { approval: "user" } },
+    actions: [
+      say(job([failing(job(["pay1"])), job(["pay1"], ["pay2"])])),
+      say(job(), { whenBusy: "interrupt" }),
+      { do: "retry", startsOver: true },
+    ],
+  },
   "three parallel additions to a cart give three items": {
     channel: "tasks",
     tools: { pay1: { setsFacts: true } },

@@ -126,7 +126,10 @@ class Generator {
   }
 
   /** Only the actions that can matter after the story so far have a weight. */
-  private weighActions(): Record<Exclude<PlainAction, "delete" | "read"> | "say" | "edit", number> {
+  private weighActions(): Record<
+    Exclude<PlainAction, "delete" | "read" | "disconnect"> | "say" | "edit",
+    number
+  > {
     const { channel, actions } = this;
     const tools = Object.values(this.tools);
     const jobs = listJobs(actions);

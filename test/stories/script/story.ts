@@ -79,6 +79,8 @@ export type PlainAction =
   | "reload"
   // Waits for the end of the stream. No seed has it, because a stream may rightly stay open.
   | "read"
+  // Closes the stream, so that the user lacks the rest of the answer. No seed has it.
+  | "disconnect"
   | "switchVersion"
   | "finish"
   | "delete";

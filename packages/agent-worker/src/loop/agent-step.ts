@@ -38,9 +38,10 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   if (typeof verdict === "string") return createRefusalResult(verdict);
   if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
 
-  // A round that has asked its model must find its records again.
+  // A round that has asked its model must find its records again. After an undo, it asks anew.
   const hasAsked = dispatch.effects?.some(
-    ({ outcome, ...effect }) => kindOf(effect) === "model" && outcome.kind === "returned",
+    ({ outcome, ...effect }) =>
+      kindOf(effect) === "model" && outcome.kind === "returned" && effect.again !== true,
   );
   const restored = hasAsked ? undefined : restoreOwnMessage(await context.loadHistory(), dispatch);
   if (restored !== undefined) return commit({ messages: restored, next: { kind: "summary" } });

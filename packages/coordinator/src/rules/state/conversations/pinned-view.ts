@@ -84,7 +84,7 @@ export function getPinnedView(tx: StateReader, task: TaskRecord, member: number)
 export const isInRounds = (tx: StateReader, { strategy }: TaskRecord, agent: string): boolean =>
   strategy.kind === "single" && tx.agent(agent)?.manifest.instructed === "rounds";
 
-function findLastModelCall(
+export function findLastModelCall(
   tx: StateReader,
   { task, step, member }: JournalAddress,
 ): EffectRecord | undefined {

@@ -15,6 +15,7 @@
  *   none, so the intent of the second is told that it is a duplicate, and it waits for the result.
  *   Within a step, the worker decides.
  */
+
 import {
   type CommandResult,
   type EffectOutcome,
@@ -25,6 +26,7 @@ import {
 import { listBranches } from "../conversations/chat-store.ts";
 import { waitsForPeople } from "../conversations/conversation-order.ts";
 import { truncateText } from "../conversations/notes.ts";
+import { findLastModelCall, isInRounds } from "../conversations/pinned-view.ts";
 import type { EarlierCall } from "../records/effect-records.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -93,6 +95,19 @@ const hasUnknownOutcome = ({ state, effect }: EqualCall): boolean =>
   state === "unknown" && effect.state !== "asked";
 
 /**
+ * Whether the worker of this step learns of the call by its own replay. After an undo, a round asks
+ * its model anew, and so never replays the calls of the answer before.
+ */
+function isKnownToStep(tx: StateReader, call: EqualCall, place: JournalAddress): boolean {
+  if (!isSameStep(call.place, place)) return false;
+  const agent = call.task.step?.members[place.member]?.agent ?? "";
+  if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
+  // Each start of a step has a higher fence than the one before.
+  const { fence: answerFence = 0 } = findLastModelCall(tx, place) ?? {};
+  return call.effect.fence >= answerFence;
+}
+
+/**
  * Empty if an equal call stands, but no result is to be expected soon: it may wait for a person.
  */
 interface Lookup {
@@ -115,7 +130,7 @@ export function lookUpEqualCall(
   digest: string,
 ): Lookup {
   const calls = readCallsOfTask(tx, task, digest);
-  const outcome = calls.find((call) => call.state === "done" && !isSameStep(call.place, place))
+  const outcome = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, place))
     ?.effect.outcome;
   if (outcome != null) return { outcome };
   const [oldest] = calls;
@@ -175,7 +190,8 @@ function chooseKey(
 ): EffectRecord {
   const { place, effect } = begun;
   const isOtherStep = (call: EqualCall): boolean => !isSameStep(call.place, place);
-  const isUnderWay = (call: EqualCall): boolean => isOtherStep(call) && !hasUnknownOutcome(call);
+  const isUnderWay = (call: EqualCall): boolean =>
+    !isKnownToStep(app.tx, call, place) && !hasUnknownOutcome(call);
   if (effect.equality?.rule === "once" && others.some(isUnderWay)) return supersede(effect);
 
   // A call that was made before keeps its key. A repeat may have taken that over meanwhile.
