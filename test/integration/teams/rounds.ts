@@ -24,7 +24,7 @@ function answerTo(prompt: Prompt): Said {
     role === "user" && part.type === "text" ? part.text : "",
   );
   if (texts.at(-1)?.includes("Sum up the conversation") === true) return ["SUMMED UP"];
-  const own = texts.map((text) => text.replaceAll(/<triad>.*?<\/triad>/gs, "").trim());
+  const own = texts.map((text) => text.replaceAll(/<(triad(?:-file)?)>.*?<\/\1>/gs, "").trim());
   const heard = own.flatMap((text) => text.split(/\n+/)).filter((text) => text !== "");
   const at = own.findLastIndex((text) => text !== "");
   const results = parts
