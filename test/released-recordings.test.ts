@@ -8,7 +8,7 @@ import team, { asked, MESSAGES } from "./released/recordings/team.ts";
 
 const ANSWERS = ["Shall I pay it back?", "It is paid back.", "You are welcome."];
 
-describe.each(["c4d135e1", "9db61c2e", "6bba3ddb"])("recorded by %s", (release) => {
+describe.each(["c4d135e1", "9db61c2e", "6bba3ddb", "435af713"])("recorded by %s", (release) => {
   const file = (ending: string): URL =>
     new URL(`released/recordings/${release}${ending}`, import.meta.url);
 

@@ -117,11 +117,11 @@ function onlyWhatIsUsed(source: string): Plugin {
       onResolve({ filter: /.*/ }, ({ kind, path, importer }) => {
         if (kind === "entry-point") return undefined;
         const part = /^@triad\/protocol(\/.+)?$/.exec(path);
-        if (part !== null)
-          return {
-            path: join(source, "packages/protocol/src", part[1] ?? "", "index.ts"),
-            sideEffects: false,
-          };
+        if (part !== null) {
+          const entry = join(source, "packages/protocol/src", part[1] ?? "");
+          const file = existsSync(`${entry}.ts`) ? `${entry}.ts` : join(entry, "index.ts");
+          return { path: file, sideEffects: false };
+        }
         if (path.startsWith("."))
           return { path: resolve(dirname(importer), path), sideEffects: false };
         return { path, external: true, sideEffects: false };

@@ -66,10 +66,13 @@ export function openUnions(given: string): string {
   );
 }
 
-/** Each release appends a value to the list of `defaults`. The earlier ones keep their places. */
+/**
+ * Each release appends a value to the list of `defaults`. The earlier ones keep their places. From
+ * 0.7.0 on, the list's own type is open.
+ */
 function openDefaultsList(text: string): string {
   return text.replace(
-    /(?<=DEFAULTS_VERSIONS: readonly \[)[^\]]+/,
+    /(?<=DEFAULTS_VERSIONS: readonly \[)[^[\]]+(?=\])/,
     (released) => `${released}, ...import("${HOME}").DefaultsVersion[]`,
   );
 }
