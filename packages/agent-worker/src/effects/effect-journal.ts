@@ -480,7 +480,7 @@ export class EffectJournal implements StepJournal {
   /** @throws Error, as the call's failure, if `once` forbids it */
   private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
     if (equalCall?.isDuplicate === true)
-      throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: (this.dispatch.level ?? 0) >= 6 });
+      throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
     return equalCall?.key ?? createEffectKey(this.dispatch, n, effect?.round ?? 0);
   }
 

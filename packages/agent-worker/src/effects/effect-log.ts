@@ -77,15 +77,13 @@ export class EffectLog {
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
     const { equality, signal } = call;
     const inTool = describeEnclosingTool(call);
-    // The rules of level 5 compare only tools and approvals.
-    const isCompared = kind === "tool" || kind === "approval" || (this.dispatch.level ?? 0) >= 6;
     const asks = {
       // For a question, the input would only repeat it.
       ...(question === undefined || given !== call.words ? { input: shown() } : {}),
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
-      ...(isCompared && equality && { equality }),
+      ...(equality && { equality }),
       ...(signal && { signal }),
       ...(inTool && { inTool }),
       ...more,
@@ -178,10 +176,10 @@ export class EffectLog {
   }
 
   recordToolEnd(toolCall: string, readOutcome: () => EffectOutcome): void {
-    const { task, step, member, fence, level = 0 } = this.dispatch;
+    const { task, step, member, fence } = this.dispatch;
     const last = this.lastRecords.get(toolCall);
     this.lastRecords.delete(toolCall);
-    if (last === undefined || last.hasToolEnd || level < 6) return;
+    if (last === undefined || last.hasToolEnd) return;
     const outcome = readOutcome();
     const recorded = this.recorder
       .record(

@@ -57,17 +57,11 @@ export class OutageWaits {
   /** 0 if the step waits for nothing. */
   readonly waitMs: number;
   readonly past: Dispatch["pastWaits"];
-  /** Below feature level 6, the cluster keeps no strikes. */
-  readonly hasControls: boolean;
 
   /** @param waitMs the agent's `outageWaitMs` */
-  constructor(
-    { level = 0, undoes, pastWaits }: Pick<Dispatch, "level" | "undoes" | "pastWaits">,
-    waitMs: number,
-  ) {
+  constructor({ undoes, pastWaits }: Pick<Dispatch, "undoes" | "pastWaits">, waitMs: number) {
     this.waitMs = undoes === true ? 0 : waitMs;
     this.past = pastWaits;
-    this.hasControls = level >= 6;
   }
 
   findSuspicion(service: string): Suspicion {
@@ -109,7 +103,6 @@ export class OutageWaits {
       .toWellFormed();
     const { strike, suspicions = [], ...fields } = outage;
     const wait = { ...fields, services, reason, waitMs: this.waitMs };
-    if (!this.hasControls) return wait;
     if (strike === undefined) return { ...wait, suspicions };
 
     const suspicion = addControl(this.findSuspicion(services[0] as string), "answered", strike);

@@ -142,7 +142,7 @@ export class ModelTries<T, Cut> implements ModelState {
   }
 
   get hasControls(): boolean {
-    return this.ports.outages.hasControls && this.suspect.route !== undefined;
+    return this.suspect.route !== undefined;
   }
 
   get strikes(): number {

@@ -245,9 +245,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   /** A waiting step holds no connection to an MCP server, and no thread of its own. */
   get canBeKept(): boolean {
-    const { alone, level = 0 } = this.dispatch;
+    const { alone } = this.dispatch;
     const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
-    return level >= 6 && holdsNothing && this.effectsSoFar?.canBeKept === true;
+    return holdsNothing && this.effectsSoFar?.canBeKept === true;
   }
 
   /** The kept step goes on as the next start. Returns false if it must be replayed instead. */

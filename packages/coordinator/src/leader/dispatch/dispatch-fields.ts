@@ -82,7 +82,7 @@ export function buildUndoFields(
     .map(({ n }) => n);
   return {
     undoes: true,
-    ...(tx.level() >= 6 && callsWithoutUndo.length > 0 && { callsWithoutUndo }),
+    ...(callsWithoutUndo.length > 0 && { callsWithoutUndo }),
   };
 }
 

@@ -8,15 +8,13 @@ import { hasActed } from "../chats/regenerated.ts";
 interface Choice {
   /** The message cancels this task. */
   isReplaced(task: TaskRecord): boolean;
-  /** The message's conversation knows of this task's calls already. */
-  isKnown(task: TaskRecord): boolean;
 }
 
 /** @param others the newest first */
 export async function chooseOtherVersions(
   state: StateReader,
   others: Iterable<TaskRecord>,
-  { isReplaced, isKnown }: Choice,
+  { isReplaced }: Choice,
 ): Promise<RequestSender["otherVersions"]> {
   if (!getDefaults(state.team()).editReplacesTasks) return undefined;
   const replaced: string[] = [];
@@ -24,8 +22,8 @@ export async function chooseOtherVersions(
   const pace = new Pace();
   for (const task of others) {
     if (isReplaced(task) && replaced.length < limits.OTHER_VERSIONS_MAX) replaced.push(task.id);
-    const isNews = !isKnown(task) && reported.length < limits.OTHER_VERSIONS_MAX;
-    if (isNews && (task.phase !== "ended" || hasActed(state, task))) reported.push(task.id);
+    const hasRoom = reported.length < limits.OTHER_VERSIONS_MAX;
+    if (hasRoom && (task.phase !== "ended" || hasActed(state, task))) reported.push(task.id);
     if (pace.took()) await pace.rest();
   }
   return replaced.length + reported.length === 0 ? undefined : { replaced, reported };

@@ -44,7 +44,6 @@ export class PageEdits {
     if (from === undefined) return undefined;
     return chooseOtherVersions(this.ports.state, tasks.toReversed(), {
       isReplaced: (task) => tasks.indexOf(task) >= from,
-      isKnown: () => false,
     });
   }
 

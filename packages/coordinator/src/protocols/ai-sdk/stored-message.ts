@@ -388,15 +388,8 @@ class StoredMessage {
         .filter((one) => this.questionOf(one) !== undefined)
         .map((one) => [one.id, listOpenAsked(state, one)]),
     );
-    // A message that has entered the branch was told of all that had ended before it.
-    // From level 6 on, the state knows what a branch was told.
-    const toldAt =
-      state.level() < 6 && goesOn && after.steps > 0 && after.refusal !== "input"
-        ? after.openedAt
-        : 0;
     const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
       isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
-      isKnown: ({ endedAt }) => endedAt !== null && endedAt <= toldAt,
     });
     const task = await this.request(earlier, place, otherVersions).submit(
       where,
