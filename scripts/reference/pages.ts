@@ -39,7 +39,8 @@ export async function referencePages(): Promise<readonly Page[]> {
     library: await libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
-    "newest-defaults": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
+    "newest-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
+    "earlier-defaults": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
     defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(
       ["`aggregate`", "result"],

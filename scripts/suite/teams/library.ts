@@ -40,7 +40,7 @@ const lender = defineAgent({
 
 export default defineTeam({
   name: "library",
-  defaults: "0.7",
+  defaults: "0.8",
   skills: ["find", "lend"],
   agents: [finder, lender],
 });

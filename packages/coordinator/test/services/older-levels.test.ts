@@ -15,9 +15,9 @@ it("a feature is refused below its level, and says when it can be used", () => {
   expect(use(FEATURE_LEVEL)).not.toThrow();
 });
 
-it("a cluster of level 5 refuses the defaults that its release does not know", () => {
-  const team = registerTeam(manifest({ defaults: "0.7" }));
-  expect(tooEarly(team, 5)?.code).toBe("TRIAD_NOT_AVAILABLE");
-  expect(tooEarly(team, 6)).toBeUndefined();
-  expect(tooEarly(registerTeam(manifest({ defaults: "0.6" })), 5)).toBeUndefined();
+it("a cluster of level 6 refuses the defaults that its release does not know", () => {
+  const team = registerTeam(manifest({ defaults: "0.8" }));
+  expect(tooEarly(team, 6)?.code).toBe("TRIAD_NOT_AVAILABLE");
+  expect(tooEarly(team, 7)).toBeUndefined();
+  expect(tooEarly(registerTeam(manifest({ defaults: "0.7" })), 6)).toBeUndefined();
 });
