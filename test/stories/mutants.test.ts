@@ -35,7 +35,7 @@ const MUTANTS: {
   },
   once: {
     name: "a repeat does not get the key of the unanswered call",
-    file: `${WORKER}/effects/effect-journal.ts`,
+    file: `${WORKER}/effects/call-maker.ts`,
     find: "equalCall?.key",
     replace: "undefined",
     rule: "once/repeat-has-new-key",

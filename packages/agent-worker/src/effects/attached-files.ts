@@ -3,7 +3,7 @@
  * has got, recorded or new.
  */
 import { type FileView, limits, TriadError } from "@triad/protocol";
-import { withLatest } from "./call-marks.ts";
+import { addOrReplaceFile } from "./call-marks.ts";
 
 export class AttachedFiles {
   /**
@@ -13,7 +13,7 @@ export class AttachedFiles {
   private ofCalls: readonly FileView[] = [];
 
   add(files: readonly FileView[], isOwn: boolean): void {
-    if (isOwn) this.own = files.reduce(withLatest, this.own);
+    if (isOwn) this.own = files.reduce(addOrReplaceFile, this.own);
     else this.ofCalls = [...this.ofCalls, ...files];
   }
 
@@ -21,7 +21,7 @@ export class AttachedFiles {
    * @param coming the names of files that must fit too
    * @throws TriadError TRIAD_STEP_INVALID if there are too many
    */
-  checked(coming: readonly string[] = []): readonly FileView[] {
+  listWithinLimit(coming: readonly string[] = []): readonly FileView[] {
     const all = [
       ...new Map(
         [...this.ofCalls, ...this.own].map((file) => [`${file.id} ${file.name}`, file]),

@@ -5,151 +5,148 @@
  *   AggregateError, and if the step called nothing after it.
  * - A2: If no failure did, a model's answer after which nothing was called ended it: the answer was
  *   unusable.
- * - A3: A failure is final if the step undid earlier work because of it. Otherwise the next attempt
- *   could pay for a room that was already given back. A call counts as an undo if something had
- *   been done before, the failure was the last result that the step got, and no call of that name
- *   came earlier. An agent can both do and undo. So a call of any other agent counts too, until
- *   what had failed is called again, as in a loop.
+ * - A3: A failure is not repeated if the step has compensated for it. Example: a step books a room,
+ *   the payment fails, and the step gives the room back. The next attempt must not pay for it.
+ * - A4: A call is a compensation if something had been done before, the failure was the last result
+ *   that the step got, and no call of that name came earlier. An agent can both do and undo. So a
+ *   call of any other agent counts too, until what had failed is called again, as in a loop.
  */
 
-import type { RecordedEffect } from "../core/index.ts";
-import { KEPT_ANSWER_NOTE, standstillNote } from "./doubt-question.ts";
 import { type EffectCall, getCallKind } from "./effect-call.ts";
+import { describeCaughtFailure, KEPT_ANSWER_NOTE } from "./journal-messages.ts";
 
 /** Maximum depth of nested causes. */
 const DEPTH_MAX = 16;
-const AGENT = "the agent ";
 
+/** A call that can change something outside. */
+interface Action {
+  readonly kind: "effect" | "subagent";
+  /** Identifies the action, and names it in the log. */
+  readonly label: string;
+}
+
+/** A failure is known by the number of its effect. */
 export class AttemptEnd {
-  /** Error as thrown into the step's code → its effect. */
+  /** Whether this start has made a call that no earlier start made. */
+  hasCalled = false;
+  /** By the error that was thrown into the step's code. */
   private readonly failures = new Map<unknown, number>();
-  private readonly failedLast = new Set<number>();
-  private readonly answeredLast = new Set<number>();
-  /** Failures that came after the step's code had ended. */
-  private readonly late = new Set<number>();
-  /** Failure → the call that undid the step's work. */
-  private readonly undoneBy = new Map<number, string>();
-  /** Failure → what was called. */
-  private readonly failedActions = new Map<number, string | undefined>();
+  private readonly failuresSinceLastCall = new Set<number>();
+  private readonly answersSinceLastCall = new Set<number>();
+  /** They came after the step's code had ended. */
+  private readonly lateFailures = new Set<number>();
+  /** Both by the failure. */
+  private readonly failedActions = new Map<number, Action | undefined>();
+  private readonly compensations = new Map<number, Action>();
   /**
    * Questions, sleeps and model calls with which the step met a failure. What it calls after their
    * results still follows that failure.
    */
-  private readonly afterFailure = new WeakMap<EffectCall, number>();
-  private readonly undoes = new Set<string>();
-  private readonly does = new Set<string>();
-  private hasDone = false;
-  private hasAnswers = false;
-  /** Whether this start has made a call that no earlier start made. */
-  hasCalled = false;
+  private readonly failureBefore = new WeakMap<EffectCall, number>();
+  /** By label: what an action was when the step first called it. */
+  private readonly roles = new Map<string, "work" | "compensation">();
+  private hasDoneWork = false;
+  private hasModelAnswers = false;
   /** The failure that the step's code got last, unless it has got a result since. */
   private lastFailure: number | undefined;
 
   /** The step's code makes another call, so it has gone on after everything it was given. */
-  wentOn(call: EffectCall): void {
-    this.failedLast.clear();
-    this.answeredLast.clear();
+  noteNextCall(call: EffectCall): void {
+    this.failuresSinceLastCall.clear();
+    this.answersSinceLastCall.clear();
+    const { lastFailure } = this;
     const action = identifyAction(call);
     if (action === undefined) {
-      if (this.lastFailure !== undefined) this.afterFailure.set(call, this.lastFailure);
+      if (lastFailure !== undefined) this.failureBefore.set(call, lastFailure);
       return;
     }
-    for (const [n, undo] of this.undoneBy)
-      if (undo.startsWith(AGENT) && this.failedActions.get(n) === action) this.undoneBy.delete(n);
-    const { lastFailure } = this;
-    const isOther = action.startsWith(AGENT)
-      ? action !== this.failedActions.get(lastFailure ?? 0)
-      : !this.does.has(action);
-    if (lastFailure !== undefined && this.hasDone && isOther) {
-      this.undoneBy.set(lastFailure, action);
-      this.undoes.add(action);
-    } else if (!this.undoes.has(action)) this.does.add(action);
+
+    // A4: what had failed is called again, so the agents in between were no compensation.
+    for (const [failure, { kind }] of this.compensations)
+      if (kind === "subagent" && this.isRetryOf(failure, action))
+        this.compensations.delete(failure);
+
+    const isCompensation = lastFailure !== undefined && this.compensatesFor(lastFailure, action);
+    if (isCompensation) this.compensations.set(lastFailure, action);
+    if (!this.roles.has(action.label))
+      this.roles.set(action.label, isCompensation ? "compensation" : "work");
+  }
+
+  /** A4 */
+  private compensatesFor(failure: number, action: Action): boolean {
+    if (!this.hasDoneWork) return false;
+    if (action.kind === "subagent") return !this.isRetryOf(failure, action);
+    return this.roles.get(action.label) !== "work";
+  }
+
+  private isRetryOf(failure: number, action: Action): boolean {
+    return this.failedActions.get(failure)?.label === action.label;
+  }
+
+  noteFailure(n: number, error: unknown, call: EffectCall): void {
+    this.failedActions.set(n, identifyAction(call));
+    this.failures.set(error, n);
+    this.failuresSinceLastCall.add(n);
+  }
+
+  noteLateFailure(n: number): void {
+    this.lateFailures.add(n);
+  }
+
+  noteDeliveredError(error: unknown): void {
+    this.lastFailure = this.failures.get(error);
+  }
+
+  noteDeliveredResult(n: number, call: EffectCall): void {
+    this.lastFailure = this.failureBefore.get(call);
+    this.hasDoneWork ||= identifyAction(call) !== undefined;
+    if (getCallKind(call).work !== "model") return;
+    this.hasModelAnswers = true;
+    this.answersSinceLastCall.add(n);
+  }
+
+  /** A1 to A3 */
+  listCallsToRepeat(thrown: unknown): readonly number[] {
+    const uncompensated = this.findFailuresIn(thrown).filter((n) => !this.compensations.has(n));
+    const failures = [...uncompensated, ...this.failuresSinceLastCall];
+    const causes = failures.length > 0 ? failures : this.answersSinceLastCall;
+    return [...new Set([...causes, ...this.lateFailures])].sort((a, b) => a - b);
+  }
+
+  /** The failures of A3 that the step has thrown, each with the label of its compensation. */
+  listCompensatedFailures(thrown: unknown): readonly (readonly [number, string])[] {
+    const thrownFailures = new Set(this.findFailuresIn(thrown));
+    return [...this.compensations]
+      .filter(([failure]) => thrownFailures.has(failure))
+      .map(([failure, { label }]) => [failure, label]);
   }
 
   /**
    * Text for the error message of an attempt that repeated the previous one: it called nothing new
    * and threw an error of its own.
    */
-  standstill(thrown: unknown): string | undefined {
-    const [first] = this.failures.keys();
-    if (!this.hasCalled && this.failures.size === 0 && this.hasAnswers) return KEPT_ANSWER_NOTE;
-    return this.hasCalled || this.failures.size === 0 || this.finalOnes(thrown).size > 0
-      ? undefined
-      : standstillNote(first);
+  explainLackOfProgress(thrown: unknown): string | undefined {
+    if (this.hasCalled) return undefined;
+    if (this.failures.size === 0) return this.hasModelAnswers ? KEPT_ANSWER_NOTE : undefined;
+    if (this.listCompensatedFailures(thrown).length > 0) return undefined;
+    const [firstError] = this.failures.keys();
+    return describeCaughtFailure(firstError);
   }
 
-  failed(n: number, error: unknown, call: EffectCall): void {
-    this.failedActions.set(n, identifyAction(call));
-    this.failures.set(error, n);
-    this.failedLast.add(n);
-  }
-
-  failedLate(n: number): void {
-    this.late.add(n);
-  }
-
-  /** The step's code is about to get this error. */
-  deliversError(error: unknown): void {
-    this.lastFailure = this.failures.get(error);
-  }
-
-  /** The step's code is about to get a result. */
-  deliversResult(n: number, call: EffectCall): void {
-    const { work } = getCallKind(call);
-    this.lastFailure = this.afterFailure.get(call);
-    this.hasDone ||= identifyAction(call) !== undefined;
-    if (work !== "model") return;
-    this.hasAnswers = true;
-    this.answeredLast.add(n);
-  }
-
-  /**
-   * Failure → the call that undid the step's work, for failures that the step threw in the end
-   * (A3).
-   */
-  finalOnes(thrown: unknown): ReadonlyMap<number, string> {
-    const places = new Set<number>();
-    this.collect(thrown, places, DEPTH_MAX);
-    return new Map([...this.undoneBy].filter(([n]) => places.has(n)));
-  }
-
-  endedBy(thrown: unknown): readonly number[] {
-    const places = new Set<number>();
-    this.collect(thrown, places, DEPTH_MAX);
-    for (const n of this.undoneBy.keys()) places.delete(n);
-    for (const n of this.failedLast) places.add(n);
-    if (places.size === 0) for (const n of this.answeredLast) places.add(n);
-    return [...new Set([...places, ...this.late])].sort((a, b) => a - b);
-  }
-
-  private collect(thrown: unknown, places: Set<number>, depth: number): void {
-    const n = this.failures.get(thrown);
-    if (n !== undefined) places.add(n);
-    if (!(thrown instanceof Error) || depth === 0) return;
-    this.collect(thrown.cause, places, depth - 1);
-    if ("errors" in thrown && Array.isArray(thrown.errors))
-      for (const error of thrown.errors) this.collect(error, places, depth - 1);
+  private findFailuresIn(thrown: unknown, depth: number = DEPTH_MAX): number[] {
+    const failure = this.failures.get(thrown);
+    const own = failure === undefined ? [] : [failure];
+    if (!(thrown instanceof Error) || depth === 0) return own;
+    const aggregated = "errors" in thrown && Array.isArray(thrown.errors) ? thrown.errors : [];
+    const nested = [thrown.cause, ...aggregated];
+    return [...own, ...nested.flatMap((error) => this.findFailuresIn(error, depth - 1))];
   }
 }
 
-/**
- * What a call does outside: the name of an effect, or the called agent. Undefined if it changes
- * nothing.
- */
-function identifyAction(call: EffectCall): string | undefined {
+function identifyAction(call: EffectCall): Action | undefined {
   const { order, name } = call;
-  if (order !== undefined)
-    return AGENT + (order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`);
-  return getCallKind(call).work === "deed" ? name : undefined;
-}
-
-/**
- * Whether the call ended its attempt. Records of the first release do not say which call did, so
- * there every failure of an earlier attempt counts.
- */
-export function isCalledAgain(
-  { again, like, attempt, outcome }: RecordedEffect,
-  now: number,
-): boolean {
-  return again === true || (like === undefined && outcome?.kind === "threw" && attempt < now);
+  if (order === undefined)
+    return getCallKind(call).work === "deed" ? { kind: "effect", label: name } : undefined;
+  const agent = order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`;
+  return { kind: "subagent", label: `the agent ${agent}` };
 }

@@ -38,10 +38,10 @@ export function markPrivate(): void {
 export const runUnmarked = <T>(run: () => T): T => callMarks.run(createMarks(), run);
 
 /** The same code has made the file again, so the later one counts. */
-export const withLatest = (files: readonly FileView[], file: FileView): readonly FileView[] => [
-  ...files.filter(({ name }) => name !== file.name),
-  file,
-];
+export const addOrReplaceFile = (
+  files: readonly FileView[],
+  file: FileView,
+): readonly FileView[] => [...files.filter(({ name }) => name !== file.name), file];
 
 /** Lets a call that reads a fact of the user be private. Returns the same object. */
 export function watchUserFacts(facts: Record<string, Json>): Record<string, Json> {

@@ -8,30 +8,30 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { hash } from "node:crypto";
 
 /** The code between two effect calls. */
-interface Way {
+interface Branch {
   readonly owner: DerivedRandomness;
   readonly path: string;
   drawn: number;
 }
 
-const ways = new AsyncLocalStorage<Way>();
+const branches = new AsyncLocalStorage<Branch>();
 
 export class DerivedRandomness {
   private readonly key: string;
-  private readonly first: Way;
+  private readonly root: Branch;
 
   /** @param key the same in every start of the step, and different for every other step */
   constructor(key: string) {
     this.key = key;
-    this.first = { owner: this, path: "", drawn: 0 };
+    this.root = { owner: this, path: "", drawn: 0 };
   }
 
   /**
    * The step's code calls an effect. Code that runs after that call, and only that code, is on the
    * new path.
    */
-  turnOff(name: string): void {
-    ways.enterWith({ owner: this, path: sha256(`${this.way.path} ${name}`), drawn: 0 });
+  beginBranch(name: string): void {
+    branches.enterWith({ owner: this, path: sha256(`${this.branch.path} ${name}`), drawn: 0 });
   }
 
   /** Like Math.random. */
@@ -53,14 +53,14 @@ export class DerivedRandomness {
     ].join("-");
   }
 
-  private get way(): Way {
-    const way = ways.getStore();
-    return way?.owner === this ? way : this.first;
+  private get branch(): Branch {
+    const branch = branches.getStore();
+    return branch?.owner === this ? branch : this.root;
   }
 
   private draw(): string {
-    const { way } = this;
-    return sha256(`${this.key} ${way.path} ${way.drawn++}`);
+    const { branch } = this;
+    return sha256(`${this.key} ${branch.path} ${branch.drawn++}`);
   }
 }
 

@@ -25,7 +25,7 @@ import type { ReadInput } from "./effect-input.ts";
 import { type JournalRoom, toRefusalError } from "./effect-outcome.ts";
 import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
-import { toRecord } from "./recorded-request.ts";
+import { prepareRequestRecord } from "./recorded-request.ts";
 import { COMMAND_BYTES } from "./step-command.ts";
 import { isPinned } from "./step-rules.ts";
 
@@ -77,7 +77,7 @@ export class EffectLog {
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
     const { equality, signal } = call;
     const inTool = describeEnclosingTool(call);
-    const asks = {
+    const details = {
       // For a question, the input would only repeat it.
       ...(question === undefined || given !== call.words ? { input: shown() } : {}),
       ...(question === undefined ? {} : { question }),
@@ -90,7 +90,7 @@ export class EffectLog {
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
       ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),
       ...(toolCall === undefined ? {} : { toolCall: toolCall.slice(0, limits.KEY_LENGTH_MAX) }),
-      ...(order === undefined ? {} : { call: { ...order, ...this.idsOf(n) }, assign: [] }),
+      ...(order === undefined ? {} : { call: { ...order, ...this.mintTaskIds(n) }, assign: [] }),
     };
     return this.recorder.record(
       {
@@ -105,9 +105,9 @@ export class EffectLog {
         inputDigest,
         onDoubt,
         like: sought.like,
-        ...asks,
+        ...details,
       },
-      COMMAND_BYTES + utf8Length(JSON.stringify(asks)),
+      COMMAND_BYTES + utf8Length(JSON.stringify(details)),
     );
   }
 
@@ -115,7 +115,7 @@ export class EffectLog {
    * Ids for the task that a call opens, in the caller's space. They depend on the fence: if a
    * replay calls again, it opens another task.
    */
-  private idsOf(n: number): { readonly task: string; readonly conversation: string } {
+  private mintTaskIds(n: number): { readonly task: string; readonly conversation: string } {
     const { task, fence } = this.dispatch;
     const idOf = (kind: "task" | "conversation"): string =>
       idIn(
@@ -139,7 +139,7 @@ export class EffectLog {
       this.room.addModelOutput(outcome, modelOutput),
       call?.kind === "listing",
     );
-    const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
+    const sent = prepareRequestRecord(this.dispatch, this.recorder, call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();
     const beside = {

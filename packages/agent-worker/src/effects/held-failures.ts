@@ -32,9 +32,9 @@ export class HeldFailures {
 
   /** Records all but those that ended the attempt. */
   record(ended: readonly number[] = []): void {
-    const meant = this.held.filter(({ n }) => !ended.includes(n));
+    const caught = this.held.filter(({ n }) => !ended.includes(n));
     this.held = this.held.filter(({ n }) => ended.includes(n));
-    for (const { n, error, serviceMs, delivery } of meant)
+    for (const { n, error, serviceMs, delivery } of caught)
       this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, {
         ...delivery,
         doubt: true,

@@ -11,12 +11,12 @@ export const hashJson = (value: Json): string => sha256(encodeCanonical(value as
 export const combineDigests = (digests: readonly string[]): string =>
   hash("sha256", digests.join(""), "hex");
 
-const ofParts = new WeakMap<InputPart, string>();
+const partDigests = new WeakMap<InputPart, string>();
 
 /** Reads a part only once. */
 export function hashInputPart(name: string, part: InputPart): string {
-  const digest = ofParts.get(part) ?? hashJson(serializeInput(name, part.value).value);
-  ofParts.set(part, digest);
+  const digest = partDigests.get(part) ?? hashJson(serializeInput(name, part.value).value);
+  partDigests.set(part, digest);
   return digest;
 }
 
@@ -29,7 +29,7 @@ export function serializeInput(
   input: unknown,
 ): { readonly text: string; readonly value: Json } {
   try {
-    const text = holdsMore(input)
+    const text = exceedsJson(input)
       ? JSON.stringify(valueToText(input, "input"))
       : (JSON.stringify(input) ?? "null");
     return { text, value: JSON.parse(text) as Json };
@@ -45,11 +45,11 @@ export function serializeInput(
 }
 
 /** Whether the value holds maps, sets, big integers or references to itself. */
-function holdsMore(value: unknown, open: ReadonlySet<unknown> = new Set()): boolean {
+function exceedsJson(value: unknown, open: ReadonlySet<unknown> = new Set()): boolean {
   if (typeof value === "bigint") return true;
   if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value))
     return false;
   if (value instanceof Map || value instanceof Set || open.has(value)) return true;
   const within = new Set([...open, value]);
-  return Object.values(value).some((item) => holdsMore(item, within));
+  return Object.values(value).some((item) => exceedsJson(item, within));
 }

@@ -22,7 +22,7 @@ export interface Threw {
   readonly isInDoubt: boolean;
 }
 
-interface Around {
+interface InvocationPorts {
   readonly journal: StepJournal;
   nowMs(): number;
   /** The step was ended from outside, so the call stays in doubt. */
@@ -33,11 +33,11 @@ interface Around {
 export async function invokeCall(
   call: EffectCall,
   invoke: () => unknown,
-  { journal, nowMs, isAborted }: Around,
+  { journal, nowMs, isAborted }: InvocationPorts,
 ): Promise<Ended> {
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
-  const once = async (): Promise<Ended> => {
+  const tryOnce = async (): Promise<Ended> => {
     const marks = createMarks();
     try {
       return {
@@ -50,7 +50,7 @@ export async function invokeCall(
       return { error, serviceMs: serviceMs(), isInDoubt: isUncertain(call, error) };
     }
   };
-  const first = await once();
+  const first = await tryOnce();
   // With `sameKey`, a call that ended without an answer is made once more at once.
   if (
     !("error" in first) ||
@@ -60,7 +60,7 @@ export async function invokeCall(
     getCallKind(call).work === "model"
   )
     return first;
-  const second = await once();
+  const second = await tryOnce();
   return "error" in second
     ? {
         ...second,

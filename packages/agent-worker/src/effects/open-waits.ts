@@ -9,7 +9,7 @@ export class OpenWaits {
   /** Both by the numbers of their effects. */
   private readonly calls = new Map<number, (answer: JournalEntry) => void>();
   private readonly questions = new Set<number>();
-  private readonly watched = new Set<"ask" | "await">();
+  private readonly watched = new Set<"question" | "subagent">();
   private readonly activity: StepActivity;
   private readonly suspend: () => void;
 
@@ -24,14 +24,14 @@ export class OpenWaits {
 
   /** Stays pending for ever unless the step is kept. */
   awaitAnswer(n: number): Promise<JournalEntry> {
-    void this.suspendWhenIdle("await");
+    void this.suspendWhenIdle("subagent");
     return new Promise((resolve) => this.calls.set(n, resolve));
   }
 
   /** The question or sleep is open until `end` resolves. */
   async awaitQuestion(n: number, end: Promise<unknown>): Promise<void> {
     this.questions.add(n);
-    void this.suspendWhenIdle("ask");
+    void this.suspendWhenIdle("question");
     await end;
     this.questions.delete(n);
   }
@@ -52,16 +52,16 @@ export class OpenWaits {
       this.calls.get(answer.n)?.(answer);
       this.calls.delete(answer.n);
     }
-    if (this.questions.size > 0) void this.suspendWhenIdle("ask");
-    if (this.hasCalls) void this.suspendWhenIdle("await");
+    if (this.questions.size > 0) void this.suspendWhenIdle("question");
+    if (this.hasCalls) void this.suspendWhenIdle("subagent");
   }
 
-  private async suspendWhenIdle(rank: "ask" | "await"): Promise<void> {
-    this.activity.moved();
+  private async suspendWhenIdle(rank: "question" | "subagent"): Promise<void> {
+    this.activity.noteMove();
     if (this.watched.has(rank)) return;
     this.watched.add(rank);
-    await this.activity.wait(rank);
+    await this.activity.untilIdle(rank);
     this.watched.delete(rank);
-    if ((rank === "ask" ? this.questions : this.calls).size > 0) this.suspend();
+    if ((rank === "question" ? this.questions : this.calls).size > 0) this.suspend();
   }
 }

@@ -65,7 +65,7 @@ export class Phase {
    * Waits for the place of a call with limits. Undefined if the step's code has ended first.
    * @throws the reason of an abort
    */
-  async placeOf(
+  async waitForLimit(
     wait: (over: AbortSignal) => Promise<() => void>,
   ): Promise<(() => void) | undefined> {
     this.ending ??= new AbortController();
@@ -82,7 +82,7 @@ export class Phase {
   /**
    * Holds the step's code back while `ask` runs, and for ever if the step is suspended meanwhile.
    */
-  async asking<T>(ask: () => Promise<T>): Promise<T> {
+  async holdCodeDuring<T>(ask: () => Promise<T>): Promise<T> {
     const gate = Promise.withResolvers<void>();
     this.state = { is: "asking", gate: gate.promise };
     try {

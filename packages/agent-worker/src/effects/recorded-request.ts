@@ -26,7 +26,7 @@ export interface RequestToRecord {
   stored(): void;
 }
 
-export function toRecord(
+export function prepareRequestRecord(
   { task }: Dispatch,
   recorder: EffectRecorder,
   sent: SentRequest | undefined,

@@ -10,23 +10,23 @@ const MOMENT_MS = 100;
 interface Waiting extends DueResult {
   /** A stored result is loaded before it is delivered. */
   isReady: boolean;
-  readonly go: () => void;
+  readonly deliver: () => void;
 }
 
 export class ResultQueue {
   private readonly order: ResultOrder;
   private readonly waiting: Waiting[] = [];
-  private readonly moved: () => void;
+  private readonly onDelivery: () => void;
   private isRunning = false;
   private isOver = false;
   private nextIteration: Promise<void> | undefined;
   /** Ends a pause of the loop. */
   private wake: () => void = () => undefined;
 
-  /** @param moved called whenever the code gets a result */
-  constructor(records: readonly RecordedEffect[], moved: () => void) {
+  /** @param onDelivery called whenever the code gets a result */
+  constructor(records: readonly RecordedEffect[], onDelivery: () => void) {
     this.order = new ResultOrder(records);
-    this.moved = moved;
+    this.onDelivery = onDelivery;
   }
 
   /** Whether the code is about to get a result. */
@@ -34,8 +34,8 @@ export class ResultQueue {
     return this.waiting.length > 0;
   }
 
-  /** This start has made a recorded call. */
-  made(n: number): void {
+  /** This start has reached a recorded call. */
+  noteReached(n: number): void {
     this.order.made(n);
     this.wake();
   }
@@ -44,25 +44,25 @@ export class ResultQueue {
    * Resolves when this result is next, or at once if the code has ended.
    * @param ready settles when a recorded result is loaded
    */
-  async wait(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
+  async awaitDelivery(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const one: Waiting = { n, isNew, isReady: ready === undefined, go: resolve };
-    this.waiting.push(one);
+    const result: Waiting = { n, isNew, isReady: ready === undefined, deliver: resolve };
+    this.waiting.push(result);
     const loaded = (): void => {
-      one.isReady = true;
+      result.isReady = true;
       this.wake();
     };
     ready?.then(loaded, loaded);
     this.wake();
-    if (!this.isRunning) void this.run();
+    if (!this.isRunning) void this.deliverAll();
     await promise;
   }
 
   /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */
   async end(): Promise<void> {
     this.isOver = true;
-    for (const { go } of this.waiting.splice(0)) go();
+    for (const { deliver } of this.waiting.splice(0)) deliver();
     this.wake();
     await (this.nextIteration ?? new Promise((resolve) => setImmediate(resolve)));
   }
@@ -80,7 +80,7 @@ export class ResultQueue {
     });
   }
 
-  private async run(): Promise<void> {
+  private async deliverAll(): Promise<void> {
     this.isRunning = true;
     while (this.waiting.length > 0) {
       await new Promise((resolve) => setImmediate(resolve));
@@ -88,17 +88,17 @@ export class ResultQueue {
       if (next?.isReady === true) {
         this.waiting.splice(this.waiting.indexOf(next), 1);
         this.order.told(next.n);
-        this.moved();
+        this.onDelivery();
         this.prepareEnd();
-        next.go();
-      } else if (this.waiting.length > 0 && !(await this.pause(next === undefined)))
+        next.deliver();
+      } else if (this.waiting.length > 0 && !(await this.awaitChange(next === undefined)))
         this.order.leaveOut();
     }
     this.isRunning = false;
   }
 
   /** Waits until something changes. Returns false if nothing has, for a moment. */
-  private async pause(isLimited: boolean): Promise<boolean> {
+  private async awaitChange(isLimited: boolean): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const timer = isLimited ? setTimeout(() => resolve(false), MOMENT_MS) : undefined;
     this.wake = () => resolve(true);

@@ -4,9 +4,13 @@
  * other branches going.
  */
 
-/** In the order of release: what needs no person comes first. */
-export type Rank = "decide" | "outage" | "doubt" | "ask" | "await";
-const RANKS: readonly Rank[] = ["decide", "outage", "doubt", "ask", "await"];
+/**
+ * Why something waits, in the order of release. `match`: a call looks for its record among those
+ * that are left. `doubt`: a person is to say whether a call has happened. The others suspend the
+ * step, for a service, for an answer or a sleep, and for a called agent.
+ */
+export type Rank = "match" | "outage" | "doubt" | "question" | "subagent";
+const RANKS: readonly Rank[] = ["match", "outage", "doubt", "question", "subagent"];
 /**
  * Iterations of the event loop without a call. By then, pending promises and pipes have done their
  * work.
@@ -20,76 +24,77 @@ const ASK_AFTER_MS = 50;
 export class StepActivity {
   /** Whether the step's code is about to get a result. */
   private readonly isDelivering: () => boolean;
-  private underWay = 0;
+  private runningCalls = 0;
   private moves = 0;
   private isWatched = false;
-  private readonly waiting: { readonly rank: Rank; readonly go: () => void }[] = [];
-  private readonly idle: (() => void)[] = [];
+  private readonly waiting: { readonly rank: Rank; readonly release: () => void }[] = [];
+  private readonly awaitingNoCalls: (() => void)[] = [];
 
   constructor(isDelivering: () => boolean = () => false) {
     this.isDelivering = isDelivering;
   }
 
-  /** A call begins. It ends with `leave`. */
-  enter(): void {
+  /** A call begins. It ends with `endCall`. */
+  beginCall(): void {
     this.moves++;
-    this.underWay++;
+    this.runningCalls++;
   }
 
-  leave(): void {
+  endCall(): void {
     this.moves++;
-    this.underWay--;
-    if (this.underWay === 0) for (const go of this.idle.splice(0)) go();
+    this.runningCalls--;
+    if (this.runningCalls === 0) for (const release of this.awaitingNoCalls.splice(0)) release();
   }
 
   /** The step is not idle until the promise is settled. */
   during<T>(promise: Promise<T>): Promise<T> {
-    this.enter();
-    return promise.finally(() => this.leave());
+    this.beginCall();
+    return promise.finally(() => this.endCall());
   }
 
   /** The step's code has made a call, whatever its result. */
-  moved(): void {
+  noteMove(): void {
     this.moves++;
   }
 
   /** Resolves when no call is running. */
   async untilNoCalls(): Promise<void> {
-    while (this.underWay > 0) await new Promise<void>((go) => this.idle.push(go));
+    while (this.runningCalls > 0)
+      await new Promise<void>((release) => this.awaitingNoCalls.push(release));
   }
 
   /**
    * Resolves when no call is running, no branch has moved for a while, and nothing of an earlier
    * rank waits.
    */
-  wait(rank: Rank): Promise<void> {
+  untilIdle(rank: Rank): Promise<void> {
     this.moves++;
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.waiting.push({ rank, go: resolve });
-    if (!this.isWatched) void this.watch();
+    this.waiting.push({ rank, release: resolve });
+    if (!this.isWatched) void this.releaseWaiters();
     return promise;
   }
 
-  private async watch(): Promise<void> {
+  private async releaseWaiters(): Promise<void> {
     this.isWatched = true;
     while (this.waiting.length > 0) {
       await this.untilNoCalls();
       const { moves } = this;
       for (let i = 0; i < ITERATIONS; i++) await new Promise((resolve) => setImmediate(resolve));
-      const next = this.first();
-      if ((next?.rank === "doubt" || next?.rank === "ask") && this.moves === moves)
+      const next = this.findNextWaiter();
+      if ((next?.rank === "doubt" || next?.rank === "question") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
       // The branch that was released last may have begun a call before `moves` was read.
-      if (this.moves !== moves || this.underWay > 0 || next === undefined) continue;
-      if (next.rank !== "decide" && this.isDelivering()) continue;
+      if (this.moves !== moves || this.runningCalls > 0 || next === undefined) continue;
+      if (next.rank !== "match" && this.isDelivering()) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
       this.moves++;
-      next.go();
+      next.release();
     }
     this.isWatched = false;
   }
 
-  private first(): { readonly rank: Rank; readonly go: () => void } | undefined {
+  private findNextWaiter(): { readonly rank: Rank; readonly release: () => void } | undefined {
     for (const rank of RANKS) {
       const found = this.waiting.find((one) => one.rank === rank);
       if (found !== undefined) return found;

@@ -79,7 +79,7 @@ function readFailure(thrown: unknown): StepFailure {
   if (code === undefined) {
     const error = {
       code: "TRIAD_STEP_FAILED",
-      message: withCauses(message, thrown),
+      message: appendCauses(message, thrown),
       details: { message },
     };
     return { cause: "threw", terminal: false, error };
@@ -104,11 +104,11 @@ export function readStack(thrown: unknown): string | undefined {
       error instanceof Error && stacks.length < CAUSES_MAX;
       error = error.cause
     ) {
-      stacks.push(ownPart(error.stack ?? `${error.name}: ${error.message}`));
+      stacks.push(keepAuthorFrames(error.stack ?? `${error.name}: ${error.message}`));
     }
     return stacks.length === 0 ? undefined : stacks.join("\ncaused by ").slice(0, STACK_LENGTH_MAX);
   } catch {
-    // As in failureOf: the error can't be read.
+    // As in toStepFailure: the error can't be read.
     return undefined;
   }
 }
@@ -117,19 +117,19 @@ export function readStack(thrown: unknown): string | undefined {
  * Triad's own frames within a call of the step. Bundlers would take
  * `new URL("..", import.meta.url)` for a file to bundle.
  */
-const BETWEEN = new URL(import.meta.url).pathname.replace(/[^/]*\/[^/]*$/, "");
+const SOURCE_FOLDER = new URL(import.meta.url).pathname.replace(/[^/]*\/[^/]*$/, "");
 /**
  * The file that calls the step. Stack frames above it belong to the agent, those below are the same
  * for every step.
  */
-const RUNNER = `${BETWEEN}steps/step-runner.`;
+const RUNNER_FILE = `${SOURCE_FOLDER}steps/step-runner.`;
 
-function ownPart(stack: string): string {
-  const end = stack.indexOf(RUNNER);
+function keepAuthorFrames(stack: string): string {
+  const end = stack.indexOf(RUNNER_FILE);
   const above = end === -1 ? stack : stack.slice(0, stack.lastIndexOf("\n", end));
   return above
     .split("\n")
-    .filter((line) => !line.includes(BETWEEN) && !line.includes("(node:internal/"))
+    .filter((line) => !line.includes(SOURCE_FOLDER) && !line.includes("(node:internal/"))
     .join("\n");
 }
 
@@ -178,7 +178,7 @@ function readErrorMessage(thrown: unknown): string {
 }
 
 /** "fetch failed" says nothing without its cause. */
-function withCauses(message: string, thrown: unknown): string {
+function appendCauses(message: string, thrown: unknown): string {
   const parts = [message];
   for (
     let error = thrown;

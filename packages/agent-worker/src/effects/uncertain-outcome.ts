@@ -37,22 +37,22 @@ const NETWORK_CODE = anyOf(
   /ABORT_ERR|ERR_CANCELED|ERR_NETWORK|ERR_STREAM_PREMATURE_CLOSE|PROTOCOL_CONNECTION_LOST/,
 );
 /** A gateway lost the server behind it, or gave up waiting for it. */
-const OPEN_STATUSES: ReadonlySet<unknown> = new Set([502, 504, 520, 524]);
+const GATEWAY_STATUSES: ReadonlySet<unknown> = new Set([502, 504, 520, 524]);
 /**
  * `TimeoutError`, `AbortError`, `APIConnectionError`, `MongoNetworkError`, and similar names used
  * by libraries.
  */
-const OPEN_NAME = /timeout|timedout|abort|(?:connection|network|socket)error$/i;
+const UNANSWERED_NAME = /timeout|timedout|abort|(?:connection|network|socket)error$/i;
 /** `fetch` has these two messages for all that goes wrong on its way. */
 const FETCH_MESSAGE = /^(?:fetch failed|terminated)$/;
 /** Clients of gRPC, Postgres and Redis report a lost connection without such a code. */
-const OPEN_MESSAGE =
+const UNANSWERED_MESSAGE =
   /^(?:connection terminated(?: unexpectedly)?|socket closed unexpectedly|\d+ (?:DEADLINE_EXCEEDED|UNAVAILABLE: (?!no connection|name resolution)|INTERNAL: received RST_STREAM).*)$/i;
 /**
  * The client of Postgres never got a connection. The cause of this error has the message for a lost
  * one.
  */
-const CERTAIN_MESSAGE = /^connection terminated due to connection timeout$/i;
+const UNCONNECTED_MESSAGE = /^connection terminated due to connection timeout$/i;
 /** Nested errors: under `fetch failed`, a reset connection is two levels deep. */
 const DEPTH_MAX = 8;
 
@@ -75,17 +75,17 @@ export function classifyRecord(entry: JournalEntry): RecordedEffect {
 }
 
 export function mayHaveHappened(thrown: unknown): boolean {
-  return sayOf(thrown) === "open";
+  return classifyError(thrown) === "unanswered";
 }
 
 /** Whether the call never reached the server. Then it also says nothing about an earlier call. */
 export function neverArrived(thrown: unknown): boolean {
-  return sayOf(thrown) === "certain";
+  return classifyError(thrown) === "unsent";
 }
 
-function sayOf(thrown: unknown): ReturnType<typeof judge> {
+function classifyError(thrown: unknown): ReturnType<typeof classifyNested> {
   try {
-    return judge(thrown, DEPTH_MAX);
+    return classifyNested(thrown, DEPTH_MAX);
   } catch {
     // The error can't be inspected.
     return undefined;
@@ -93,18 +93,18 @@ function sayOf(thrown: unknown): ReturnType<typeof judge> {
 }
 
 /** The innermost error that is conclusive decides. Outer errors only pass it on. */
-function judge(error: unknown, depth: number): "open" | "certain" | undefined {
+function classifyNested(error: unknown, depth: number): "unanswered" | "unsent" | undefined {
   if (typeof error !== "object" || error === null || depth === 0) return undefined;
   const { cause, errors, code, name, message, status, statusCode, syscall } = error as Record<
     string,
     unknown
   >;
-  if (typeof message === "string" && CERTAIN_MESSAGE.test(message)) return "certain";
-  const within = [cause, ...(Array.isArray(errors) ? errors : [])].map((inner) =>
-    judge(inner, depth - 1),
+  if (typeof message === "string" && UNCONNECTED_MESSAGE.test(message)) return "unsent";
+  const nested = [cause, ...(Array.isArray(errors) ? errors : [])].map((inner) =>
+    classifyNested(inner, depth - 1),
   );
-  if (within.includes("open")) return "open";
-  if (within.includes("certain")) return "certain";
+  if (nested.includes("unanswered")) return "unanswered";
+  if (nested.includes("unsent")) return "unsent";
   const [ofCode = "", ofName = "", ofMessage = ""] = [code, name, message].map((one) =>
     typeof one === "string" ? one : undefined,
   );
@@ -112,13 +112,16 @@ function judge(error: unknown, depth: number): "open" | "certain" | undefined {
     syscall === "connect" ||
     syscall === "getaddrinfo" ||
     (syscall === undefined && UNREACHABLE.test(ofCode));
-  if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "certain";
-  const isOpen =
-    NETWORK_CODE.test(ofCode) || OPEN_STATUSES.has(status) || OPEN_STATUSES.has(statusCode);
+  if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "unsent";
+  const isOfNetwork =
+    NETWORK_CODE.test(ofCode) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
   // A recorded error has only the words of its cause, so it can't be judged again.
   const isOfFetch = FETCH_MESSAGE.test(ofMessage) && typeof cause !== "string";
-  return isOpen || isOfFetch || OPEN_NAME.test(ofName) || OPEN_MESSAGE.test(ofMessage)
-    ? "open"
+  return isOfNetwork ||
+    isOfFetch ||
+    UNANSWERED_NAME.test(ofName) ||
+    UNANSWERED_MESSAGE.test(ofMessage)
+    ? "unanswered"
     : undefined;
 }
 

@@ -57,7 +57,7 @@ export class UndoWork {
    * Notes a call of the code. Returns whether the code gets nothing from it.
    * @param found its record
    */
-  isLeftOut(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
+  stopsAt(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
     if (this.hasBegun) return true;
     if (typeof found !== "string") {
       this.reached.set(found.n, { call, invoke });
@@ -74,7 +74,7 @@ export class UndoWork {
   }
 
   /** The code gets the result of a call. */
-  deliver(n: number, seq: number, result: unknown): void {
+  noteResult(n: number, seq: number, result: unknown): void {
     const reached = this.reached.get(n);
     if (reached !== undefined) reached.delivered = { seq, result };
   }
@@ -83,11 +83,11 @@ export class UndoWork {
    * Resolves when the code has reached all calls with `undo`, or never will. However it ends, what
    * counts is what it did.
    */
-  async replayed(code: unknown, timeoutMs: number): Promise<void> {
-    using limit = timer(timeoutMs);
+  async awaitReplay(code: unknown, timeoutMs: number): Promise<void> {
+    using limit = startTimer(timeoutMs);
     const ended = Promise.allSettled([code]);
     await Promise.race([this.allReached.promise, ended, limit.over, this.stopped.promise]);
-    using grace = timer(STOPPED_MS);
+    using grace = startTimer(STOPPED_MS);
     await Promise.race([this.allReached.promise, ended, limit.over, grace.over]);
   }
 
@@ -97,10 +97,10 @@ export class UndoWork {
     const questions: EffectCall[] = [];
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
     for (const record of this.records.filter(({ n }) => !withoutUndo.has(n))) {
-      const why = await this.undo(record, run, timeoutMs);
-      if (why === undefined) continue;
+      const problem = await this.undo(record, run, timeoutMs);
+      if (problem === undefined) continue;
       const { n, name } = record;
-      const question = `"${name}" (effect ${n}) could not be undone: ${why}. Undo it yourself, and then say so.`;
+      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. Undo it yourself, and then say so.`;
       const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
       questions.push({
         kind: "question",
@@ -121,17 +121,17 @@ export class UndoWork {
     timeoutMs: number,
   ): Promise<string | undefined> {
     const reached = this.reached.get(record.n);
-    const effect = undoEffect(record, reached?.delivered?.seq ?? record.seq);
-    const task = calledTask(record, reached);
+    const effect = createUndoEffect(record, reached?.delivered?.seq ?? record.seq);
+    const task = findCalledTask(record, reached);
     if (task !== undefined)
-      return problemOf(
+      return awaitProblem(
         run(
           { ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } },
           () => undefined,
         ),
         true,
       );
-    if (!this.mayHaveHappened(record, reached?.call)) return undefined;
+    if (!this.needsUndo(record, reached?.call)) return undefined;
     const undo = reached?.call.undo;
     if (reached === undefined || undo === undefined)
       return "the code does not make this call any more, or has no `undo` for it";
@@ -144,16 +144,16 @@ export class UndoWork {
       (call.isSingleTry === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
-    const resultOf = (): unknown =>
+    const obtainResult = (): unknown =>
       delivered === undefined
         ? invoke(record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0))
         : delivered.result;
     const undoOnce = async (key: string): Promise<null> => {
-      const result = await tried(resultOf, timeoutMs);
-      await tried(() => undo(result as never, key), timeoutMs);
+      const result = await runWithRetries(obtainResult, timeoutMs);
+      await runWithRetries(() => undo(result as never, key), timeoutMs);
       return null;
     };
-    const problem = await problemOf(run({ ...effect, place: call.place }, undoOnce), false);
+    const problem = await awaitProblem(run({ ...effect, place: call.place }, undoOnce), false);
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
@@ -166,7 +166,7 @@ export class UndoWork {
   }
 
   /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
-  private mayHaveHappened(
+  private needsUndo(
     { undo, outcome, doubt, again, kind, isUndoneElsewhere }: RecordedEffect,
     call: EffectCall | undefined,
   ): boolean {
@@ -186,7 +186,10 @@ export class UndoWork {
  * A call that is made again after its undo has another `seq`, or another attempt. So its next undo
  * is another effect.
  */
-function undoEffect({ n, name, attempt }: RecordedEffect, seq: number | undefined): EffectCall {
+function createUndoEffect(
+  { n, name, attempt }: RecordedEffect,
+  seq: number | undefined,
+): EffectCall {
   const id = seq === undefined && attempt > 1 ? `${n} 0 ${attempt}` : `${n} ${seq ?? 0}`;
   return {
     kind: "effect",
@@ -199,7 +202,7 @@ function undoEffect({ n, name, attempt }: RecordedEffect, seq: number | undefine
 }
 
 /** The task of a called agent, which undoes its own work. One that failed has done so already. */
-function calledTask(
+function findCalledTask(
   { name, call, outcome }: RecordedEffect,
   reached: Reached | undefined,
 ): string | undefined {
@@ -212,7 +215,10 @@ function calledTask(
   );
 }
 
-async function problemOf(undone: Promise<unknown>, isTask: boolean): Promise<string | undefined> {
+async function awaitProblem(
+  undone: Promise<unknown>,
+  isTask: boolean,
+): Promise<string | undefined> {
   try {
     await undone;
     return undefined;
@@ -225,10 +231,10 @@ async function problemOf(undone: Promise<unknown>, isTask: boolean): Promise<str
 }
 
 /** U3 */
-async function tried(call: () => unknown, timeoutMs: number): Promise<unknown> {
+async function runWithRetries(call: () => unknown, timeoutMs: number): Promise<unknown> {
   for (let left = TRIES; ; ) {
     try {
-      using limit = timer(timeoutMs);
+      using limit = startTimer(timeoutMs);
       const late = limit.over.then(() =>
         Promise.reject(
           new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`),
@@ -237,12 +243,12 @@ async function tried(call: () => unknown, timeoutMs: number): Promise<unknown> {
       return await Promise.race([call(), late]);
     } catch (error) {
       if (--left === 0) throw error;
-      await timer(PAUSE_MS).over;
+      await startTimer(PAUSE_MS).over;
     }
   }
 }
 
-function timer(ms: number): Disposable & { readonly over: Promise<void> } {
+function startTimer(ms: number): Disposable & { readonly over: Promise<void> } {
   const { promise, resolve } = Promise.withResolvers<void>();
   const running = setTimeout(resolve, ms);
   return { over: promise, [Symbol.dispose]: () => clearTimeout(running) };

@@ -223,7 +223,10 @@ export class StepRunner {
     if (held === undefined) return;
     const effects = held.turn.effectsSoFar;
     if (effects === undefined) this.settle(fence, () => this.finished(held, result));
-    else void effects.returned().then(() => this.settle(fence, () => this.finished(held, result)));
+    else
+      void effects
+        .closeAfterReturn()
+        .then(() => this.settle(fence, () => this.finished(held, result)));
   }
 
   /** S3 */
@@ -233,7 +236,8 @@ export class StepRunner {
     if (held.ending === undefined) held.thrown = { error };
     const effects = held.turn.effectsSoFar;
     if (effects === undefined) this.settle(fence, () => this.failed(held, error));
-    else void effects.threw().then(() => this.settle(fence, () => this.failed(held, error)));
+    else
+      void effects.closeAfterThrow().then(() => this.settle(fence, () => this.failed(held, error)));
   }
 
   /** The journal can't continue. The step ends, and none of its code runs on. */
@@ -284,15 +288,15 @@ export class StepRunner {
     logFailure(held.turn, failure, stack);
     const outcome = { kind: "failed", ...failure, serviceMs: this.serviceMs(held) } as const;
     const journal = held.turn.effectsSoFar;
-    const again = journal?.endedBy(thrown) ?? [];
-    const terminal = failure.terminal || journal?.isFinal(again) === true;
-    const standstill = again.length > 0 || terminal ? undefined : journal?.standstill(thrown);
+    const again = journal?.endAttempt(thrown) ?? [];
+    const terminal = failure.terminal || journal?.includesFailedAgent(again) === true;
+    const hint = again.length > 0 || terminal ? undefined : journal?.explainLackOfProgress(thrown);
     return {
       ...outcome,
       terminal,
-      ...(standstill === undefined
+      ...(hint === undefined
         ? {}
-        : { error: { ...outcome.error, message: outcome.error.message + standstill } }),
+        : { error: { ...outcome.error, message: outcome.error.message + hint } }),
       ...(again.length === 0 ? {} : { again }),
       ...(stack === undefined ? {} : { stack: stack.slice(0, limits.STACK_LENGTH_MAX) }),
     };
@@ -320,7 +324,7 @@ export class StepRunner {
       checkChoice(output, dispatch);
       const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
       const files =
-        turn.effectsSoFar?.files.checked() ?? (dispatch.effects?.length ? [] : undefined);
+        turn.effectsSoFar?.files.listWithinLimit() ?? (dispatch.effects?.length ? [] : undefined);
       return {
         kind: "finished",
         output,
@@ -369,7 +373,7 @@ export class StepRunner {
         const failure = createTimeoutFailure(
           timeoutMs,
           awaited,
-          journal?.underWay,
+          journal?.runningCall,
           isByHand && journal?.delivered.isLoopAtWork,
         );
         this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));

@@ -266,13 +266,13 @@ export abstract class TurnBase {
   }
 
   protected callEffects(what: string): EffectJournal {
-    this.randomness.turnOff(what);
+    this.randomness.beginBranch(what);
     return this.effects;
   }
 
   async ask(question: string, options: AskOptions = {}): Promise<never> {
     this.checkNames("ask", options);
-    this.randomness.turnOff("ask");
+    this.randomness.beginBranch("ask");
     // The type follows from the schema, which has been checked.
     return (await askPerson(question, options, this.effects)) as never;
   }
@@ -285,7 +285,7 @@ export abstract class TurnBase {
     run: (key: string) => T | Promise<T>,
     options: EffectOptions = {},
   ): Promise<T> {
-    this.randomness.turnOff(name);
+    this.randomness.beginBranch(name);
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
     const place =
       limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);

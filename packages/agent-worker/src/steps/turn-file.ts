@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
-import { callMarks, withLatest } from "../effects/call-marks.ts";
+import { addOrReplaceFile, callMarks } from "../effects/call-marks.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import { within } from "../effects/within.ts";
 import { orderFileFields } from "./event-order.ts";
@@ -51,14 +51,17 @@ async function storeFile(
   if (marks === undefined)
     return orderFileFields(await files.write(dispatch, content, name, { attach }));
   const check = (): unknown =>
-    effects.files.checked([...marks.files.map((file) => file.name), fileNameOf(String(name))]);
+    effects.files.listWithinLimit([
+      ...marks.files.map((file) => file.name),
+      fileNameOf(String(name)),
+    ]);
   check();
   const file = orderFileFields(
     await files.write(dispatch, content, name, { attach, atCommit: true }),
   );
   // The call may have made other files meanwhile.
   check();
-  marks.files = withLatest(marks.files, file);
+  marks.files = addOrReplaceFile(marks.files, file);
   return file;
 }
 

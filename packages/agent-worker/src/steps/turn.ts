@@ -413,7 +413,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private async generateWith(options: GenerateOptions, prompt: () => string): Promise<never> {
-    this.randomness.turnOff("generate");
+    this.randomness.beginBranch("generate");
     // The type follows from the schema, which has been checked.
     return (await this.models.generate(options, prompt)) as never;
   }
@@ -439,7 +439,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   async mcp(server: McpServer): Promise<ServerTools> {
-    this.randomness.turnOff("mcp");
+    this.randomness.beginBranch("mcp");
     return (await this.servers.tools(server)) as ServerTools;
   }
 

@@ -68,7 +68,7 @@ const RULES: readonly Mutant[] = [
   },
   {
     name: "a call waits for its MCP server",
-    file: `${SOURCE}/effects/effect-journal.ts`,
+    file: `${SOURCE}/effects/decide-call.ts`,
     find: "call.isServerCall === true",
     replace: "false",
   },

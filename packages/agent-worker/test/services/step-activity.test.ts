@@ -10,8 +10,8 @@ test("a step is not idle while the branch that was just released has a call runn
     events.push("the call ends");
   };
   await Promise.all([
-    activity.wait("decide").then(() => activity.during(call())),
-    activity.wait("await").then(() => events.push("the step is suspended")),
+    activity.untilIdle("match").then(() => activity.during(call())),
+    activity.untilIdle("subagent").then(() => events.push("the step is suspended")),
   ]);
   expect(events).toEqual(["the call ends", "the step is suspended"]);
 });

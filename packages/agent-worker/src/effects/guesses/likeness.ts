@@ -12,7 +12,7 @@ import { type StepBegin, withoutTransient } from "./transient-values.ts";
 /** A sketch uses no more of a text's beginning, and of its end. */
 const SKETCHED_LENGTH = 8_192;
 
-interface Guessed {
+interface StableInput {
   /** Of the value without what differs between starts. */
   readonly digest: string;
   readonly words?: { readonly text: string; readonly particulars: string };
@@ -26,13 +26,13 @@ export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): str
   const { name, id, lasting, parts } = call;
   const { digest, words } =
     parts === undefined
-      ? guessed(
+      ? describeInput(
           call,
           lasting === undefined ? input : serializeInput(name, lasting).value,
           call.words,
           begin,
         )
-      : joined(parts.map((part) => guessedOnce(call, part, begin)));
+      : joinParts(parts.map((part) => describePart(call, part, begin)));
   return likeOf({
     isIdentified: id !== undefined,
     digest,
@@ -43,12 +43,12 @@ export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): str
   });
 }
 
-function guessed(
+function describeInput(
   { question }: EffectCall,
   lasting: Json,
   words: string | undefined,
   begin: StepBegin,
-): Guessed {
+): StableInput {
   const digest = hashJson(withoutTransient(lasting, begin));
   if (words === undefined) return { digest };
   const text = withoutTransient(words, begin) as string;
@@ -59,22 +59,27 @@ function guessed(
 }
 
 /** A part belongs to one start of a step. */
-const ofParts = new WeakMap<InputPart, Guessed>();
+const describedParts = new WeakMap<InputPart, StableInput>();
 
-function guessedOnce(call: EffectCall, part: InputPart, begin: StepBegin): Guessed {
+function describePart(call: EffectCall, part: InputPart, begin: StepBegin): StableInput {
   if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
   const known =
-    ofParts.get(part) ??
-    guessed(call, serializeInput(call.name, part.lasting ?? part.value).value, part.words, begin);
-  ofParts.set(part, known);
+    describedParts.get(part) ??
+    describeInput(
+      call,
+      serializeInput(call.name, part.lasting ?? part.value).value,
+      part.words,
+      begin,
+    );
+  describedParts.set(part, known);
   return known;
 }
 
-function joined(parts: readonly Guessed[]): Guessed {
+function joinParts(parts: readonly StableInput[]): StableInput {
   const worded = parts.flatMap(({ words }) => words ?? []);
   const texts = worded.map(({ text }) => text);
-  const first = taken(texts);
-  const last = taken(texts.slice(first.length).reverse()).reverse();
+  const first = takeSketchedTexts(texts);
+  const last = takeSketchedTexts(texts.slice(first.length).reverse()).reverse();
   const words = {
     text: [...first, ...last].join("\n"),
     particulars: combineDigests(worded.map(({ particulars }) => particulars)),
@@ -83,7 +88,7 @@ function joined(parts: readonly Guessed[]): Guessed {
 }
 
 /** The first texts, as many as a sketch needs. */
-function taken(texts: readonly string[]): string[] {
+function takeSketchedTexts(texts: readonly string[]): string[] {
   let length = 0;
   const end = texts.findIndex((text) => {
     length += text.length;

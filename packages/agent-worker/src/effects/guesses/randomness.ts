@@ -34,36 +34,36 @@ const ID_BYTES_MAX = 64;
 /** Value → how many values were drawn before it. */
 const drawn = new Map<string | number, number>();
 /** The latest numbers, newest last. */
-const lately: { readonly number: number; readonly before: number }[] = [];
-/** The numbers for writtenSince, newest last. Each is written when it is first needed. */
+const latestFractions: { readonly number: number; readonly before: number }[] = [];
+/** The numbers for listDigitsSince, newest last. Each is written when it is first needed. */
 const numbers: { readonly number: number; readonly before: number; text?: string }[] = [];
 let count = 0;
 let isWatching = false;
-/** Cache of writtenSince: the digits of the numbers drawn since a certain value. */
+/** Cache of listDigitsSince: the digits of the numbers drawn since a certain value. */
 let written = { since: 0, until: 0, text: "" };
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
 export function watchRandomness(): void {
   if (isWatching) return;
   isWatching = true;
-  Math.random = kept(Math.random);
-  crypto.randomUUID = kept(crypto.randomUUID) as typeof crypto.randomUUID;
+  Math.random = watchFunction(Math.random);
+  crypto.randomUUID = watchFunction(crypto.randomUUID) as typeof crypto.randomUUID;
   const { randomBytes, randomInt } = crypto;
   crypto.randomInt = ((...args: Parameters<typeof randomInt>) => {
     const number = Reflect.apply(randomInt, crypto, args) as unknown;
-    return typeof number === "number" && number >= SCALED_MIN ? keep(number) : number;
+    return typeof number === "number" && number >= SCALED_MIN ? rememberValue(number) : number;
   }) as typeof crypto.randomInt;
   // The usual ways to write bytes as an id.
   crypto.randomBytes = ((size: number, ...then: unknown[]) => {
     const bytes = Reflect.apply(randomBytes, crypto, [size, ...then]) as Buffer | undefined;
     if (bytes !== undefined && size <= ID_BYTES_MAX)
-      for (const form of ["hex", "base64url"] as const) keep(bytes.toString(form));
+      for (const form of ["hex", "base64url"] as const) rememberValue(bytes.toString(form));
     return bytes;
   }) as typeof crypto.randomBytes;
   const web = Object.getPrototypeOf(globalThis.crypto) as Crypto;
   const { randomUUID } = web;
   web.randomUUID = function (this: Crypto) {
-    return keep(randomUUID.call(this));
+    return rememberValue(randomUUID.call(this));
   };
   syncBuiltinESMExports();
 }
@@ -84,7 +84,7 @@ export function wasDrawn(value: string | number, since: number): boolean {
   return (
     typeof value === "string" &&
     value.length >= PART_LENGTH_MIN &&
-    writtenSince(since).includes(value.toLowerCase())
+    listDigitsSince(since).includes(value.toLowerCase())
   );
 }
 
@@ -92,7 +92,7 @@ export function wasDrawn(value: string | number, since: number): boolean {
 function isScaled(value: number, since: number): boolean {
   if (!Number.isSafeInteger(value) || value < SCALED_MIN) return false;
   const digits = String(value).length;
-  return lately.some(({ number, before }) => {
+  return latestFractions.some(({ number, before }) => {
     if (before < since) return false;
     const least = 10 ** (digits - 1);
     const wholes = [number * 10 * least, number * 100 * least, least + number * 9 * least];
@@ -100,7 +100,7 @@ function isScaled(value: number, since: number): boolean {
   });
 }
 
-function writtenSince(since: number): string {
+function listDigitsSince(since: number): string {
   if (written.since !== since || written.until !== count) {
     const own = numbers.filter(({ number, before }) => before >= since && drawn.has(number));
     for (const one of own) one.text ??= `${one.number.toString(36)} ${one.number}`;
@@ -109,21 +109,21 @@ function writtenSince(since: number): string {
   return written.text;
 }
 
-function kept<A extends unknown[], R extends string | number>(
+function watchFunction<A extends unknown[], R extends string | number>(
   draw: (...args: A) => R,
 ): (...args: A) => R {
-  return (...args) => keep(draw(...args));
+  return (...args) => rememberValue(draw(...args));
 }
 
-function keep<R extends string | number>(value: R): R {
+function rememberValue<R extends string | number>(value: R): R {
   // A call's own values reach the step by its recorded result, so a replay has the same ones.
   if (within.getStore() !== undefined) return value;
   if (
     typeof value === "number" &&
     value < 1 &&
-    lately.push({ number: value, before: count }) > SCALED_KEPT
+    latestFractions.push({ number: value, before: count }) > SCALED_KEPT
   )
-    lately.shift();
+    latestFractions.shift();
   if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT)
     numbers.shift();
   drawn.set(value, count++);

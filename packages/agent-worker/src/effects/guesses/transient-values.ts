@@ -46,7 +46,7 @@ const CANDIDATES = new RegExp(
   ].join("|")})`,
   "gi",
 );
-const TAKEN_OUT = "\u0000";
+const PLACEHOLDER = "\u0000";
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
 export function watchTransientValues(): void {
@@ -58,13 +58,13 @@ export function watchTransientValues(): void {
 export function withoutTransient(input: Json, begin: StepBegin): Json {
   const nowMs = Date.now();
   const times = timesWritten(begin.atMs);
-  const isPassing = (value: string | number): boolean =>
+  const isTransient = (value: string | number): boolean =>
     ((typeof value === "number" || /\d/.test(value)) && isNow(value, begin.atMs, nowMs)) ||
     wasDrawn(value, begin.drawn);
   const clean = (value: Json): Json => {
-    if (typeof value === "number") return isPassing(value) ? TAKEN_OUT : value;
+    if (typeof value === "number") return isTransient(value) ? PLACEHOLDER : value;
     if (typeof value === "string")
-      return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isPassing);
+      return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isTransient);
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map(clean);
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item)]));
@@ -75,20 +75,20 @@ export function withoutTransient(input: Json, begin: StepBegin): Json {
 function withoutPrompts(text: string, { prompts = new Map() }: StepBegin): string {
   let rest = text;
   for (const [prompt, values] of prompts)
-    rest = rest.replaceAll(prompt, () => `${TAKEN_OUT} ${values}`);
+    rest = rest.replaceAll(prompt, () => `${PLACEHOLDER} ${values}`);
   return rest;
 }
 
 function withoutTimes(text: string, times: readonly string[]): string {
   let rest = text;
-  for (const time of times) rest = rest.replaceAll(time, TAKEN_OUT);
+  for (const time of times) rest = rest.replaceAll(time, PLACEHOLDER);
   return rest;
 }
 
-function cleanText(text: string, nowMs: number, isPassing: (value: string) => boolean): string {
+function cleanText(text: string, nowMs: number, isTransient: (value: string) => boolean): string {
   return text
-    .replace(CANDIDATES, (found) => (isPassing(found) ? TAKEN_OUT : found))
-    .replace(todayOf(nowMs), TAKEN_OUT);
+    .replace(CANDIDATES, (found) => (isTransient(found) ? PLACEHOLDER : found))
+    .replace(matchToday(nowMs), PLACEHOLDER);
 }
 
 /**
@@ -96,7 +96,7 @@ function cleanText(text: string, nowMs: number, isPassing: (value: string) => bo
  * ("in a quarter of an hour").
  */
 function isNow(value: string | number, beganMs: number, nowMs: number): boolean {
-  const atMs = timeOf(value, nowMs);
+  const atMs = parseTime(value, nowMs);
   if (atMs === undefined) return false;
   // Times written to the second or the minute are rounded down by up to that much.
   const lengthMs = typeof value === "string" && /[T ]\d\d:\d\d$/.test(value) ? MINUTE_MS : 1_000;
@@ -109,7 +109,7 @@ function isNow(value: string | number, beganMs: number, nowMs: number): boolean 
 const WITHOUT_ZONE = /^\d{4}-\d\d-\d\d[T ][\d:.]+$/;
 const TIME_OF_DAY = /^(\d{1,2}):(\d\d)(?::(\d\d))?(?:[ \u202f]?([AP])M)?$/i;
 
-function timeOf(value: string | number, nowMs: number): number | undefined {
+function parseTime(value: string | number, nowMs: number): number | undefined {
   const sinceEpoch = typeof value === "number" || /^\d+$/.test(value) ? Number(value) : undefined;
   if (sinceEpoch !== undefined) {
     if (sinceEpoch >= 1e9 && sinceEpoch < 1e10) return sinceEpoch * 1_000;
@@ -117,7 +117,7 @@ function timeOf(value: string | number, nowMs: number): number | undefined {
   }
   const text = String(value);
   const clock = TIME_OF_DAY.exec(text);
-  if (clock !== null) return timeOfDay(clock, nowMs);
+  if (clock !== null) return parseTimeOfDay(clock, nowMs);
   const ms = /\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   if (Number.isNaN(ms)) return undefined;
   // Without a zone it is a local time, or a UTC time whose zone was cut off.
@@ -129,7 +129,7 @@ function timeOf(value: string | number, nowMs: number): number | undefined {
  * For a time of day without a date: returns now if it means the current time, locally or in UTC.
  * Else undefined.
  */
-function timeOfDay(
+function parseTimeOfDay(
   [, hours, minutes, seconds, half]: RegExpExecArray,
   nowMs: number,
 ): number | undefined {
@@ -152,7 +152,7 @@ let today: { readonly day: string; readonly written: RegExp } | undefined;
  * Today's date in the usual formats. If a time follows, it does not match: CANDIDATES has handled
  * that as a whole.
  */
-function todayOf(nowMs: number): RegExp {
+function matchToday(nowMs: number): RegExp {
   const now = new Date(nowMs);
   const utc = now.toISOString().slice(0, 10);
   const day = `${now.toDateString()} ${utc}`;

@@ -25,7 +25,7 @@ export function watchWrittenTimes(): void {
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"] as const) {
     const write = Date.prototype[name] as (this: Date, ...args: unknown[]) => string;
     Date.prototype[name] = function (this: Date, ...args: unknown[]): string {
-      return keep(write.apply(this, args), this);
+      return rememberIfNow(write.apply(this, args), this);
     };
   }
   const { prototype } = Intl.DateTimeFormat;
@@ -36,7 +36,7 @@ export function watchWrittenTimes(): void {
     ...own,
     get(this: Intl.DateTimeFormat) {
       const format = formatOf.call(this);
-      return (date?: Date | number) => keep(format(date), date);
+      return (date?: Date | number) => rememberIfNow(format(date), date);
     },
   });
 }
@@ -54,7 +54,7 @@ export function timesWritten(sinceMs: number): readonly string[] {
     .sort((a, b) => b.length - a.length);
 }
 
-function keep(text: string, date: Date | number | undefined): string {
+function rememberIfNow(text: string, date: Date | number | undefined): string {
   const nowMs = Date.now();
   const isNow = date === undefined || Math.abs(nowMs - Number(date)) <= READ_MS;
   if (!isNow || (text.length < LENGTH_MIN && !NAME.test(text))) return text;

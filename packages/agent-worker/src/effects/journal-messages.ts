@@ -13,7 +13,7 @@ const SHOWN_LENGTH_MAX = 1_000;
 const OTHERS_MAX = 5;
 const SHOWN_SHORT = 200;
 
-export function doubtQuestion(
+export function writeDoubtQuestion(
   name: string,
   input: string,
   others: readonly RecordedEffect[],
@@ -21,10 +21,10 @@ export function doubtQuestion(
   const same = others.filter((other) => other.name === name);
   const listed = same
     .slice(0, OTHERS_MAX)
-    .map((other) => `effect ${other.n}, which ${endOf(other)}`);
+    .map((other) => `effect ${other.n}, which ${describeOutcome(other)}`);
   const more = same.length > OTHERS_MAX ? `, and ${same.length - OTHERS_MAX} more` : "";
   const question =
-    `Was the call "${name}" with the input ${cut(input)} already made? ` +
+    `Was the call "${name}" with the input ${shorten(input)} already made? ` +
     `An earlier start of this step called "${name}" with another input: ${listed.join("; ")}${more}. ` +
     "If it is the same call, say that it is done and what it returned. If it is another one, say that it must be made.";
   return question.slice(0, limits.QUESTION_LENGTH_MAX);
@@ -34,7 +34,7 @@ export function doubtQuestion(
  * Log message about recorded calls that the step's code did not reach this time: an edit may have
  * removed them, or the data changed.
  */
-export function leftOutNote(records: readonly RecordedEffect[]): string | undefined {
+export function describeUnreachedCalls(records: readonly RecordedEffect[]): string | undefined {
   // A recorded tool does not run again, so it shows no data again, and needs no second yes.
   const calls = records.filter(({ kind, name }) => kind !== "data" && name !== ASK_AGAIN);
   const made = calls.filter(
@@ -42,13 +42,13 @@ export function leftOutNote(records: readonly RecordedEffect[]): string | undefi
   );
   if (made.length === 0) return undefined;
   const listed = made
-    .map((record) => `effect ${record.n}, "${record.name}", which ${endOf(record)}`)
+    .map((record) => `effect ${record.n}, "${record.name}", which ${describeOutcome(record)}`)
     .join("; ");
   return `the step did not reach calls that an earlier start made: ${listed}`;
 }
 
 /** Log message about a failure that the next attempt will not call again. */
-export function finalNote(n: number, undo: string): string {
+export function describeCompensatedFailure(n: number, undo: string): string {
   return (
     `effect ${n} failed and is not repeated: after the failure, the step called "${undo}", which may have undone earlier calls. ` +
     "To repeat all calls in each attempt, give each one an `id` that contains turn.attempt"
@@ -56,7 +56,7 @@ export function finalNote(n: number, undo: string): string {
 }
 
 /** Appended to the error message of an attempt that could only repeat the previous one. */
-export function standstillNote(failure: unknown): string {
+export function describeCaughtFailure(failure: unknown): string {
   const said = failure instanceof Error ? failure.message : String(failure);
   return ` (the call that failed with "${said.slice(0, SHOWN_SHORT)}" is not repeated, because the step continued after it; to repeat it, throw that error or set it as \`cause\`)`;
 }
@@ -65,11 +65,11 @@ export function standstillNote(failure: unknown): string {
 export const KEPT_ANSWER_NOTE =
   " (all attempts had the same answer of the model, because the step called something after it; to have a bad answer replaced, pass `check` or `schema` to turn.generate)";
 
-function endOf({ outcome }: RecordedEffect): string {
+function describeOutcome({ outcome }: RecordedEffect): string {
   if (outcome === undefined) return "was started, and its outcome is unknown";
-  if (outcome.kind === "threw") return `failed: ${cut(outcome.error.message)}`;
-  return outcome.value === "" ? "returned nothing" : `returned ${cut(outcome.value)}`;
+  if (outcome.kind === "threw") return `failed: ${shorten(outcome.error.message)}`;
+  return outcome.value === "" ? "returned nothing" : `returned ${shorten(outcome.value)}`;
 }
 
-const cut = (text: string): string =>
+const shorten = (text: string): string =>
   text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX)}…`;

@@ -1,0 +1,164 @@
+/**
+ * Makes the calls of a step that have no recorded outcome: records the intent, runs the code or
+ * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
+ */
+import type { CommandResult } from "@triad/protocol";
+import type { RecordedEffect } from "../core/index.ts";
+import { recordIntent, recordIntentAlone } from "./call-intent.ts";
+import type { CallResults } from "./call-results.ts";
+import { decideRepeat } from "./decide-call.ts";
+import {
+  ALREADY_BEGUN,
+  createEffectKey,
+  type EffectCall,
+  getCallKind,
+  never,
+  type StepJournal,
+} from "./effect-call.ts";
+import type { ReadInput } from "./effect-input.ts";
+import { enclosingTool } from "./enclosing-tool.ts";
+import { type Ended, invokeCall } from "./invocation.ts";
+import { awaitEndOfSleep } from "./sleep-end.ts";
+import type { StepStart } from "./step-start.ts";
+import { OutcomeUnknown } from "./uncertain-outcome.ts";
+
+export interface PendingCall {
+  readonly call: EffectCall;
+  readonly input: ReadInput;
+  readonly invoke: (key: string) => unknown;
+}
+
+export class CallMaker {
+  /** The calls whose code runs, the oldest first. */
+  readonly running: Set<EffectCall> = new Set();
+  /** A tool with a time limit has called an agent. Its clock would run on in a kept step. */
+  hasTimedWait = false;
+  private readonly start: StepStart;
+  private readonly results: CallResults;
+  private readonly journal: StepJournal;
+
+  constructor(start: StepStart, results: CallResults, journal: StepJournal) {
+    this.start = start;
+    this.results = results;
+    this.journal = journal;
+  }
+
+  /** @param record what an earlier start has recorded about the call */
+  async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
+    const { start, results } = this;
+    const { phase, activity, log, queue, ports } = start;
+    const { call, input, invoke } = pending;
+    if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
+
+    // The cluster answers the second intent of such a call with a question to a person.
+    const mayAsk = record !== undefined && record.outcome === undefined && call.onDoubt === "ask";
+    if (mayAsk) await activity.untilIdle("doubt");
+    if (phase.isOver) return never();
+
+    // Before the intent, so that a crash leaves no doubt about a call that only waited.
+    const releaseLimit =
+      call.place === undefined
+        ? () => undefined
+        : await activity.during(phase.waitForLimit(call.place));
+    if (releaseLimit === undefined) return never();
+
+    const place = record ?? start.createPlace(input.sought);
+    log.noteRecord({ n: place.n }, call);
+    let ended: Ended | undefined;
+    activity.beginCall();
+    try {
+      const intent = { place, call, input };
+      const reply = await (mayAsk ? recordIntentAlone(start, intent) : recordIntent(start, intent));
+      if (record !== undefined) call.onRepeat?.();
+      if (reply !== undefined)
+        ended = await this.runCode(call, () => invoke(this.chooseKey(place.n, reply)));
+    } finally {
+      releaseLimit();
+      activity.endCall();
+    }
+    if (ended === undefined) return never();
+
+    if (phase.is === "returned")
+      ports.warn(
+        `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
+      );
+    await queue.awaitDelivery(place.n, true);
+    return "error" in ended
+      ? results.recordFailure(place.n, ended, call)
+      : results.recordResult(place.n, ended, call);
+  }
+
+  /** J7 */
+  async repeatCall(pending: PendingCall, record: RecordedEffect): Promise<unknown> {
+    switch (decideRepeat(pending.call, record)) {
+      case "call":
+        return this.makeCall(pending, record);
+      case "failAsUnknown":
+        return this.makeCall({ ...pending, invoke: throwCutOff }, record);
+      case "approveAgain":
+        this.start.log.noteRecord({ n: record.n }, pending.call);
+        await pending.call.approveAgain?.(`${record.n} ${record.seq}`);
+        return this.makeCall(pending, record);
+    }
+  }
+
+  /** @throws Error, as the call's failure, if `once` forbids it */
+  private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
+    if (equalCall?.isDuplicate === true)
+      throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
+    return equalCall?.key ?? createEffectKey(this.start.dispatch, n, effect?.round ?? 0);
+  }
+
+  private async runCode(call: EffectCall, invoke: () => unknown): Promise<Ended> {
+    const { attemptEnd, ports, phase } = this.start;
+    this.running.add(call);
+    attemptEnd.hasCalled = true;
+    try {
+      return await invokeCall(call, invoke, {
+        journal: this.journal,
+        nowMs: () => ports.nowMs(),
+        isAborted: () => phase.isAborted,
+      });
+    } finally {
+      this.running.delete(call);
+    }
+  }
+
+  /** J4: for a question, a sleep or the call of an agent. */
+  private async waitWithoutWorker(
+    { call, input }: PendingCall,
+    record: RecordedEffect | undefined,
+  ): Promise<unknown> {
+    const { start, results } = this;
+    const { phase, activity, log, queue, waits } = start;
+    const place = record ?? start.createPlace(input.sought);
+    const isAgentCall = getCallKind(call).endedBy === "task";
+    log.noteRecord(place, call);
+    if (record?.isOpen !== true) {
+      activity.beginCall();
+      try {
+        await recordIntent(start, { place, call, input, keepsRunning: !isAgentCall });
+      } finally {
+        activity.endCall();
+      }
+    }
+
+    if (isAgentCall) {
+      this.hasTimedWait ||= enclosingTool.getStore()?.hasTimeLimit === true;
+      const answer = await waits.awaitAnswer(place.n);
+      return results.replay(answer, answer.outcome, call);
+    }
+
+    // Only a sleep can end within this start. A person's answer comes with the next one.
+    start.questions.push(place.n);
+    await waits.awaitQuestion(place.n, awaitEndOfSleep(call, record?.until));
+    start.isAtRest = false;
+    if (phase.isOver) return never();
+    await queue.awaitDelivery(place.n, true);
+    return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);
+  }
+}
+
+function throwCutOff(): never {
+  throw new OutcomeUnknown("its step was stopped during the call");
+}

@@ -1,0 +1,200 @@
+/**
+ * Gives a step's code the results and errors of its calls. A new one is recorded first, and is then
+ * read from its record, so that the code gets the same value as in a replay. The labels are those
+ * of effect-journal.ts.
+ */
+import { type EffectOutcome, type Outage, type StoredBody, TriadError } from "@triad/protocol";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import type { RecordedEffect } from "../core/index.ts";
+import { AttachedFiles } from "./attached-files.ts";
+import { markPrivate } from "./call-marks.ts";
+import { canWaitForService, decideFailure } from "./decide-call.ts";
+import type { Delivery } from "./delivered-results.ts";
+import { type EffectCall, getCallKind, never } from "./effect-call.ts";
+import { createOutcome, readUsage, wasMade } from "./effect-outcome.ts";
+import { noteDoubtInTool } from "./enclosing-tool.ts";
+import type { Returned, Threw } from "./invocation.ts";
+import type { StepStart } from "./step-start.ts";
+import { errorToRecord, rebuildError, recordToError } from "./thrown-error.ts";
+
+type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
+
+export class CallResults {
+  readonly files: AttachedFiles = new AttachedFiles();
+  /** Numbers of the calls of agents whose tasks have failed. */
+  readonly failedAgentCalls: Set<number> = new Set();
+  /** Numbers of the recorded failures that the code has not got yet. */
+  readonly undeliveredFailures: Set<number> = new Set();
+  private readonly start: StepStart;
+
+  constructor(start: StepStart) {
+    this.start = start;
+  }
+
+  /** Returns or throws what an earlier start has recorded. */
+  async replay(record: RecordedEffect, outcome: EffectOutcome, call: EffectCall): Promise<unknown> {
+    const { log, queue, phase, delivered, attemptEnd, matcher } = this.start;
+    const { n } = record;
+    log.noteRecord(record, call);
+    const isFailure = outcome.kind === "threw" && !wasMade(outcome);
+    if (isFailure) this.undeliveredFailures.add(n);
+    const loading =
+      outcome.kind === "returned" && outcome.body !== undefined
+        ? this.loadBody(outcome.body)
+        : undefined;
+    await queue.awaitDelivery(n, false, loading);
+    if (phase.isOver) return never();
+
+    this.undeliveredFailures.delete(n);
+    delivered.deliver(record, call);
+    if (outcome.kind === "threw") {
+      const error = recordToError(outcome.error);
+      if (record.doubt) noteDoubtInTool(call);
+      if (isFailure) attemptEnd.noteFailure(n, error, call);
+      if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED")
+        this.failedAgentCalls.add(n);
+      return this.deliverError(error);
+    }
+    const body = await loading;
+    matcher.isGiven(undefined);
+    return this.deliverResult(n, record.seq ?? 0, call, outcome, body);
+  }
+
+  /** Records the result of a call that has just ended, and returns it. */
+  recordResult(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
+    const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
+    const outcome = createOutcome(call, value, marks);
+    const delivery = this.numberDelivery(call);
+    const { reached, failedModels, invalidCalls } = marks ?? {};
+    const fields = {
+      ...(getCallKind(call).work === "model" && readUsage(value)),
+      ...delivery,
+      ...(ports.outages?.waitMs && reached ? { reached } : {}),
+      ...(failedModels && { failedModels }),
+      ...(invalidCalls && { invalidCalls }),
+      // A result that can't be stored is recorded as a failure, but the call was made.
+      ...(outcome.kind === "threw" && { doubt: true as const }),
+    };
+    log.record(n, outcome, serviceMs, fields, call);
+    if (phase.isOver) return never();
+
+    if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
+    if (n <= lastRecordedNumber) matcher.isGiven(n);
+    return this.deliverResult(n, delivery.seq, call, outcome);
+  }
+
+  /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
+  recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
+    const { log, phase, ports, delivered, heldFailures } = this.start;
+    const { error, lastError, serviceMs, isInDoubt } = failure;
+    const outage = canWaitForService(call, failure)
+      ? ports.outages?.findOutage(lastError ?? error)
+      : undefined;
+    if (outage !== undefined) return this.waitForService(n, failure, call, outage);
+
+    const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
+    switch (decideFailure(call, failure, phase.isOver)) {
+      case "askPerson":
+        return this.start.restart();
+      case "approveAgain":
+        log.record(n, outcome, serviceMs, { ...delivered.next(), doubt: true, again: true });
+        return this.start.restart();
+      case "hold":
+        // Code that has ended can't go on after this failure. The call stays in doubt.
+        if (phase.isOver) return never();
+        heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(call) });
+        return this.deliverFailure(n, failure, call, outcome);
+      case "record": {
+        const fields = { ...this.numberDelivery(call), ...(isInDoubt && { doubt: true as const }) };
+        const recorded = log.record(n, outcome, serviceMs, fields, call);
+        return this.deliverFailure(n, failure, call, recorded);
+      }
+    }
+  }
+
+  /** J6 */
+  private async waitForService(
+    n: number,
+    { error, serviceMs, isInDoubt }: Threw,
+    call: EffectCall,
+    outage: Outage,
+  ): Promise<never> {
+    const { log, delivered, activity } = this.start;
+    // Only a record in doubt is found again if the next start's prompt has another time in it.
+    const doubt = isInDoubt || getCallKind(call).work === "model" ? { doubt: true as const } : {};
+    const fields = { ...delivered.next(), ...doubt, again: true as const };
+    log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
+    await activity.untilIdle("outage");
+    return this.start.suspend(outage);
+  }
+
+  /** Gives a new outcome its place in the order of results (J5). */
+  private numberDelivery(call: EffectCall): Required<Delivery> {
+    const { delivered, phase } = this.start;
+    const delivery = delivered.next();
+    if (!phase.isOver) delivered.deliver(delivery, call);
+    return delivery;
+  }
+
+  /** @param body the whole value, if the log has only its beginning */
+  private deliverResult(
+    n: number,
+    seq: number,
+    call: EffectCall,
+    { value, facts, files, isPrivate, modelOutput }: ReturnedOutcome,
+    body?: string,
+  ): unknown {
+    this.start.attemptEnd.noteDeliveredResult(n, call);
+    if (facts !== undefined) call.facts?.keep(facts);
+    if (files !== undefined) this.files.add(files, call.kind === "note");
+    if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
+    if (isPrivate === true) markPrivate();
+    const result =
+      call.order === undefined
+        ? textToValue(body ?? value)
+        : { output: body, ...(JSON.parse(value) as object) };
+    this.start.undoing?.noteResult(n, seq, result);
+    return result;
+  }
+
+  private deliverFailure(
+    n: number,
+    { error, isInDoubt }: Threw,
+    call: EffectCall,
+    recorded: EffectOutcome,
+  ): Promise<never> {
+    const { phase, ports, attemptEnd } = this.start;
+    if (phase.isOver) {
+      attemptEnd.noteLateFailure(n);
+      return never();
+    }
+    if (isInDoubt) noteDoubtInTool(call);
+    const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
+    const thrown =
+      isRebuilt && recorded.kind === "threw" ? rebuildError(recorded.error, error) : error;
+    attemptEnd.noteFailure(n, thrown, call);
+    return this.deliverError(thrown);
+  }
+
+  private deliverError(error: unknown): never {
+    this.start.attemptEnd.noteDeliveredError(error);
+    this.start.matcher.isGiven(undefined);
+    throw error;
+  }
+
+  /**
+   * If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a
+   * failure of the call.
+   */
+  private async loadBody(body: StoredBody): Promise<string> {
+    try {
+      return await this.start.ports.readBody(body);
+    } catch (error) {
+      throw this.start.log.break(
+        error instanceof TriadError
+          ? error
+          : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)),
+      );
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * The state of one start of a step, which the parts of the journal share. It also ends the start
+ * when the step must wait.
+ */
+import type { Dispatch, Outage } from "@triad/protocol";
+import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
+import { AttemptEnd } from "./attempt-end.ts";
+import { DeliveredResults } from "./delivered-results.ts";
+import { ASK_AGAIN, type JournalPorts, never } from "./effect-call.ts";
+import { EffectLog, type Place } from "./effect-log.ts";
+import { JournalRoom } from "./effect-outcome.ts";
+import { HeldFailures } from "./held-failures.ts";
+import { OpenWaits } from "./open-waits.ts";
+import { Phase } from "./phase.ts";
+import { ResultQueue } from "./result-queue.ts";
+import { StepActivity } from "./step-activity.ts";
+import { classifyRecord } from "./uncertain-outcome.ts";
+import { UndoWork } from "./undo-work.ts";
+
+export class StepStart {
+  readonly dispatch: Dispatch;
+  readonly ports: JournalPorts;
+  readonly phase: Phase = new Phase();
+  readonly attemptEnd: AttemptEnd = new AttemptEnd();
+  readonly matcher: EffectMatcher;
+  readonly log: EffectLog;
+  readonly queue: ResultQueue;
+  readonly delivered: DeliveredResults;
+  readonly activity: StepActivity;
+  readonly heldFailures: HeldFailures;
+  readonly waits: OpenWaits;
+  /** Set if the step starts only to undo what it did. */
+  readonly undoing: UndoWork | undefined;
+  /** Numbers of the calls of agents, in all starts. */
+  readonly agentCalls: Set<number>;
+  /** Numbers of the questions and sleeps that this start has reached. */
+  readonly questions: number[] = [];
+  /** The highest effect number of earlier starts. */
+  readonly lastRecordedNumber: number;
+  private lastNumber: number;
+  /** Set while the step is suspended, and its code stands where a replay would come to stand. */
+  isAtRest = false;
+
+  constructor(dispatch: Dispatch, ports: JournalPorts) {
+    const records = listRecords(dispatch);
+    this.dispatch = dispatch;
+    this.ports = ports;
+    this.delivered = new DeliveredResults(dispatch);
+    this.undoing = dispatch.undoes === true ? new UndoWork(dispatch) : undefined;
+    this.matcher = new EffectMatcher(records);
+    this.queue = new ResultQueue(records, () => this.activity.noteMove());
+    // Once the approved try has a result, no start reaches such a question again.
+    for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
+    this.activity = new StepActivity(() => this.queue.isDelivering);
+    this.lastRecordedNumber = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
+    this.lastNumber = this.lastRecordedNumber;
+    this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
+    this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
+    this.heldFailures = new HeldFailures(this.log);
+    this.waits = new OpenWaits(this.activity, () => void this.suspend());
+  }
+
+  /** Gives a new call the next number. */
+  createPlace({ name, inputDigest }: SoughtEffect): Place {
+    return { n: ++this.lastNumber, name, inputDigest };
+  }
+
+  /** Frees the worker. The cluster starts the step again when a wait has ended. */
+  async suspend(outage?: Outage): Promise<never> {
+    if (this.phase.isOver) return never();
+    this.phase.end("suspended");
+    this.isAtRest = outage === undefined;
+    this.heldFailures.record();
+    await Promise.all(this.log.unrecorded);
+    this.ports.halt("waits", this.questions, outage);
+    return never();
+  }
+
+  /** Starts the step anew when its running calls have ended. */
+  async restart(): Promise<never> {
+    this.phase.end("suspended");
+    this.heldFailures.record();
+    await this.activity.untilNoCalls();
+    await Promise.all(this.log.unrecorded);
+    this.ports.halt("again");
+    return never();
+  }
+}
+
+function listRecords({ effects = [], openEffects = [], undoes }: Dispatch): RecordedEffect[] {
+  // An undo makes no failed call again.
+  const ended = effects.map(undoes === true ? ({ again: _, ...entry }) => entry : classifyRecord);
+  return [...ended, ...openEffects];
+}
