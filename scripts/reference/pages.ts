@@ -36,7 +36,7 @@ export async function referencePages(): Promise<readonly Page[]> {
   const { routes, answers } = await httpReference();
   const [coordinators, workers] = [await coordinatorMetrics(), await workerMetrics()];
   const blocks = {
-    library: await libraryReference(),
+    library: libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
     "newest-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),

@@ -4,6 +4,7 @@
  * one process and on a cluster. This finds errors that a checkout hides: undeclared dependencies,
  * files missing from a package, broken exports, and a Node that only the checkout has.
  */
+
 import {
   cpSync,
   existsSync,
@@ -17,6 +18,7 @@ import {
 import { join } from "node:path";
 import { assert, Checks } from "./checks.ts";
 import { LookoutRegistry } from "./lookout-registry.ts";
+import { checkManualSamples } from "./manual-samples.ts";
 import { checkLocalModel, checkModel, localModel } from "./model-checks.ts";
 import { checkCluster, type Up } from "./outside-cluster.ts";
 import { OutsideProject, type Ran } from "./outside-project.ts";
@@ -499,6 +501,7 @@ async function withProject(
 
 async function useProject({ root, outside, project, tarballs, checks }: Installed): Promise<void> {
   await checkProject(outside, project, checks);
+  await checkManualSamples(root, outside, project, checks);
   cpSync(join(import.meta.dirname, "teams", "library.ts"), join(project, "library.ts"));
   const task = await checkServer(outside, project, checks);
   await checkCluster(

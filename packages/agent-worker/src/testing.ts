@@ -84,6 +84,11 @@ function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<St
 /**
  * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the
  * result.
+ * @example
+ * const run = await runStep(team, "support", {
+ *   input: "Hello",
+ *   model: ["How can I help?"],
+ * });
  * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has
  *   a wrong name
  */
@@ -92,6 +97,7 @@ export function runStep(
   agent: string,
   given: OrLive<StepGiven>,
 ): Promise<StepRun>;
+/** @hidden Released programs read the last overload with `Parameters`. */
 export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun>;
 export async function runStep(
   team: TeamDefinition,
@@ -105,16 +111,16 @@ export async function runStep(
 
 /**
  * Begins a conversation with the whole team.
- * ```ts
+ * @example
  * const chat = testConversation(team, { model: [{ calls: [{ name: "refund", input: { order: 7 } }] }, "It is refunded."] });
  * const asked = await chat.say("Refund order 7.");
  * const reply = await chat.answer("yes");
- * ```
  */
 export function testConversation(
   team: TeamDefinition,
   given?: OrLive<ConversationGiven>,
 ): TestConversation;
+/** @hidden Released programs read the last overload with `Parameters`. */
 export function testConversation(team: TeamDefinition, given?: ConversationGiven): TestConversation;
 export function testConversation(
   team: TeamDefinition,
@@ -129,9 +135,8 @@ export function testConversation(
  * Replays a task that `triad replay --task ID --keep FILE` has kept. Tools and effects are answered
  * from the recording, and none of them runs. `model` gets the requests that the recording does not
  * have.
- * ```ts
+ * @example
  * const { verdict, now } = await replayTask(team, "test/refund.json", { model: ["Shall I refund it?"] });
- * ```
  * @param recording a file, or what `client.recording(id)` has returned
  * @throws TriadError TRIAD_BAD_REQUEST if that is no recording
  */
@@ -170,7 +175,16 @@ async function jsonIn(file: string | URL): Promise<unknown> {
   }
 }
 
+export type {
+  JournalEntry,
+  ModelAnswer,
+  ModelUsage,
+  OpenEffect,
+  ToolCall,
+  WhenBusy,
+} from "@triad/protocol";
 export type { ScriptedAnswer, ScriptedModel } from "./compat/model-script.ts";
+export type { ModelRequest, ToolSpec } from "./model.ts";
 export type {
   ReplayAction,
   ReplayChanges,
@@ -178,12 +192,12 @@ export type {
   ReplaySide,
   ReplayVerdict,
 } from "./replay/replay-types.ts";
+export type { RecordedAnswers } from "./testing/compat/recorded-answers.ts";
 /**
  * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
  * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
- * ```ts
+ * @example
  * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
- * ```
  */
 export { recordedAnswers } from "./testing/compat/recorded-answers.ts";
 export type {

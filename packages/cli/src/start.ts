@@ -35,7 +35,10 @@ export interface StartOptions {
    * limit.
    */
   readonly queueWait?: string;
-  /** Keeps the data at its feature level, so that the previous release can still open it. */
+  /**
+   * Keeps the data at its feature level, so that the previous release can still open it. Default:
+   * false.
+   */
   readonly holdLevel?: boolean;
   /** Port of the worker's `/metrics` on `host`. It needs no token. Default: they are not served. */
   readonly workerPort?: number;
@@ -68,6 +71,7 @@ export class Triad implements AsyncDisposable {
   readonly #running: OneProcess;
   readonly #failure: () => Error | undefined;
 
+  /** @hidden `startTriad` makes it. */
   constructor(running: OneProcess, client: TriadClient, failure: () => Error | undefined) {
     this.url = running.url;
     this.client = client;
@@ -107,12 +111,11 @@ export class Triad implements AsyncDisposable {
 
 /**
  * Starts a team in this process.
- * ```ts
+ * @example
  * const triad = await startTriad({ team: "team.ts", folder: ".triad" });
  * const task = await triad.submit({ input: "a book about bees" });
  * console.log((await task.result()).output);
  * await triad.close();
- * ```
  * @throws TriadError TRIAD_CLUSTER_RUNNING if the folder is in use, TRIAD_TEAM_NOT_FOUND,
  *   TRIAD_TEAM_INVALID, TRIAD_NOT_AVAILABLE on an old Node
  */

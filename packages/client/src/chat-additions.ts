@@ -3,7 +3,7 @@ import type { FactChanges } from "@triad/protocol/words";
 import { parsedChat } from "./chat-uploads.ts";
 
 /** Gets a copy of the request, so it may read the body. The page has chosen the chat's `id`. */
-type ChatCallback<Result> = (
+export type ChatCallback<Result> = (
   request: Request,
   chat: { readonly id: string; readonly user: string | undefined },
 ) => Result | undefined | Promise<Result | undefined>;
@@ -11,13 +11,13 @@ type ChatCallback<Result> = (
 export interface ChatAdditions {
   /**
    * Facts for each new message, such as the user's city. Instructions, `prepareStep` and tools read
-   * them. The page can't set them.
+   * them. The page can't set them. Default: none.
    */
   readonly facts?: ChatCallback<FactChanges<object>>;
   /**
    * Returns the `UIMessage`s of a chat that your own database has, with their tool calls. It is
    * called for a message of a chat that Triad does not have yet. Check that the chat is the user's.
-   * Needs `history: "stored"`.
+   * Needs `history: "stored"`. Default: none.
    */
   readonly importChat?: ChatCallback<readonly object[]>;
 }

@@ -24,6 +24,11 @@ export interface OutgoingResponse {
   once(event: "close" | "drain", listener: () => void): unknown;
 }
 
+/**
+ * Like {@link chatHandler}, for servers with the requests of Node, such as Express.
+ * @example
+ * app.use("/api/chat", chatListener({ url: "http://127.0.0.1:7070" }));
+ */
 export function chatListener(
   options: ChatHandlerOptions,
 ): (incoming: IncomingRequest, outgoing: OutgoingResponse) => Promise<void> {

@@ -54,17 +54,20 @@ export interface OpenedChat<
 }
 
 export interface ChatChanges {
+  /** The new title. Default: unchanged. */
   readonly title?: string;
+  /** Moves the chat into the archive, or out of it. Default: unchanged. */
   readonly archived?: boolean;
-  /** Replaces the earlier one. */
+  /** Your own data about the chat. It replaces the earlier data. Default: unchanged. */
   readonly metadata?: Readonly<Record<string, Json>>;
-  /** The id of a message. The shown branch then ends with it and its answer. */
+  /** The id of a message. The shown branch then ends with it and its answer. Default: unchanged. */
   readonly head?: string;
 }
 
 export interface ChatOptions {
-  /** Whose chat it is. */
+  /** Whose chat it is. Default: no user. */
   readonly user?: string;
+  /** Aborts the request. Default: none. */
   readonly signal?: AbortSignal;
 }
 
@@ -74,6 +77,7 @@ const UNDO_MS = 30_000;
 export class Chats {
   readonly #requests: RequestSender;
 
+  /** @hidden The client makes it. */
   constructor(requests: RequestSender) {
     this.#requests = requests;
   }

@@ -4,27 +4,31 @@ import { httpTransport } from "./http-transport.ts";
 import type { Fetch, Transport } from "./transport.ts";
 
 export interface ConnectOptions {
-  /**
-   * Address of a coordinator, such as `http://127.0.0.1:7070`. With several in `urls`, the next one
-   * is tried if one does not answer.
-   */
+  /** The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. */
   readonly url?: string;
+  /**
+   * The addresses of several coordinators. The next one is tried if one does not answer. Default:
+   * only `url`.
+   */
   readonly urls?: readonly string[];
   /**
    * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers,
    * `nats://host:port`, with credentials as `nats://user:password@host` or `nats://token@host`. Not
-   * available in browsers. The connection keeps the process running until `close()`.
+   * available in browsers. The connection keeps the process running until `close()`. Default: HTTP.
    */
   readonly servers?: string | readonly string[];
-  /** With `servers`: the content of a .creds file. */
+  /** With `servers`: the content of a .creds file. Default: none. */
   readonly creds?: string;
-  /** With `servers`: the cluster's name, if several clusters answer there. */
+  /**
+   * With `servers`: the cluster's name, if several clusters answer there. Default: the only one.
+   */
   readonly cluster?: string;
   /**
    * Bearer token. Needed if the cluster listens beyond loopback. Not used with `servers`, because
-   * NATS has its own credentials.
+   * NATS has its own credentials. Default: none.
    */
   readonly token?: string;
+  /** Sends the requests. Default: the global `fetch`. */
   readonly fetch?: Fetch;
   /** Throw TRIAD_CLUSTER_UNREACHABLE after this time without any answer. Default: 10 s. */
   readonly unreachableMs?: number;

@@ -27,9 +27,11 @@ export const EMPTY_STREAMS_MAX = 5;
 const ENDS: ReadonlySet<string> = new Set(END_STATUSES);
 
 export interface EventStreamOptions {
+  /** Ends the stream. The task goes on. Default: none. */
   readonly signal?: AbortSignal;
-  /** Start after this event. */
+  /** Start after this event. Default: from the first. */
   readonly lastEventId?: string;
+  /** The client connects again after this long a silence. Default: 20,000. */
   readonly idleMs?: number;
 }
 

@@ -5,10 +5,17 @@ import type { RequestSender } from "./request-sender.ts";
 import type { FileView } from "./types.ts";
 
 export interface UploadOptions {
-  /** The space of the task that will have the file. A key of a space always has its own. */
+  /**
+   * The space of the task that will have the file. A key of a space always has its own. Default:
+   * none.
+   */
   readonly space?: string;
-  /** The person whose file it is. It counts for their limit, and is deleted with them. */
+  /**
+   * The person whose file it is. It counts for their limit, and is deleted with them. Default:
+   * none.
+   */
   readonly user?: string;
+  /** Aborts the request. Default: none. */
   readonly signal?: AbortSignal;
 }
 
@@ -18,6 +25,7 @@ const BYTES_PER_MS = 100;
 export class Files {
   readonly #requests: RequestSender;
 
+  /** @hidden The client makes it. */
   constructor(requests: RequestSender) {
     this.#requests = requests;
   }

@@ -17,18 +17,18 @@ import { SseParser } from "./sse-parser.ts";
 // biome-ignore lint/suspicious/noExplicitAny: a writer takes only the chunks of its own type of message
 export type ChatStream = ReadableStream<any>;
 
-interface AnswerOptions {
-  /** Whose chat it is. Agents and tools get the name as `user`. */
+export interface ChatAnswerOptions {
+  /** Whose chat it is. Agents and tools get the name as `user`. Default: no user. */
   readonly user?: string | undefined;
   /** The id of the answer. Default: `createUIMessageStream` makes one, or else the page. */
   readonly messageId?: string | undefined;
   /** Returns what the page reads of an error. Default: "An error occurred.", as with the AI SDK. */
   readonly onError?: ((error: Error) => string) | undefined;
-  /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. */
+  /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface StreamChatOptions extends AnswerOptions {
+export interface StreamChatOptions extends ChatAnswerOptions {
   /** The id of the chat. */
   readonly id: string;
   /** The chat's `UIMessage`s. The last one is the user's, or has their clicks and results. */
@@ -39,13 +39,13 @@ export interface StreamChatOptions extends AnswerOptions {
   }[];
   /** The agent that answers. Default: the team chooses. */
   readonly agent?: string | undefined;
-  /** Set with a new message. Instructions, `prepareStep` and tools read them. */
+  /** Set with a new message. Instructions, `prepareStep` and tools read them. Default: none. */
   readonly facts?: FactChanges<object> | undefined;
-  /** Secrets for the tools, such as the user's token. */
+  /** Secrets for the tools, such as the user's token. Default: none. */
   readonly runtimeContext?: DeclaredContext<object> | undefined;
 }
 
-export interface ResumeChatOptions extends AnswerOptions {
+export interface ResumeChatOptions extends ChatAnswerOptions {
   /** The id of the user's message. Default: the last one. */
   readonly answerTo?: string | undefined;
 }
@@ -139,7 +139,7 @@ export function resumeChat(
 
 async function openAnswer(
   open: Open,
-  { signal: given, onError = () => "An error occurred." }: AnswerOptions,
+  { signal: given, onError = () => "An error occurred." }: ChatAnswerOptions,
 ): Promise<ChatStream | undefined> {
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, ...(given === undefined ? [] : [given])]);

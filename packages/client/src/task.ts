@@ -20,16 +20,26 @@ export function isOpen({ status }: Pick<TaskView, "status">): boolean {
 }
 
 export interface WaitOptions {
+  /** Ends the wait. The task goes on. Default: none. */
   readonly signal?: AbortSignal;
-  /** After this time, waiting ends with a DOMException named "TimeoutError". The task goes on. */
+  /**
+   * After this time, waiting ends with a DOMException named "TimeoutError". The task goes on.
+   * Default: no limit.
+   */
   readonly timeoutMs?: number;
 }
 
+/**
+ * A task that `client.submit` has started.
+ * @example
+ * for await (const { event } of task.events()) console.log(event);
+ */
 export class Task {
   readonly id: string;
   readonly conversation: string;
   readonly #requests: RequestSender;
 
+  /** @hidden The client makes it. */
   constructor(requests: RequestSender, id: string, conversation: string) {
     this.#requests = requests;
     this.id = id;

@@ -126,15 +126,21 @@ export type EffectWord = (
 
 /** `n` and `member` select the question if a task waits for several. `by` says who answers. */
 export interface AnswerOptions {
+  /** Selects the question by its number, if the task waits for several. Default: the only one. */
   readonly n?: number;
+  /** The member of an ensemble that asks. Default: any. */
   readonly member?: number;
-  /** With it, the answer is refused if that question is over. */
+  /** With it, the answer is refused if that question is over. Default: none. */
   readonly questionId?: string | undefined;
-  /** The step that asks. A question's part has it in `asked`, which wins. */
+  /**
+   * The step that asks. A question's part has it in `asked`, which wins. Default: the current step.
+   */
   readonly step?: number;
+  /** Another name for `step`. */
   readonly asked?: number;
+  /** Who answers. It is stored with the answer. Default: none. */
   readonly by?: string;
-  /** Replaces the `runtimeContext` of the task. */
+  /** Replaces the `runtimeContext` of the task. Default: the task keeps its own. */
   readonly runtimeContext?: Readonly<Record<string, unknown>>;
 }
 
@@ -152,6 +158,8 @@ export type TaskEvent = {
 }[TaskEventName];
 
 export interface ExplainRequest {
+  /** The message to route. */
   readonly input: string;
+  /** The skills that it needs, with their weights. Default: none. */
   readonly requires?: Requirements;
 }

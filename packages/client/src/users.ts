@@ -7,6 +7,7 @@ import type { UserView } from "./types.ts";
 export interface UserOptions {
   /** A key of a space always has its own. Default: none. */
   readonly space?: string;
+  /** Aborts the request. Default: none. */
   readonly signal?: AbortSignal;
 }
 
@@ -15,6 +16,7 @@ const FIELDS = ["user", "facts"] as const;
 export class Users {
   readonly #requests: RequestSender;
 
+  /** @hidden The client makes it. */
   constructor(requests: RequestSender) {
     this.#requests = requests;
   }

@@ -1,63 +1,10 @@
 /** A tool whose input type follows from its schema. See {@link Tool}. */
-import type { DeclaredFacts } from "@triad/protocol";
-import type { FlexibleSchema } from "ai";
-import type { Situation } from "./instructed-agent.ts";
+import type { ToolConfig } from "./compat/tool-config.ts";
 import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
-import type { AnyTool, CallLimits, Tool, ToolCallOptions, Turn } from "./turn.ts";
+import type { ToolOptions } from "./tool-options.ts";
+import type { AnyTool, Tool } from "./turn.ts";
 
-/** What every tool gets beside its input. */
-export interface ToolContext extends ToolCallOptions {
-  /**
-   * A copy of the facts. What the tool changes here is recorded with its result, and is set when
-   * the step ends. Calls that run together don't see each other's changes.
-   */
-  readonly facts: DeclaredFacts;
-  readonly user: string | undefined;
-  /** The step's turn, such as for `turn.ask` and `turn.log`. */
-  readonly turn: Turn;
-}
-
-/** Apart from {@link ToolContext}, because tests make one of those themselves. */
-interface Secrets extends Pick<Turn, "runtimeContext"> {}
-
-interface ToolFields<T, R>
-  extends Omit<
-    Tool,
-    "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"
-  > {
-  readonly description: string;
-  /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
-  readonly inputSchema: FlexibleSchema<T>;
-  /** Triad always passes the situation. Your own code may leave it out. */
-  readonly needsApproval?:
-    | boolean
-    | ((input: T, ...call: Situation[]) => boolean | Promise<boolean>);
-  readonly id?: string | ((input: T) => string);
-  readonly limits?: CallLimits<string | ((input: T, call: Situation) => string)>;
-  /** See {@link Tool.undo}. */
-  readonly undo?: (result: Awaited<R>, key: string, ...call: Secrets[]) => unknown;
-}
-
-interface WrittenTool<T, R> extends ToolFields<T, R> {
-  /**
-   * See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that
-   * must not act twice.
-   */
-  execute(input: T, call: ToolContext & Secrets): R;
-}
-
-export interface ToolConfig<T, R = unknown> extends ToolFields<T, R> {
-  /**
-   * Triad passes a {@link ToolContext}. A wrapper or a test that calls this itself may pass only
-   * the {@link ToolCallOptions}. The type parameter allows both: the function's own code sees its
-   * constraint, and a caller its default.
-   */
-  // biome-ignore lint/suspicious/noExplicitAny: only `any` fits the constraint and takes both branches
-  execute<Inside extends true = any>(
-    input: T,
-    call: Inside extends true ? ToolContext : ToolCallOptions,
-  ): R;
-}
+export type { ToolContext } from "./compat/tool-config.ts";
 
 /** The fields whose types differ between versions of `ai`. */
 type SdkField =
@@ -76,7 +23,7 @@ type SdkField =
 /** A tool with the types of its input and its result. It names no type of `ai`, so it fits each version. */
 export type DefinedTool<Input, Output> = FunctionTool<Input, Output> | ProviderTool<Input, Output>;
 
-interface FunctionTool<Input, Output> extends TypedTool<Input, Output> {
+export interface FunctionTool<Input, Output> extends TypedTool<Input, Output> {
   readonly type?: OfSdk;
   readonly id?: never;
   readonly description?: OfSdk;
@@ -85,7 +32,7 @@ interface FunctionTool<Input, Output> extends TypedTool<Input, Output> {
 }
 
 /** With this member, a variable that has a tool of `defineTool` still takes any {@link AnyTool}. */
-interface ProviderTool<Input, Output> extends TypedTool<Input, Output> {
+export interface ProviderTool<Input, Output> extends TypedTool<Input, Output> {
   readonly type: "provider";
   readonly id: `${string}.${string}`;
   readonly args: OfSdk;
@@ -110,11 +57,22 @@ interface TypedTool<Input, Output> extends Omit<Tool, SdkField | "inputSchema" |
 }
 
 /**
- * Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call,
- * `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`.
+ * Declares a tool, like `tool` of the AI SDK. Triad records each call, so a restart does not repeat
+ * one that has ended.
+ * @example
+ * const refund = defineTool({
+ *   description: "Pays an order back.",
+ *   inputSchema: z.object({ order: z.number(), euros: z.number() }),
+ *   needsApproval: ({ euros }) => euros > 100,
+ *   execute: (input, { key }) => bank.refund(input, { idempotencyKey: key }),
+ * });
  */
-export function defineTool<T, R = unknown>(config: WrittenTool<T, R>): DefinedTool<T, Settled<R>>;
-export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool;
-export function defineTool<T, R>(config: ToolFields<T, R>): AnyTool {
-  return config as unknown as AnyTool;
+export function defineTool<T, R = unknown>(options: ToolOptions<T, R>): DefinedTool<T, Settled<R>>;
+/**
+ * Declares a tool.
+ * @hidden Released programs read the last overload with `Parameters`.
+ */
+export function defineTool<T, R = unknown>(options: ToolConfig<T, R>): AnyTool;
+export function defineTool(options: object): AnyTool {
+  return options as AnyTool;
 }

@@ -21,10 +21,18 @@ import {
 } from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate, type Template } from "../core/index.ts";
+import type { AgentOptions, StepAgentOptions } from "./agent-options.ts";
 import { chatProblems, chatsSchema, titlesOf } from "./chat-fields.ts";
+import type {
+  AgentConfig,
+  DefinedAgent,
+  HandingAgentConfig,
+  InstructedAgentConfig,
+  WrappedTeamConfig,
+} from "./compat/team-config.ts";
 import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
 import { addGuardrails } from "./guardrails.ts";
-import type { AgentTools, Models } from "./instructed-agent.ts";
+import type { Models, ToolTable } from "./instructed-agent.ts";
 import {
   AGENT_FIELDS,
   aFunction,
@@ -40,16 +48,8 @@ import { FREE } from "./price.ts";
 import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
 import type { AgentWithTools } from "./sdk-agent/page-types.ts";
-import type {
-  AgentConfig,
-  AnyTeamConfig,
-  DefinedAgent,
-  HandingAgentConfig,
-  InstructedAgentConfig,
-  LoopAgentConfig,
-  RewritingTeamConfig,
-  WrappedTeamConfig,
-} from "./team-config.ts";
+import type { TeamOptions } from "./team-options.ts";
+import { omitAbsentTools } from "./tool-fields.ts";
 import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
 import {
   unusedVariants,
@@ -59,14 +59,14 @@ import {
 } from "./variant-fields.ts";
 import { workspaceOf, workspaceSchema } from "./workspace-fields.ts";
 
-export type { AgentDefinition, TeamDefinition } from "./definition.ts";
 export type {
   AgentConfig,
   AnyTeamConfig,
   DefinedAgent,
   InstructedAgentConfig,
   TeamConfig,
-} from "./team-config.ts";
+} from "./compat/team-config.ts";
+export type { AgentDefinition, TeamDefinition } from "./definition.ts";
 
 /**
  * In the global symbol registry, so that teams made by another copy of this package are recognized.
@@ -78,31 +78,45 @@ export function isTeam(value: unknown): value is TeamDefinition {
 }
 
 /**
- * Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other
- * agents.
+ * Declares an agent of instructions and tools. {@link defineTeam} checks it.
+ * @example
+ * const support = defineAgent({
+ *   name: "support",
+ *   instructions: "Help customers with their orders.",
+ *   tools: { findOrder },
+ *   handoffs: ["billing"],
+ * });
+ */
+export function defineAgent<Tools extends ToolTable = ToolTable>(
+  options: AgentOptions<Tools> & { readonly step?: never },
+): AgentWithTools<Tools>;
+/**
+ * Declares an agent whose step is your own code. {@link defineTeam} checks it.
+ * @example
+ * const echo = defineAgent({
+ *   name: "echo",
+ *   step: (turn) => turn.finish({ output: turn.input }),
+ * });
  */
 export function defineAgent<M extends Models = string>(
-  config: Omit<AgentConfig<M>, "prompt"> & {
-    readonly prompt?: never;
-    readonly instructions?: never;
-  },
+  options: StepAgentOptions<M>,
 ): DefinedAgent<M>;
-export function defineAgent<M extends Models = string>(config: AgentConfig<M>): DefinedAgent<M>;
-export function defineAgent<Tools extends AgentTools = AgentTools>(
-  config: LoopAgentConfig<Tools>,
+/** Declares an agent that has instructions, and perhaps your own `step`. */
+export function defineAgent<Tools extends ToolTable = ToolTable>(
+  options: AgentOptions<Tools> | InstructedAgentConfig | HandingAgentConfig,
 ): AgentWithTools<Tools>;
-/** For a union of agents, whose tools have no common type. */
-export function defineAgent(
-  config: InstructedAgentConfig | HandingAgentConfig,
-): InstructedAgentConfig;
-/** The compiler reports a mistake by the last overload. This one picks the form that was meant. */
+/**
+ * Declares an agent.
+ * @hidden The compiler reports a mistake by the last overload, so this one picks the form that was
+ * meant. Released programs read it with `Parameters`.
+ */
 export function defineAgent<
   M extends Models = string,
   Prompt = never,
-  Tools extends AgentTools = AgentTools,
+  Tools extends ToolTable = ToolTable,
 >(
-  config: [Prompt] extends [never]
-    ? LoopAgentConfig<Tools>
+  options: [Prompt] extends [never]
+    ? AgentOptions<Tools>
     : AgentConfig<M> & { readonly prompt: Prompt },
 ): DefinedAgent<M>;
 export function defineAgent(given: object): unknown {
@@ -127,10 +141,14 @@ const skill = z
   );
 const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 
-const tools = z.record(
-  z.string(),
-  z.custom<Tool>((value) => typeof value === "object" && value !== null, "must be a tool"),
-);
+const tools = z
+  .record(
+    z.string(),
+    z
+      .custom<Tool>((value) => typeof value === "object" && value !== null, "must be a tool")
+      .optional(),
+  )
+  .transform(omitAbsentTools);
 /** For the two fields that an agent with instructions needs not have. */
 const orInstructions =
   (what: string) =>
@@ -166,7 +184,7 @@ const agentSchema = z.strictObject({
     .default([]),
   description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
   tools: z.exactOptional(
-    z.union([tools, aFunction<(turn: Turn) => AgentTools>()], "must be an object of tools by name"),
+    z.union([tools, aFunction<(turn: Turn) => ToolTable>()], "must be an object of tools by name"),
   ),
   variants: z.exactOptional(variantsSchema),
   workspace: z.exactOptional(workspaceSchema),
@@ -274,14 +292,27 @@ const teamSchema = z.strictObject({
 type ParsedTeam = z.infer<typeof teamSchema>;
 
 /**
- * Checks a team and fills in its defaults.
+ * Checks a team and fills in its defaults. Make it the default export of your team's file.
+ * @example
+ * export default defineTeam({
+ *   name: "shop",
+ *   defaults: "0.8",
+ *   model: "openai:gpt-4.1-mini",
+ *   agents: [support, billing],
+ * });
  * @throws TriadError TRIAD_TEAM_INVALID with every problem, or TRIAD_TEMPLATE_INVALID if a single
  *   template is the only one
  */
-export function defineTeam(config: AnyTeamConfig): TeamDefinition;
-export function defineTeam(config: RewritingTeamConfig): TeamDefinition;
-export function defineTeam(config: WrappedTeamConfig): TeamDefinition;
-export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
+export function defineTeam(options: TeamOptions): TeamDefinition;
+/**
+ * Checks a team and fills in its defaults.
+ * @hidden Released programs read the last overload with `Parameters`, and get the older type. A
+ * call gets the current one, by which the compiler reports its mistakes.
+ */
+export function defineTeam<IsRead = never>(
+  options: [IsRead] extends [never] ? TeamOptions : WrappedTeamConfig,
+): TeamDefinition;
+export function defineTeam(config: TeamOptions): TeamDefinition {
   const sdkProblems: string[] = [];
   const parsed = teamSchema.safeParse(withDefaults(config, sdkProblems));
   if (!parsed.success) {
@@ -480,7 +511,7 @@ function messageOf(issue: z.core.$ZodIssue): string {
 }
 
 /** The path of an issue for people: with the agent's name in place of its index. */
-function placeOf(path: readonly PropertyKey[], config: RewritingTeamConfig): string {
+function placeOf(path: readonly PropertyKey[], config: TeamOptions): string {
   if (path.length === 0) return "team";
   const [first, index, ...rest] = path;
   if (first !== "agents" || typeof index !== "number") return path.map(String).join(".");

@@ -36,7 +36,7 @@ export interface Recalled {
  * With overloads in place of this type, `list.map(turn.read)` would compile for only one kind of
  * list. `any` counts as an event.
  */
-type ContentOf<Source> = 0 extends 1 & Source
+export type ContentOf<Source> = 0 extends 1 & Source
   ? string
   : Source extends Omit<TranscriptEvent, "content">
     ? string

@@ -4,7 +4,7 @@
  * any other. If one throws, the attempt fails, and nothing passes.
  */
 import { type MessageCheck, TriadError } from "@triad/protocol";
-import type { Rewrite, Rewriting, RewritingOutput } from "./instructed-agent.ts";
+import type { AnswerGuardrail, MessageGuardrail, Rewrite } from "./instructed-agent.ts";
 import type { LoopTurn } from "./loop-turn.ts";
 import { createFinishResult, isResult, withExtras } from "./results/step-result.ts";
 import type { StepResult, Turn } from "./turn.ts";
@@ -12,8 +12,8 @@ import type { StepResult, Turn } from "./turn.ts";
 type Step = (turn: Turn) => StepResult | Promise<StepResult>;
 
 export interface Guardrails {
-  readonly guardrails?: readonly Rewriting[];
-  readonly outputGuardrails?: readonly RewritingOutput[];
+  readonly guardrails?: readonly MessageGuardrail[];
+  readonly outputGuardrails?: readonly AnswerGuardrail[];
 }
 
 /**
@@ -66,7 +66,7 @@ export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): St
 /** Returns what a model may read of a text that has opened no task, and so has had no check. */
 export async function checkTypedText(
   turn: LoopTurn,
-  guardrails: readonly Rewriting[],
+  guardrails: readonly MessageGuardrail[],
   text: string,
 ): Promise<string> {
   const verdict = await runGuardrails(guardrails, text, (check, input) =>
@@ -95,7 +95,7 @@ export function forbidRewrite(verdict: Verdict, place: string): string | undefin
 async function checkMessages(
   turn: LoopTurn,
   { history, observations }: MessageCheck,
-  guardrails: readonly Rewriting[],
+  guardrails: readonly MessageGuardrail[],
 ): Promise<StepResult> {
   const verdictOn = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
     runGuardrails(guardrails, text, (check, input) =>

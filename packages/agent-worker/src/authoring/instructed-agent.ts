@@ -2,20 +2,33 @@
  * Types of the authoring API for agents that have instructions, and for what a team says about its
  * models and guardrails. define.ts checks them.
  */
-import type { AgentName, DeclaredFacts, Json, ModelLimits, Show } from "@triad/protocol";
+import type { DeclaredFacts, Json, ModelLimits } from "@triad/protocol";
 import type { Price } from "./price.ts";
-import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
+import type { AnyModel, Tool, Turn } from "./turn.ts";
 
 export interface ModelSettings {
+  /** How random the answer is. 0 is the least random. Default: the provider's. */
   readonly temperature?: number;
+  /**
+   * The model picks among the likeliest tokens that add up to this probability. Default: the
+   * provider's.
+   */
   readonly topP?: number;
+  /** The model picks among this many of the likeliest tokens. Default: the provider's. */
   readonly topK?: number;
+  /** Makes tokens less likely that have already occurred. Default: the provider's. */
   readonly presencePenalty?: number;
+  /** Makes tokens less likely the more often they have occurred. Default: the provider's. */
   readonly frequencyPenalty?: number;
+  /** The model stops when it writes one of these texts. Default: none. */
   readonly stopSequences?: string[];
+  /** Makes answers repeatable, if the model supports it. Default: none. */
   readonly seed?: number;
+  /** The most tokens that the model may write in one response. Default: the provider's. */
+  readonly maxOutputTokens?: number;
+  /** Another name for `maxOutputTokens`. Set only one of them. */
   readonly outputTokensMax?: number;
-  /** How much the model thinks before it answers. */
+  /** How much the model thinks before it answers. Default: the provider's. */
   readonly reasoning?:
     | "provider-default"
     | "none"
@@ -25,9 +38,15 @@ export interface ModelSettings {
     | "high"
     | "xhigh"
     | "max";
-  /** As in the AI SDK, such as `{ anthropic: { cacheControl: { type: "ephemeral" } } }`. */
+  /**
+   * Options for one provider, as in the AI SDK. Default: none.
+   * @example providerOptions: { openai: { store: false } }
+   */
   readonly providerOptions?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
-  /** False for an endpoint that refuses to stream. The text is then shown when it is whole. */
+  /**
+   * Set it to false for an endpoint that refuses to stream. The text is then shown when it is
+   * whole. Default: true.
+   */
   readonly stream?: boolean;
   /**
    * Whether Anthropic is asked to cache the prompt. Default: true in the rounds of an agent with
@@ -44,11 +63,13 @@ export type ToolChoice =
 
 /** One model of a list. */
 export interface ModelChoice {
+  /** A model of the AI SDK, or a name. */
   readonly model: AnyModel;
   /**
    * Without it, the model costs nothing. The first model also takes the `price` beside the list.
    */
   readonly price?: Price;
+  /** Its rate limits, for the whole cluster. Default: none. */
   readonly limits?: ModelLimits;
   /**
    * The next model is asked if this one has not begun to answer by then. Default: it has all the
@@ -73,74 +94,39 @@ export interface Situation {
 export type Instructions = string | ((situation: Situation) => string | Promise<string>);
 
 /**
- * Tools by name. A tool without `execute` runs in the chat page, unless it is a provider's own,
- * such as `openai.tools.webSearch()`.
+ * A tool of `defineTool` or of the AI SDK. One without `execute` runs in the chat page, unless it
+ * is a provider's own, such as `openai.tools.webSearch()`.
  */
-export type AgentTools = Readonly<
-  Record<string, Tool | { readonly type: "provider" } | { readonly inputSchema?: unknown }>
->;
+export type AgentTool = Tool | { readonly type: "provider" } | { readonly inputSchema?: unknown };
 
-/**
- * Checks the user's message, `turn.input`. Returns nothing to let it pass, or the text that the
- * user gets instead of an answer.
- */
-export type Guardrail = (turn: Turn) => string | undefined | Promise<string | undefined>;
-
-/**
- * Checks an answer. Returns nothing to let it pass, or the text that the user gets in its place.
- */
-export type OutputGuardrail = (
-  turn: Turn,
-  answer: string,
-) => string | undefined | Promise<string | undefined>;
+/** The tools of an agent, by name. The model does not get one that is `undefined`. */
+export type ToolTable = Readonly<Record<string, AgentTool | undefined>>;
 
 /** The text that goes on in place of the checked one. */
 export interface Rewrite {
   readonly text: string;
 }
-type Said = string | Rewrite | undefined;
 
-/** A {@link Guardrail} that may also return `{ text }`. */
-export type Rewriting = (turn: Turn) => Said | Promise<Said>;
-/** An {@link OutputGuardrail} that may also return `{ text }`. */
-export type RewritingOutput = (turn: Turn, answer: string) => Said | Promise<Said>;
+/** Nothing lets the text pass. A string refuses it, and the user reads that. `{ text }` replaces it. */
+export type GuardrailResult = string | Rewrite | undefined;
 
-/** What an agent has in place of `prompt` and `step`. */
-export interface InstructedFields {
-  readonly instructions: Instructions;
-  /**
-   * A function is called in each round, for tools that depend on the user or come from `turn.mcp`.
-   */
-  readonly tools?: AgentTools | ((turn: Turn) => AgentTools | Promise<AgentTools>);
-  /**
-   * Agents that the model can use as tools. Each gets a task of its own, and its answer is the
-   * tool's result.
-   */
-  readonly calls?: readonly AgentName[];
-  /**
-   * What a page gets beside the text and the tool calls. Default: neither thoughts nor called
-   * agents.
-   */
-  readonly show?: Show;
-  /** Schema of the answer. The task's output is then JSON. */
-  readonly output?: AnswerSchema<unknown>;
-  /**
-   * How often models are asked in one task. In the last round, the model must answer. Default: the
-   * team's, else 100.
-   */
-  readonly roundsMax?: number;
-  /**
-   * The model must answer after so many rounds in a row that only repeat earlier calls and results.
-   * Default: the team's, else 5. A team without `defaults` has no limit.
-   */
-  readonly repeatsMax?: number;
-  /** They check the message of each task that this agent gets, after those of the team. */
-  readonly guardrails?: readonly Rewriting[];
-  /** They check this agent's answers, before those of the team. */
-  readonly outputGuardrails?: readonly RewritingOutput[];
-  /**
-   * Your own code in place of the loop. `turn.generate()` and `turn.messages()` then have the whole
-   * history, with tool calls.
-   */
-  readonly step?: (turn: Turn) => StepResult | Promise<StepResult>;
-}
+/**
+ * Checks the user's message, `turn.input`. It returns nothing to let it pass, a string to refuse it
+ * with those words, or `{ text }` to replace it.
+ * @example
+ * const hideCards: MessageGuardrail = ({ input }) => ({
+ *   text: input.replaceAll(/\d{16}/g, "[card]"),
+ * });
+ */
+export type MessageGuardrail = (turn: Turn) => GuardrailResult | Promise<GuardrailResult>;
+/**
+ * Checks an answer. It returns nothing to let it pass, a string to refuse it with those words, or
+ * `{ text }` to replace it.
+ * @example
+ * const noPromises: AnswerGuardrail = (_turn, answer) =>
+ *   answer.includes("guarantee") ? "Please ask our staff." : undefined;
+ */
+export type AnswerGuardrail = (
+  turn: Turn,
+  answer: string,
+) => GuardrailResult | Promise<GuardrailResult>;

@@ -2,6 +2,7 @@
  * Checks the fields of agents with instructions and of their teams, and fills in what follows from
  * them.
  */
+
 import {
   type AgentManifest,
   ASK,
@@ -10,6 +11,7 @@ import {
   getDefaults,
   limits,
   type ModelLimits,
+  type Show,
   TOOL_PREFIX,
   TRANSFER,
 } from "@triad/protocol";
@@ -17,12 +19,13 @@ import { z } from "zod";
 import { isSchema } from "./answer-schema.ts";
 import type { Guardrails } from "./guardrails.ts";
 import type {
-  InstructedFields,
+  AnswerGuardrail,
+  Instructions,
+  MessageGuardrail,
   ModelChoice,
   ModelSettings,
   Models,
-  Rewriting,
-  RewritingOutput,
+  ToolTable,
 } from "./instructed-agent.ts";
 import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-controls.ts";
 import type { LoopTurn } from "./loop-turn.ts";
@@ -45,12 +48,12 @@ export interface DeclaredModel {
   readonly withinMs?: number;
 }
 
-interface LoopFields
-  extends Partial<
-      Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax" | "show">
-    >,
-    LoopHooks,
-    Guardrails {
+interface LoopFields extends LoopHooks, Guardrails {
+  readonly roundsMax?: number;
+  readonly repeatsMax?: number;
+  readonly show?: Show;
+  readonly instructions?: Instructions;
+  readonly output?: AnswerSchema<unknown>;
   /** Both come from the settings of an agent of the AI SDK. */
   readonly afterRound?: AfterRound;
   readonly ignoresTelemetry?: boolean;
@@ -84,30 +87,40 @@ export const aFunction = <F>(): z.ZodType<F> =>
   z.custom<F>((value) => typeof value === "function", "must be a function");
 const names = z.array(z.string()).max(limits.AGENTS_MAX);
 
-export const settingsSchema: z.ZodType<ModelSettings> = z.strictObject({
-  temperature: z.exactOptional(z.number().min(0)),
-  topP: z.exactOptional(z.number().min(0).max(1)),
-  topK: z.exactOptional(z.number()),
-  presencePenalty: z.exactOptional(z.number()),
-  frequencyPenalty: z.exactOptional(z.number()),
-  stopSequences: z.exactOptional(z.array(z.string())),
-  seed: z.exactOptional(z.number().int()),
-  outputTokensMax: z.exactOptional(z.number().int().min(1)),
-  reasoning: z.exactOptional(
-    z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"]),
-  ),
-  stream: z.exactOptional(z.boolean()),
-  cache: z.exactOptional(z.boolean()),
-  providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
-});
+export const settingsSchema: z.ZodType<ModelSettings> = z
+  .strictObject({
+    temperature: z.exactOptional(z.number().min(0)),
+    topP: z.exactOptional(z.number().min(0).max(1)),
+    topK: z.exactOptional(z.number()),
+    presencePenalty: z.exactOptional(z.number()),
+    frequencyPenalty: z.exactOptional(z.number()),
+    stopSequences: z.exactOptional(z.array(z.string())),
+    seed: z.exactOptional(z.number().int()),
+    maxOutputTokens: z.exactOptional(z.number().int().min(1)),
+    outputTokensMax: z.exactOptional(z.number().int().min(1)),
+    reasoning: z.exactOptional(
+      z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"]),
+    ),
+    stream: z.exactOptional(z.boolean()),
+    cache: z.exactOptional(z.boolean()),
+    providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
+  })
+  .refine(
+    ({ maxOutputTokens, outputTokensMax }) =>
+      maxOutputTokens === undefined || outputTokensMax === undefined,
+    "has both `maxOutputTokens` and `outputTokensMax`; remove one of them",
+  )
+  .transform(({ maxOutputTokens, ...settings }) =>
+    maxOutputTokens === undefined ? settings : { ...settings, outputTokensMax: maxOutputTokens },
+  );
 const rounds = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));
 const aSchema = z.custom<AnswerSchema<unknown>>(
   isSchema,
   "must be a zod schema or another Standard Schema",
 );
 const SHARED_FIELDS = {
-  guardrails: z.exactOptional(z.array(aFunction<Rewriting>())),
-  outputGuardrails: z.exactOptional(z.array(aFunction<RewritingOutput>())),
+  guardrails: z.exactOptional(z.array(aFunction<MessageGuardrail>())),
+  outputGuardrails: z.exactOptional(z.array(aFunction<AnswerGuardrail>())),
   roundsMax: rounds,
   repeatsMax: rounds,
   outageWaitMs: z.exactOptional(z.number().int().min(0).max(limits.OUTAGE_WAIT_MS_MAX)),
@@ -239,7 +252,7 @@ interface Checked extends AgentFields {
   readonly model?: Models | undefined;
   readonly price: Price;
   readonly limits?: ModelLimits;
-  readonly tools?: InstructedFields["tools"];
+  readonly tools?: ToolTable | ((turn: Turn) => unknown);
   readonly step: (turn: Turn) => StepResult | Promise<StepResult>;
 }
 

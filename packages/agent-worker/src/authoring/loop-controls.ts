@@ -45,19 +45,22 @@ type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
 /** It holds for one request. */
 export interface StepChanges extends Optional<ModelSettings> {
-  /** One of the agent's list. It is asked first. */
+  /** One of the agent's list. It is asked first. Default: the agent's. */
   readonly model?: AnyModel | undefined;
+  /** Whether the model must call a tool, and which one. Default: `"auto"`. */
   readonly toolChoice?: ToolChoice | undefined;
   /**
    * The model gets only these tools. Hand-offs and calls are tools too: `transfer_to_NAME` and
-   * `ask_NAME`.
+   * `ask_NAME`. Default: all.
    */
   readonly activeTools?: readonly string[] | undefined;
-  /** The same as `outputTokensMax`. */
+  /** The most tokens that the model may write. Default: the agent's. */
   readonly maxOutputTokens?: number | undefined;
+  /** The system prompt. Default: the agent's. */
   readonly instructions?: string | undefined;
-  /** The earlier name of `instructions` in the AI SDK. */
+  /** Another name for `instructions`. */
   readonly system?: string | undefined;
+  /** What the model reads. The stored history stays as it is. Default: the history. */
   readonly messages?: readonly ModelMessage[] | undefined;
 }
 
@@ -83,6 +86,8 @@ export interface LoopHooks {
 
 /** A hand-off for which the model must give an input. The next agent reads it. */
 export interface Handoff {
+  /** The next agent. */
   readonly to: AgentName;
+  /** The schema of what the model tells that agent. Default: no input. */
   readonly inputSchema?: AnswerSchema<unknown>;
 }

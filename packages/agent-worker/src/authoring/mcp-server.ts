@@ -12,7 +12,7 @@ export interface McpSessionOptions {
    * minutes.
    */
   readonly idleMs?: number;
-  /** The model gets a tool only after it has found it with a search. */
+  /** The model gets a tool only after it has found it with a search. Default: false. */
   readonly deferLoading?: boolean;
 }
 
@@ -24,17 +24,26 @@ export type McpToken = (request: {
   readonly refused: string | undefined;
 }) => Json | undefined | PromiseLike<Json | undefined>;
 
-interface ServerUrl extends McpSessionOptions {
+export interface ServerUrl extends McpSessionOptions {
+  /** The server's address. */
   readonly url: string;
+  /** They are sent with each request. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Asked before each request. It is never recorded, and a new token keeps the user's session. */
+  /**
+   * Asked before each request. It is never recorded, and a new token keeps the user's session.
+   * Default: none.
+   */
   readonly token?: McpToken;
 }
 
-interface ServerCommand extends McpSessionOptions {
+export interface ServerCommand extends McpSessionOptions {
+  /** The program that serves MCP on its standard input and output. */
   readonly command: string;
+  /** Its arguments. Default: none. */
   readonly args?: readonly string[];
+  /** More environment variables for it. Default: none. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Its working directory. Default: the worker's. */
   readonly cwd?: string;
 }
 

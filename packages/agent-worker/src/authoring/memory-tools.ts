@@ -18,6 +18,9 @@ function hasRoom(facts: Readonly<Record<string, Json>>): boolean {
 
 /**
  * Lets a model set a fact of the task's user. Each later conversation of that user begins with it.
+ * The team needs `memory`.
+ * @example
+ * defineAgent({ name: "desk", instructions, tools: { remember } });
  */
 export const remember: AnyTool = defineTool({
   description:
@@ -42,7 +45,11 @@ export const remember: AnyTool = defineTool({
   },
 });
 
-/** Lets a model search the earlier conversations of the task's user. */
+/**
+ * Lets a model search the earlier conversations of the task's user. The team needs `memory`.
+ * @example
+ * defineAgent({ name: "desk", instructions, tools: { recall } });
+ */
 export const recall: AnyTool = defineTool({
   description:
     "Searches your earlier conversations with this user. Returns the messages that fit best.",

@@ -2,7 +2,9 @@
 
 /** US dollars per million tokens. */
 export interface Price {
+  /** For the tokens that the model reads. */
   readonly inputUsdPerMillion: number;
+  /** For the tokens that the model writes. */
   readonly outputUsdPerMillion: number;
   /** For input tokens that the provider read from its cache. Default: `inputUsdPerMillion`. */
   readonly cachedInputUsdPerMillion?: number;
@@ -12,8 +14,8 @@ export interface Price {
    */
   readonly cacheWriteUsdPerMillion?: number;
   /**
-   * US dollars for each call of a tool that the provider runs, by the tool's name. For example,
-   * `{ web_search: 0.01 }`.
+   * US dollars for each call of a tool that the provider runs, by the tool's name. For example, `{
+   * web_search: 0.01 }`. Default: 0.
    */
   readonly usdPerCall?: Readonly<Record<string, number>>;
 }

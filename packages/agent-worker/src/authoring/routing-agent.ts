@@ -21,7 +21,7 @@ export interface RoutingConfig {
   readonly minConfidence?: number;
   /** The agent for texts that fit no other. Without it, the user is asked. */
   readonly fallback?: string;
-  /** Chooses among the agents, or says that none fits. */
+  /** Chooses among the agents, or says that none fits. Default: no model is asked. */
   readonly model?: AnyModel;
   /** The model is asked below this confidence. Default: 0.8. */
   readonly modelBelow?: number;
@@ -29,11 +29,19 @@ export interface RoutingConfig {
    * Shows the model only the best agents, at most 8. Default: all agents, or 3 without `defaults`.
    */
   readonly among?: number;
-  /** Lets an agent that the text chose pass the message on. It needs a capable model. */
+  /**
+   * Lets an agent that the text chose pass the message on. It needs a capable model. Default:
+   * false.
+   */
   readonly transfers?: boolean;
+  /** What `model` costs. Default: 0. */
   readonly price?: Price;
+  /** The rate limits of `model`. Default: none. */
   readonly limits?: ModelLimits;
-  /** The question to the user, its last choice, and the task's output after that choice. */
+  /**
+   * The question to the user, its last choice, and the task's output after that choice. Default:
+   * English texts.
+   */
   readonly words?: { readonly question?: string; readonly none?: string; readonly sorry?: string };
 }
 

@@ -26,8 +26,11 @@ export interface ScoreOptions {
   readonly share?: number;
   /** For a judge, and for `generate`. Default: the team's, with its price. */
   readonly model?: Models;
+  /** What `model` costs. Default: 0. */
   readonly price?: Price;
+  /** The rate limits of `model`. Default: none. */
   readonly limits?: ModelLimits;
+  /** Settings of the model. Default: each is the team's. */
   readonly settings?: ModelSettings;
 }
 

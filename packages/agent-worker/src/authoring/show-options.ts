@@ -1,7 +1,13 @@
 export interface ShowOptions {
-  /** A later part with the same name and id takes the place of this one. */
+  /**
+   * A later part with the same name and id takes the place of this one. Default: each part is
+   * added.
+   */
   readonly id?: string;
-  /** The part is not stored. A page gets it only in `onData`, and only while the step runs. */
+  /**
+   * The part is not stored. A page gets it only in `onData`, and only while the step runs. Default:
+   * false.
+   */
   readonly transient?: boolean;
 }
 

@@ -93,3 +93,12 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
     return `${has} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
   return undefined;
 }
+
+/** A table such as `{ refund: isStaff ? refund : undefined }` has gaps. */
+export function omitAbsentTools<T>(
+  tools: Readonly<Record<string, T | undefined>>,
+): Record<string, T> {
+  return Object.fromEntries(
+    Object.entries(tools).filter((entry): entry is [string, T] => entry[1] !== undefined),
+  );
+}

@@ -49,18 +49,20 @@ export interface FinishResult {
 }
 
 export interface ResultOptions {
-  /** The text of the result. Any value but a string is written as JSON. */
+  /** The text of the result. Any value but a string is written as JSON. Default: an empty text. */
   readonly output?: unknown;
-  /** Facts to set. `null` removes one. */
+  /** Facts to set. `null` removes one. Default: none. */
   readonly facts?: FactChanges<Readonly<Record<string, unknown>>>;
-  /** The agent's own rating of the result, in [0, 1]. The router learns from it. */
+  /**
+   * The agent's own rating of the result, in [0, 1]. The router learns from it. Default: no rating.
+   */
   readonly quality?: number;
 }
 
 export interface HandoffOptions extends ResultOptions {
   /** The next agent, by name. Without it, the router chooses one by `requires`. */
   readonly to?: AgentName;
-  /** What the next agent must be good at: skill → weight. */
+  /** What the next agent must be good at: skill → weight. Default: none. */
   readonly requires?: Readonly<Record<string, number>>;
 }
 
@@ -187,7 +189,9 @@ export interface ToolCallOptions {
    * Idempotency key of the call, see {@link Turn.effect}. Empty for a tool with `effect: false`.
    */
   readonly key: string;
+  /** The call's id in the model's messages. */
   readonly toolCallId: string;
+  /** Fires when the task is cancelled or the time is up. Pass it to `fetch`. */
   readonly abortSignal: AbortSignal;
   /**
    * The `ModelMessage`s that led to this call, without the instructions. The declared type fits the
@@ -199,16 +203,22 @@ export interface ToolCallOptions {
 }
 
 export interface GenerateOptions extends PromptOptions {
-  /** Default: `turn.prompt()`. */
+  /** What the model is asked. Default: `turn.prompt()`. */
   readonly prompt?: string;
-  /** Sent instead of a prompt: messages in the AI SDK's format, such as `turn.messages()`. */
+  /**
+   * Sent instead of a prompt: messages in the AI SDK's format, such as `turn.messages()`. Default:
+   * `prompt` is sent.
+   */
   readonly messages?: readonly ModelMessage[];
+  /** The system prompt. Default: the agent's instructions, if it has some. */
   readonly system?: string;
-  /** Values for slots of the agent's template, if no `prompt` is given. */
+  /** Values for slots of the agent's template, if no `prompt` is given. Default: none. */
   readonly values?: Readonly<Record<string, Json | undefined>>;
-  /** Emit the answer piece by piece as it arrives. */
+  /** Emit the answer piece by piece as it arrives. Default: false. */
   readonly stream?: boolean;
+  /** How random the answer is. Default: the agent's. */
   readonly temperature?: number;
+  /** The most tokens that the model may write. Default: the agent's. */
   readonly outputTokensMax?: number;
   /**
    * What to do when the answer was lost with its worker, see {@link EffectOptions.onDoubt}.
@@ -226,19 +236,20 @@ export interface GenerateOptions extends PromptOptions {
   readonly roundsMax?: number;
   /**
    * Schema of the answer, which is then returned as `output`. If an answer does not fit, the model
-   * is asked again, at most twice.
+   * is asked again, at most twice. Default: the answer is text.
    */
   readonly schema?: AnswerSchema<unknown>;
   /**
    * Looks at the answer before the step gets it. If it returns a text or throws, the model is told
    * so and asked again, at most twice. It must return the same in every start, so it may not call
-   * anything.
+   * anything. Default: no check.
    */
   readonly check?: (
     generated: Generated,
   ) => string | undefined | undefined | Promise<string | undefined | undefined>;
   /**
    * Identifies this call within the step, even if its prompt changes. See {@link EffectOptions.id}.
+   * Default: its request identifies it.
    */
   readonly id?: string;
   /**
@@ -286,24 +297,26 @@ export interface EffectOptions {
   readonly onDoubt?: OnDoubt;
   /**
    * Identifies this call within the step: a replay finds its record even if the input has changed.
-   * Example: the number of the order being paid.
+   * Example: the number of the order being paid. Default: its input identifies it.
    */
   readonly id?: string;
   /**
    * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it
-   * may have. Where this is undefined, time-outs, aborts and lost connections mean that it may have
+   * may have. By default, time-outs, aborts and lost connections mean that it may have
    * happened, and any other error that it did not.
    */
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
    * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
    * result and an idempotency key. Calls are undone newest first, those of called agents too.
+   * Default: the call stays done.
    */
   readonly undo?: (result: never, key: string) => unknown;
+  /** The rate limits of the service, for the whole cluster. Default: none. */
   readonly limits?: CallLimits;
   /**
    * The call changes nothing. So Regenerate and `failover` may repeat it. `triad replay` does not
-   * count it as an action, and makes it with `--live-reads`.
+   * count it as an action, and makes it with `--live-reads`. Default: false.
    */
   readonly readOnly?: boolean;
 }
@@ -318,8 +331,9 @@ export interface CallLimits<Key = string> {
    * of the effect or the tool.
    */
   readonly key?: Key;
-  /** Calls at the same time. */
+  /** The most calls at the same time. Default: no limit. */
   readonly concurrency?: number;
+  /** The most calls in a minute. Default: no limit. */
   readonly perMinute?: number;
 }
 
@@ -347,16 +361,17 @@ export type AnswerCheck<T> =
 export interface AskOptions {
   /**
    * Identifies this question within the step, even if it is reworded. See {@link EffectOptions.id}.
+   * Default: its text identifies it.
    */
   readonly id?: string;
-  /** Schema of the answer. An answer that does not fit is refused. */
+  /** Schema of the answer. An answer that does not fit is refused. Default: any answer fits. */
   readonly schema?: AnswerSchema<unknown>;
-  /** The answers to choose from. */
+  /** The answers to choose from. Default: any answer fits. */
   readonly choices?: readonly string[];
   /**
    * The conversation's next message is the answer, and its sender gets the result of this task.
    * With `"user"`, only a message of the task's own user is. The question can still be answered
-   * elsewhere.
+   * elsewhere. Default: false.
    */
   readonly inChat?: boolean | "user";
   /**
@@ -376,6 +391,7 @@ export interface AskOptions {
 export interface WaitForOptions {
   /**
    * Schema of the signal's data. A signal that does not fit is passed over, and the wait goes on.
+   * Default: any data fits.
    */
   readonly schema?: AnswerSchema<unknown>;
   /** Milliseconds, or a text such as "30m" or "3d". Default: as long as the task may run. */
@@ -385,7 +401,7 @@ export interface WaitForOptions {
 }
 
 /** Where an agent elsewhere speaks A2A: the address of its server, or of its card. */
-type AgentAddress = `http://${string}` | `https://${string}`;
+export type AgentAddress = `http://${string}` | `https://${string}`;
 
 /** An agent's name or address, or the skills by which the router chooses one: skill → weight. */
 export type Callee =
@@ -396,18 +412,24 @@ export type Callee =
 export interface CallOptions {
   /** Anything but a string is written as JSON. */
   readonly input: unknown;
-  /** Facts for the called task, in addition to those of this conversation. */
+  /** Facts for the called task, in addition to those of this conversation. Default: none. */
   readonly facts?: Readonly<Record<string, unknown>>;
   /**
    * Milliseconds, or a text such as "30m" or "2 days". The deadline of this step's own task still
-   * holds.
+   * holds. Default: only that one.
    */
   readonly deadline?: number | string;
-  /** Cannot exceed what is left of this task's own budget. */
+  /**
+   * The most that the called task may cost. It can't exceed what is left of this task's budget.
+   * Default: what is left.
+   */
   readonly budgetUsd?: number;
-  /** For an agent elsewhere, such as `authorization`. They are not recorded. */
+  /** For an agent elsewhere, such as `authorization`. They are not recorded. Default: none. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Identifies this call within the step. See {@link EffectOptions.id}. */
+  /**
+   * Identifies this call within the step. See {@link EffectOptions.id}. Default: its input
+   * identifies it.
+   */
   readonly id?: string;
 }
 
@@ -463,10 +485,13 @@ export interface Answer {
 }
 
 export interface Turn extends TurnFiles {
+  /** The task's id. */
   readonly task: string;
   /** Number of the step within its task, from 1. */
   readonly step: number;
+  /** The agent's name. */
   readonly agent: string;
+  /** The conversation's id. */
   readonly conversation: string;
   /** Number of the attempt, from 1. A start after a lost worker belongs to the same attempt. */
   readonly attempt: number;
@@ -511,6 +536,7 @@ export interface Turn extends TurnFiles {
    * The same for every attempt and start of this step. Pass it to services that must not act twice.
    */
   readonly idempotencyKey: string;
+  /** Writes to the worker's log, with the ids of this step. */
   readonly log: Logger;
 
   /**
@@ -585,7 +611,15 @@ export interface Turn extends TurnFiles {
   /** For tools that take a `UIMessageStreamWriter`. Data goes to `show`, and text to `emit`. */
   readonly writer: PageWriter;
 
+  /**
+   * Return this to pass the task to another agent.
+   * @example return turn.handoff({ to: "billing", output: "Order 7 is late." });
+   */
   handoff(options: HandoffOptions): HandoffResult;
+  /**
+   * Return this to end the task with an answer.
+   * @example return turn.finish({ output: "It is booked.", facts: { seat: "3A" } });
+   */
   finish(options?: ResultOptions): FinishResult;
   /**
    * Gives another agent a task and returns its answer. The called agent sees this conversation but

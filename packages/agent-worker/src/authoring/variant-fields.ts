@@ -24,23 +24,32 @@ import { entryName } from "./score-fields.ts";
 
 /** Another prompt or model for an agent. It has the agent's own fields, and `add`. */
 export interface VariantConfig {
-  /** A text that is added to the end of the instructions or of the template. */
+  /** A text that is added to the end of the instructions or of the template. Default: none. */
   readonly add?: string;
+  /** Other instructions. Default: the agent's. */
   readonly instructions?: Instructions;
+  /** Another template. Default: the agent's. */
   readonly prompt?: { readonly template: string };
-  /** It takes neither the price nor the limits of the agent's own model. */
+  /**
+   * Another model. It takes neither the price nor the limits of the agent's own. Default: the
+   * agent's.
+   */
   readonly model?: Models;
+  /** What `model` costs. Default: 0. */
   readonly price?: Price;
+  /** The rate limits of `model`. Default: none. */
   readonly limits?: ModelLimits;
-  /** Added to the agent's. */
+  /** Other settings of the model. Default: each is the agent's. */
   readonly settings?: ModelSettings;
 }
 
 /** A variant beyond one of these is stopped. */
 export interface VariantLimits {
-  /** For the mean score of its last 100 conversations. */
+  /**
+   * The lowest mean score that a variant may have in its last 100 conversations. Default: no limit.
+   */
   readonly scoreMin?: number;
-  /** For what the agent costs in a conversation, on average. */
+  /** The most that the agent may cost in a conversation, on average. Default: no limit. */
   readonly costUsdMax?: number;
 }
 

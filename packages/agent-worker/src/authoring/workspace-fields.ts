@@ -10,12 +10,12 @@ import type { Sandbox } from "./workspace-types.ts";
 export interface WorkspaceConfig {
   /**
    * `true`: the simulated shell of the package `just-bash`. Or a real sandbox, or a function that
-   * returns one for each command.
+   * returns one for each command. Default: no shell.
    */
   readonly commands?: boolean | Sandbox | ((turn: Turn) => Sandbox | Promise<Sandbox>);
   /**
    * A folder of Agent Skills, each a folder with a `SKILL.md`. A relative path starts at the file
-   * that calls `defineTeam`.
+   * that calls `defineTeam`. Default: none.
    */
   readonly skills?: string | URL;
 }

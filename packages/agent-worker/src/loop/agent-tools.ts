@@ -15,7 +15,7 @@ import {
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/definition.ts";
-import { findToolProblem, isPageTool } from "../authoring/tool-fields.ts";
+import { findToolProblem, isPageTool, omitAbsentTools } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { markPrivate } from "../effects/call-marks.ts";
 import type { ToolResult } from "../models/run-tools.ts";
@@ -93,11 +93,13 @@ export async function loadOwnTools(agent: AgentDefinition, turn: Turn): Promise<
   const tools = (await agent.toolsOf(turn)) as ToolSet;
   const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
   const [problem] = isGroup
-    ? Object.entries(tools).flatMap(([name, tool]) => findToolProblem(name, tool, true) ?? [])
+    ? Object.entries(omitAbsentTools(tools)).flatMap(
+        ([name, tool]) => findToolProblem(name, tool, true) ?? [],
+      )
     : ["it must return tools by name"];
   if (problem !== undefined)
     throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${agent.name}": ${problem}`);
-  return withWorkspaceTools(tools, agent);
+  return withWorkspaceTools(omitAbsentTools(tools), agent);
 }
 
 /**

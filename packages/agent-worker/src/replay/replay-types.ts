@@ -13,9 +13,9 @@ export const VERDICTS = [
 export type ReplayVerdict = (typeof VERDICTS)[number];
 
 export interface ReplayChanges {
-  /** In place of the recorded message. */
+  /** In place of the recorded message. Default: as recorded. */
   readonly input?: string;
-  /** They are set with the message. `null` removes one. */
+  /** They are set with the message. `null` removes one. Default: as recorded. */
   readonly facts?: Readonly<Record<string, Json>>;
   /** The variant of all agents that have it. Default: the one that each agent had. */
   readonly variant?: string;

@@ -15,32 +15,42 @@ import type { ModelRequest } from "../model.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
 
 export interface ConversationGiven extends StandIns {
-  /** The person who sends the messages. */
+  /** The person who sends the messages. Default: none. */
   readonly user?: string;
-  /** That of each message which has none of its own. */
+  /** That of each message which has none of its own. Default: none. */
   readonly runtimeContext?: Readonly<Record<string, Json>>;
-  /** The facts that the conversation begins with. */
+  /** The facts that the conversation begins with. Default: none. */
   readonly facts?: Readonly<Record<string, Json>>;
   /**
    * Computes all scores of the team after each task, whatever their shares. A judge's call comes
-   * after the calls of the agents.
+   * after the calls of the agents. Default: false.
    */
   readonly scores?: boolean;
 }
 
 /** These mean the same as in a task that a client submits. */
 export interface MessageOptions {
+  /** The agent that gets the message. Default: the team chooses. */
   readonly to?: string;
+  /** The skills that it needs, with their weights. Default: none. */
   readonly requires?: Requirements;
+  /** Facts that are set with the message. Default: none. */
   readonly facts?: Readonly<Record<string, Json>>;
+  /** Who sends it. Default: the conversation's user. */
   readonly user?: string;
+  /** Secrets for the tools. Default: the conversation's. */
   readonly runtimeContext?: Readonly<Record<string, Json>>;
+  /** What happens if an earlier task is still open. Default: as with `client.submit`. */
   readonly whenBusy?: WhenBusy;
+  /** Whether one agent answers, or an ensemble. Default: one agent. */
   readonly strategy?: Strategy;
+  /** The time limit of the task. Default: none. */
   readonly deadlineMs?: number;
+  /** The most that the task may cost. Default: no limit. */
   readonly budgetUsd?: number;
+  /** The most hand-offs of the task. Default: 64. */
   readonly maxTransitions?: number;
-  /** The files that come with the message, by name. */
+  /** The files that come with the message, by name. Default: none. */
   readonly files?: Readonly<Record<string, Uint8Array | string>>;
 }
 

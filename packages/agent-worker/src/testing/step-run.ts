@@ -48,38 +48,47 @@ export interface StandIns {
 }
 
 export interface StepGiven extends StandIns {
+  /** The task's input. */
   readonly input: string;
-  /** The person for whom the task is done. */
+  /** The person for whom the task is done. Default: none. */
   readonly user?: string;
-  /** Facts of the conversation, in addition to those that `transcript` sets. */
+  /** Facts of the conversation, in addition to those that `transcript` sets. Default: none. */
   readonly facts?: Readonly<Record<string, Json>>;
-  /** Oldest first. */
+  /** The earlier messages, oldest first. Default: none. */
   readonly transcript?: readonly SaidBefore[];
   /**
    * What other agents said earlier in this task, oldest first. The last one handed on to this step.
+   * Default: none.
    */
   readonly handedOn?: readonly SaidBefore[];
   /**
    * For an agent that judges or merges the answers of an ensemble: those answers, by agent name.
+   * Default: none.
    */
   readonly joins?: {
     readonly aggregate: "judge" | "merge";
     readonly answers: Readonly<Record<string, string>>;
   };
-  /** The skills that were asked for when this agent was chosen. */
+  /** The skills that were asked for when this agent was chosen. Default: none. */
   readonly requires?: Requirements;
   /**
    * A person's answers, in order, to `turn.ask` and to calls in doubt. When none is left, the step
-   * ends as `waiting`.
+   * ends as `waiting`. Default: none.
    */
   readonly answers?: readonly Json[];
-  /** The data of signals, by name. A step that waits for another one ends as `waiting`. */
+  /**
+   * The data of signals, by name. A step that waits for another one ends as `waiting`. Default:
+   * none.
+   */
   readonly signals?: Readonly<Record<string, Json>>;
-  /** Number of the attempt, from 1. A later attempt calls again what ended the one before. */
+  /**
+   * Number of the attempt, from 1. A later attempt calls again what ended the one before. Default:
+   * 1.
+   */
   readonly attempt?: number;
   /**
    * An earlier run of the same step. Its recorded effects are not called again, as after the loss
-   * of a worker.
+   * of a worker. Default: none.
    */
   readonly after?: StepRun;
   /**

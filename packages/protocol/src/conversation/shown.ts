@@ -6,9 +6,9 @@ import type { MessagePart } from "./message.ts";
 
 /** What a page gets beside an agent's text and tool calls. */
 export interface Show {
-  /** The thoughts of its model. */
+  /** The thoughts of its model. Default: false. */
   readonly reasoning?: boolean;
-  /** The agents that it calls, with their texts and tool calls. */
+  /** The agents that it calls, with their texts and tool calls. Default: false. */
   readonly calls?: boolean;
 }
 

@@ -17,7 +17,14 @@ const modelLimits = z.object({
   tokensPerMinute: optional(limit),
 });
 /** Limits of a model's endpoint. An absent limit does not apply. */
-export interface ModelLimits extends Shape<typeof modelLimits> {}
+export interface ModelLimits {
+  /** The most requests at the same time. Default: no limit. */
+  readonly concurrency?: number;
+  /** The most requests in a minute. Default: no limit. */
+  readonly perMinute?: number;
+  /** The most tokens in a minute, read and written. Default: no limit. */
+  readonly tokensPerMinute?: number;
+}
 
 const calls = list(whole, GATE_CALLS_MAX);
 export const gateRequestSchema = z.object({

@@ -7,6 +7,27 @@ import { unionPairs } from "./open-unions.ts";
 const PASSED_IN = /(?:Options|Request|Config|Word|Given|StandIn|Input|Requirements)$/;
 
 /**
+ * These grow in place. What a program could pass, it can still pass, but a field that it reads may
+ * get more forms.
+ */
+const GROWING: readonly string[] = [
+  "AgentOptions",
+  "AgentTool",
+  "AnswerGuardrail",
+  "CommonAgentOptions",
+  "EmbeddingOptions",
+  "GuardrailResult",
+  "MessageGuardrail",
+  "RequestOptions",
+  "SdkSettings",
+  "StepAgentOptions",
+  "TeamOptions",
+  "ToolApproval",
+  "ToolOptions",
+  "ToolTable",
+];
+
+/**
  * @returns the declarations of the release, and a file that compares them with the current packages
  */
 export function typesOf(
@@ -21,7 +42,7 @@ export function typesOf(
   );
   const entries = entriesOf(checkout).map(({ name }, i) => {
     const compared = exportedTypes(modules, `${prefix}/${name}`).map((type) => {
-      const direction = PASSED_IN.test(type) ? "PassedIn" : "GotBack";
+      const direction = PASSED_IN.test(type) || GROWING.includes(type) ? "PassedIn" : "GotBack";
       const whole = `${type}${neededArguments(modules, type)}`;
       return pair(type, direction, `was${i}.${whole}`, `is${i}.${whole}`);
     });
@@ -31,7 +52,7 @@ export function typesOf(
       compared: `  "${name}": {\n${pair("values", "GotBack", values, `typeof is${i}`)}${compared.join("")}  };\n`,
     };
   });
-  const imports = `import type { GotBack, Lacks, Nothing, PassedIn } from "../types/kept.ts";\n${entries.map((entry) => entry.imports).join("")}`;
+  const imports = `import type { GotBack, Lacks, Lost, Nothing, PassedIn } from "../types/kept.ts";\n${entries.map((entry) => entry.imports).join("")}`;
   const unions = unionPairs(modules).map(({ name, was, is }) => pair(name, "PassedIn", was, is));
   const list = [
     ...entries.map(({ compared }) => compared),
@@ -44,5 +65,6 @@ export function typesOf(
 }
 
 function pair(name: string, direction: string, was: string, is: string): string {
-  return `    ${name}: [${direction}<${was}, ${is}>, Nothing<Lacks<${was}, ${is}>>];\n`;
+  const check = GROWING.includes(name) ? "Lost" : "Lacks";
+  return `    ${name}: [${direction}<${was}, ${is}>, Nothing<${check}<${was}, ${is}>>];\n`;
 }

@@ -53,7 +53,10 @@ function typesIn(modules: ReadonlyMap<string, string>, module: string): readonly
   );
   const named = [...text.matchAll(/^export (type )?\{([^}]*)\}/gm)].flatMap(
     ([, onlyTypes, list = ""]) => {
-      const names = list.split(",").map((name) => name.trim());
+      const names = list
+        .replaceAll(/\/\*.*?\*\//gs, "")
+        .split(",")
+        .map((name) => name.trim());
       return names.filter(
         (name) => name !== "" && (onlyTypes !== undefined || name.startsWith("type ")),
       );

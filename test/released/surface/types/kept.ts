@@ -33,7 +33,7 @@ type Contradicted =
  * The names that a type has lost, at any depth: fields, exports, and parameters by their position.
  * Needed because a type stays assignable if an optional field disappears.
  */
-type Lost<
+export type Lost<
   Was,
   Is,
   Place extends string = "",

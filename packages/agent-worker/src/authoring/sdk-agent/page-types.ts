@@ -1,9 +1,12 @@
 /** Gives a page the types of an agent's tools. */
 import type { UIDataTypes, UIMessage } from "ai";
-import type { InstructedAgentConfig } from "../team-config.ts";
+import type { InstructedAgentConfig } from "../compat/team-config.ts";
 import type { InputOf, OutputOf } from "./sdk-types.ts";
 
-/** Only the compiler reads the parameter. So agents with different tools still fit one list. */
+/**
+ * What `defineAgent` returns for `AgentOptions`. `InferAgentUIMessage` reads the parameter. Agents
+ * with different tools still fit one list.
+ */
 export interface AgentWithTools<_Tools> extends InstructedAgentConfig {}
 
 /** The tools of an agent, or of a union of agents, as the third parameter of `UIMessage`. */
@@ -16,7 +19,9 @@ export type InferAgentUITools<Agent> = {
 
 type ToolEntries<Agent> =
   Agent extends AgentWithTools<infer Tools>
-    ? { [Name in keyof Tools & string]: { name: Name; tool: Tools[Name] } }[keyof Tools & string]
+    ? {
+        [Name in keyof Tools & string]: { name: Name; tool: NonNullable<Tools[Name]> };
+      }[keyof Tools & string]
     : never;
 
 /** The message of a page that talks to this agent: `useChat<InferAgentUIMessage<typeof agent>>()`. */

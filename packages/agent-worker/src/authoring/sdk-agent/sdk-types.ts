@@ -7,15 +7,15 @@ import type { LoopStep } from "../loop-controls.ts";
 // biome-ignore lint/suspicious/noExplicitAny: functions that are typed by any version of `ai` must fit
 export type OfSdk = any;
 
-type ApprovalType = "not-applicable" | "approved" | "denied" | "user-approval";
+export type ApprovalType = "not-applicable" | "approved" | "denied" | "user-approval";
 export interface ApprovalVerdict {
   readonly type: ApprovalType;
   readonly reason?: string | undefined;
 }
-type ApprovalStatus = ApprovalType | ApprovalVerdict | undefined;
+export type ApprovalStatus = ApprovalType | ApprovalVerdict | undefined;
 type Decided = ApprovalStatus | PromiseLike<ApprovalStatus>;
 
-interface ApprovalSituation extends Situation {
+export interface ApprovalSituation extends Situation {
   readonly messages: ModelMessage[];
   readonly runtimeContext: DeclaredContext;
 }
@@ -27,7 +27,7 @@ export type ToolApproval<Tools> =
       readonly [Name in keyof Tools]?:
         | ApprovalStatus
         | ((
-            input: InputOf<Tools[Name]>,
+            input: InputOf<NonNullable<Tools[Name]>>,
             call: ApprovalSituation & { toolCallId: string; toolContext: OfSdk },
           ) => Decided);
     };
@@ -63,28 +63,48 @@ export interface AnswerEvent extends RoundEvent {
   readonly totalUsage: LoopStep["usage"];
 }
 
+/** The settings of the AI SDK's `ToolLoopAgent` that an agent takes under the same names. */
 export interface SdkSettings<Tools = Readonly<Record<string, unknown>>>
   extends Omit<ModelSettings, "outputTokensMax" | "stream" | "cache" | "providerOptions"> {
-  /** `name` takes its place. */
+  /** It has no effect: `name` takes its place. */
   readonly id?: string;
-  readonly maxOutputTokens?: number;
+  /** Options for one provider, such as `{ openai: { store: false } }`. Default: none. */
   readonly providerOptions?: Readonly<Record<string, object>>;
+  /** How often a failed round is tried again. `retry.attempts` wins. Default: 2. */
   readonly maxRetries?: number;
+  /** Whether the model must call a tool, and which one. Default: `"auto"`. */
   readonly toolChoice?: ToolChoice;
+  /** The model gets only the tools with these names. Default: all. */
   readonly activeTools?: readonly string[];
+  /**
+   * Which calls wait for a person: a rule for each tool, or one function for all. Default: each
+   * tool's `needsApproval` decides.
+   * @example toolApproval: { refund: "user-approval" }
+   */
   readonly toolApproval?: ToolApproval<Tools>;
+  /** What each tool gets as `context`, by the tool's name. Default: nothing. */
   readonly toolsContext?: Readonly<Record<string, unknown>>;
-  /** For hooks. That of the request is added to it. */
+  /** Values for the hooks. The request's `runtimeContext` is added to them. Default: none. */
   readonly runtimeContext?: object;
-  /** Checks the fact `options`, which `prepareCall` gets. */
+  /** Checks the fact `options`, which `prepareCall` gets. Default: no check. */
   readonly callOptionsSchema?: unknown;
-  /** Runs before each round. */
+  /** Gets these settings before each round, and returns changed ones. Default: no changes. */
   readonly prepareCall?: (call: OfSdk) => unknown;
+  /** Is called before each round. Callbacks may run again after a crash. Default: none. */
   readonly onStepStart?: (event: OfSdk) => unknown;
-  /** The callbacks run again if their step does, such as after a crash. */
+  /**
+   * Is called after each round, with its text, calls and usage. It may run again after a crash.
+   * Default: none.
+   */
   readonly onStepEnd?: (event: RoundEvent) => unknown;
+  /** Another name for `onStepEnd`. */
   readonly onStepFinish?: (event: RoundEvent) => unknown;
+  /**
+   * Is called after the last round, with all rounds and their usage. It may run again after a
+   * crash. Default: none.
+   */
   readonly onEnd?: (event: AnswerEvent) => unknown;
+  /** Another name for `onEnd`. */
   readonly onFinish?: (event: AnswerEvent) => unknown;
   /** It has no effect, and the log says so. Triad makes its own traces. */
   readonly telemetry?: object;

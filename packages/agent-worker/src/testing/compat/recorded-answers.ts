@@ -44,6 +44,13 @@ export interface RecordedAnswers {
   readonly answersFile: string;
 }
 
+/**
+ * A model for tests, whose answers are in a file. Run the tests with `TRIAD_RECORD=1` to record the
+ * missing ones.
+ * @example
+ * const model = recordedAnswers("test/answers.yaml");
+ * const chat = testConversation(team, { model });
+ */
 export function recordedAnswers(file: string | URL): RecordedAnswers {
   return { answersFile: file instanceof URL ? fileURLToPath(file) : resolve(file) };
 }

@@ -1,0 +1,208 @@
+/**
+ * The options of `defineAgent`. These types grow in place: what a program could pass, it can always
+ * pass.
+ */
+import type { AgentName, ModelLimits, Show } from "@triad/protocol";
+import type {
+  AnswerGuardrail,
+  Instructions,
+  MessageGuardrail,
+  ModelSettings,
+  Models,
+  ToolTable,
+} from "./instructed-agent.ts";
+import type { Handoff, PrepareStep, StopCondition } from "./loop-controls.ts";
+import type { Price } from "./price.ts";
+import type { SdkOutput, SdkSettings, SystemMessage } from "./sdk-agent/sdk-types.ts";
+import type { AnswerSchema, StepResult, Tool, Turn } from "./turn.ts";
+import type { VariantConfig } from "./variant-fields.ts";
+import type { WorkspaceConfig } from "./workspace-fields.ts";
+
+/** The options that every agent has. */
+export interface CommonAgentOptions {
+  /** Names the agent in hand-offs, requests and logs. Use letters, digits, `_` and `-`. */
+  readonly name: AgentName;
+  /**
+   * What the agent is for. The router and the models of other agents read it. Default: the router
+   * reads the instructions or the prompt.
+   */
+  readonly description?: string;
+  /**
+   * Messages that this agent should answer. The router compares new ones with them. Default: none.
+   * @example examples: ["Where is my parcel?", "My order is late."]
+   */
+  readonly examples?: readonly string[];
+  /**
+   * How good the agent is at each skill, from 0 to 1. The router uses this for tasks with
+   * `requires`, and corrects it by the agent's results. Default: no skills.
+   */
+  readonly capabilities?: Readonly<Record<string, number>>;
+  /** Only hand-offs and calls reach the agent, never a request. Default: false. */
+  readonly internal?: boolean;
+  /** Settings for each request to the model, such as `temperature`. Default: each is the team's. */
+  readonly settings?: ModelSettings;
+  /**
+   * What the model costs, for budgets and reports. Default: the team's price for the team's model,
+   * else 0.
+   */
+  readonly price?: Price;
+  /**
+   * The rate limits of the model. They hold for all its agents in the whole cluster, and a request
+   * above them waits. Default: the team's limits for the team's model, else none.
+   * @example limits: { concurrency: 20, tokensPerMinute: 200_000 }
+   */
+  readonly limits?: ModelLimits;
+  /**
+   * The most tokens that the model gets: instructions, history and tool results together. Default:
+   * 65,536, or 3,000 for a local model.
+   */
+  readonly contextTokens?: number;
+  /**
+   * The time limit for one attempt of a step. A wait for a person does not count. Default: 300,000
+   * for each round, or 60,000 for your own `step`.
+   */
+  readonly timeoutMs?: number;
+  /**
+   * How often a step that throws is tried in all, and the first pause between the attempts.
+   * Default: `{ attempts: 3, backoffMs: 200 }`.
+   */
+  readonly retry?: { readonly attempts?: number; readonly backoffMs?: number };
+  /**
+   * How long a task waits for an unavailable model, MCP server or file store. Default: the team's.
+   */
+  readonly outageWaitMs?: number;
+  /**
+   * How many conversations one worker serves at the same time with this agent. Default: 1024, or 16
+   * with your own `step`.
+   */
+  readonly concurrency?: number;
+  /**
+   * In a cluster, only the workers of `triad worker --pool NAME` run this agent. Default: the
+   * workers without a pool run it.
+   */
+  readonly pool?: string;
+  /**
+   * Other prompts or models, by name. Triad finds out in production which one scores best. Default:
+   * only the team's.
+   */
+  readonly variants?: Readonly<Record<string, VariantConfig>>;
+  /**
+   * Gives the model tools for the files of its conversation, and perhaps a shell and Agent Skills.
+   * Default: no workspace.
+   */
+  readonly workspace?: WorkspaceConfig;
+}
+
+/**
+ * An agent of instructions and tools. Triad asks its model and runs the tools, round after round,
+ * until the model answers or hands off. The settings of the AI SDK's `ToolLoopAgent` fit too.
+ */
+export interface AgentOptions<Tools = ToolTable>
+  extends CommonAgentOptions,
+    SdkSettings<NoInfer<Tools>> {
+  /**
+   * The system prompt. To show the model facts, pass a function. Default: none.
+   * @example instructions: ({ facts }) => `Help a customer with the plan ${facts.plan}.`
+   */
+  readonly instructions?: Instructions | SystemMessage | readonly SystemMessage[];
+  /**
+   * A model of the AI SDK, or a name such as `"openai:gpt-4.1-mini"`. In a list, the later models
+   * are fallbacks. Default: the team's.
+   */
+  readonly model?: Models;
+  /**
+   * The tools that the model may call, by name. A function runs in each round, for tools that
+   * depend on the user or come from `turn.mcp`. Default: none.
+   * @example tools: ({ user }) => (isStaff(user) ? { refund } : {})
+   */
+  readonly tools?: Tools | ((turn: Turn) => Tools | Promise<Tools>);
+  /**
+   * The agents that may take over the conversation. The model gets a tool `transfer_to_NAME` for
+   * each. Default: none.
+   */
+  readonly handoffs?: readonly (AgentName | Handoff)[];
+  /**
+   * The subagents. The model gets a tool `ask_NAME` for each, whose result is that agent's answer.
+   * Default: none.
+   */
+  readonly calls?: readonly AgentName[];
+  /**
+   * The schema of the answer. The task's output is then JSON. Default: the answer is text.
+   * @example output: z.object({ urgent: z.boolean() })
+   */
+  readonly output?: AnswerSchema<unknown> | SdkOutput;
+  /**
+   * What a chat page gets beside the text and the tool calls. Default: neither thoughts nor the
+   * work of subagents.
+   */
+  readonly show?: Show;
+  /**
+   * How often models are asked in one task. In the last round, the model must answer. Default: the
+   * team's, else 100.
+   */
+  readonly roundsMax?: number;
+  /**
+   * The model must answer after so many rounds in a row that only repeat earlier calls and results.
+   * Default: the team's, else 5.
+   */
+  readonly repeatsMax?: number;
+  /** They check each message that this agent gets, after those of the team. Default: none. */
+  readonly guardrails?: readonly MessageGuardrail[];
+  /**
+   * They check this agent's answers, before those of the team. Its text is then not streamed.
+   * Default: none.
+   */
+  readonly outputGuardrails?: readonly AnswerGuardrail[];
+  /**
+   * Changes the request of a round: its model, tools, instructions, messages or settings. Default:
+   * no changes.
+   * @example prepareStep: ({ stepNumber }) => (stepNumber === 0 ? { toolChoice: "required" } : {})
+   */
+  readonly prepareStep?: PrepareStep;
+  /**
+   * Ends the task after a round. If a call has met the condition, its result is the task's output.
+   * Otherwise, as with `isStepCount(3)`, the model gives a last answer. Default: the task ends when
+   * the model answers.
+   * @example stopWhen: hasToolCall("report")
+   */
+  readonly stopWhen?: StopCondition | readonly StopCondition[];
+  /**
+   * Your own code in place of the rounds. `turn.generate()` then sends the instructions and the
+   * whole history. Default: Triad runs the rounds.
+   */
+  readonly step?: (turn: Turn) => StepResult | Promise<StepResult>;
+}
+
+/** An agent whose step is your own code. It needs no model. */
+export interface StepAgentOptions<M extends Models = Models> extends CommonAgentOptions {
+  /**
+   * Handles one message, and returns `turn.finish(…)` or `turn.handoff(…)`. After a crash or a wait
+   * it runs again, so put each action into `turn.effect`.
+   */
+  step(turn: Turn): StepResult | Promise<StepResult>;
+  /**
+   * The template that `turn.prompt()` fills in. `version` is a number for your own use. Default:
+   * the prompt is the task's input.
+   * @example prompt: { template: "Translate into French: {{input:text}}" }
+   */
+  readonly prompt?: { readonly template: string; readonly version?: number };
+  /** An agent with instructions takes {@link AgentOptions}, which has `step` too. */
+  readonly instructions?: never;
+  /**
+   * The model of `turn.generate`: one of the AI SDK, a name, or a list with fallbacks. Default: the
+   * team's.
+   */
+  readonly model?: M;
+  /** The tools of `turn.generate`, unless the call names others. Default: none. */
+  readonly tools?: Readonly<Record<string, Tool>>;
+  /**
+   * The agents that it may hand off to. With this list, the agent also gets the next message of its
+   * conversation. Default: any agent.
+   */
+  readonly handoffs?: readonly AgentName[];
+  /**
+   * Token budgets for the conversation and the facts in the prompt. Default: shares of
+   * `contextTokens`.
+   */
+  readonly view?: { readonly textTokens?: number; readonly factTokens?: number };
+}

@@ -1,0 +1,131 @@
+/** The options of `defineTool`. They grow in place, like those of an agent. */
+import type { DeclaredContext, DeclaredFacts, OnDoubt } from "@triad/protocol";
+import type { FlexibleSchema } from "ai";
+import type { Situation } from "./instructed-agent.ts";
+import type { CallLimits, ToolCallOptions, Turn } from "./turn.ts";
+
+/** The second argument of a tool's `execute`. */
+export interface ToolCallContext extends ToolCallOptions {
+  /**
+   * A copy of the facts. What the tool changes here is recorded with its result, and is set when
+   * the step ends. Calls that run together don't see each other's changes.
+   */
+  readonly facts: DeclaredFacts;
+  /** The person for whom the task is done, as your server has named them. */
+  readonly user: string | undefined;
+  /** The secrets of the request, such as the user's token. Keep them out of results and facts. */
+  readonly runtimeContext: DeclaredContext;
+  /** The step's turn, such as for `turn.ask` and `turn.log`. */
+  readonly turn: Turn;
+}
+
+/** A tool that a model may call. */
+export interface ToolOptions<Input = unknown, Result = unknown> {
+  /** Tells the model what the tool does, and when to use it. */
+  readonly description: string;
+  /**
+   * Describes the input to the model, and checks it: a zod schema, or `jsonSchema(…)` of the AI
+   * SDK.
+   */
+  readonly inputSchema: FlexibleSchema<Input>;
+  /**
+   * Does the work. The model reads its result. `call.key` stays the same when the call is made
+   * again, so pass it to services that must not act twice.
+   */
+  execute(input: Input, call: ToolCallContext): Result;
+  /**
+   * Makes the task wait for a person's approval before the tool runs. The wait survives restarts.
+   * Default: false.
+   * @example needsApproval: ({ euros }) => euros > 100
+   */
+  readonly needsApproval?:
+    | boolean
+    | ((input: Input, situation: Situation) => boolean | Promise<boolean>);
+  /**
+   * Who approves a call: only the task's user, or only the staff. Default: whoever has the right
+   * `answer`.
+   */
+  readonly answeredBy?: "user" | "staff" | undefined;
+  /**
+   * A user who approves a call may change its input to anything that the schema allows. Default:
+   * false.
+   */
+  readonly userMayEdit?: boolean | undefined;
+  /**
+   * The tool changes nothing, so Triad may repeat a call after a crash or for Regenerate. Default:
+   * false.
+   */
+  readonly readOnly?: boolean | undefined;
+  /**
+   * A call with the same input as an earlier one of its task is not made, and gets the earlier
+   * result. Failed, refused and undone calls don't count. Default: false.
+   */
+  readonly once?: boolean | undefined;
+  /**
+   * Undoes a call if its task fails for good, is cancelled or reaches its deadline. `key` is an
+   * idempotency key. Default: the call stays done.
+   * @example undo: (booking, key) => hotel.cancel(booking.id, key)
+   */
+  readonly undo?: (
+    result: Awaited<Result>,
+    key: string,
+    call: Pick<ToolCallContext, "runtimeContext">,
+  ) => unknown;
+  /**
+   * After this time, `abortSignal` fires, and the model reads that the outcome is unknown. Default:
+   * only the agent's `timeoutMs` holds.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * When `execute` throws, `"tell"` gives the model the error, and `"fail"` fails the step.
+   * Default: `"tell"`.
+   */
+  readonly onError?: "tell" | "fail" | undefined;
+  /**
+   * Returns true if an error proves that nothing has happened, and false if the service may have
+   * acted. Default: Triad decides by the error. After a time-out, for example, the service may have
+   * acted.
+   */
+  readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
+  /**
+   * What happens if nobody knows whether a call has acted. `"sameKey"` calls again with the same
+   * key, `"repeat"` with a new one, and `"ask"` asks the staff. Default: after a crash, a call
+   * without an approval is made again with its key. Otherwise the model reads that the outcome is
+   * unknown.
+   */
+  readonly onDoubt?: OnDoubt;
+  /**
+   * The rate limits of the service, for the whole cluster. A call above them waits. Default: none.
+   * @example limits: { concurrency: 5, perMinute: 100 }
+   */
+  readonly limits?: CallLimits<string | ((input: Input, situation: Situation) => string)>;
+  /**
+   * Identifies a call within its step, so that a replay finds its record although the input has
+   * changed. Default: the input identifies it.
+   */
+  readonly id?: string | ((input: Input) => string);
+  /**
+   * Set it to false for a tool that calls `turn.effect` or `turn.generate` itself. Its other work
+   * may then run again. Default: the whole call is recorded.
+   */
+  readonly effect?: false | undefined;
+  /** The model gets the tool only after it has found it with a search. Default: false. */
+  readonly deferLoading?: boolean | undefined;
+  /**
+   * Turns the result into what the model reads, as in the AI SDK. Default: it reads the whole
+   * result.
+   */
+  readonly toModelOutput?: ((options: never) => unknown) | undefined;
+  /** With `"dynamic"`, a page gets the calls as `dynamic-tool` parts. Default: `"function"`. */
+  readonly type?: string | undefined;
+  /** A name for people, as in the AI SDK. Default: none. */
+  readonly title?: string | undefined;
+  /** Asks the provider to enforce `inputSchema`. Default: the provider's. */
+  readonly strict?: boolean | undefined;
+  /** Examples for the model, such as `[{ input: { order: 7 } }]`. Default: none. */
+  readonly inputExamples?: unknown;
+  /** Options of this tool for one provider, as in the AI SDK. Default: none. */
+  readonly providerOptions?: unknown;
+  /** The schema of the result, as in the AI SDK. Default: none. */
+  readonly outputSchema?: unknown;
+}

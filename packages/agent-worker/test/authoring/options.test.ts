@@ -1,0 +1,33 @@
+/** The current option types, and the forms that they allow. */
+import { MockLanguageModelV4 } from "ai/test";
+import { expect, it } from "vitest";
+import { z } from "zod";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { type AgentOptions, defineAgent, defineTool, type ToolOptions } from "../../src/index.ts";
+import { testConversation } from "../../src/testing.ts";
+
+const options: ToolOptions<{ order: number }, string> = {
+  description: "Pays back.",
+  inputSchema: z.object({ order: z.number() }),
+  execute: ({ order }) => `paid ${order}`,
+};
+const refund = defineTool(options);
+const createTeam = (agent: AgentOptions) =>
+  defineTestTeam({ name: "shop", model: new MockLanguageModelV4(), agents: [defineAgent(agent)] });
+
+const table = { refund, cancel: undefined };
+it.each([table, () => table])("leaves out a tool that is undefined", async (tools) => {
+  const agent: AgentOptions<typeof table> = { name: "desk", tools };
+  const chat = testConversation(createTeam(agent), {
+    model: (request) => (request.tools ?? []).map(({ name }) => name).join(),
+  });
+  expect((await chat.say("Hello")).output).toBe("refund");
+});
+
+it("takes `maxOutputTokens` in `settings`, but only once", () => {
+  const settings = { maxOutputTokens: 9 };
+  expect(createTeam({ name: "desk", settings }).agents[0]?.settings).toEqual({
+    outputTokensMax: 9,
+  });
+  expect(() => createTeam({ name: "desk", settings, maxOutputTokens: 5 })).toThrow("remove one");
+});
