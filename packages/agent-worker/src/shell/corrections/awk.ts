@@ -23,6 +23,11 @@ const JOINED_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
 const ASSIGNMENTS = /((?:\b\w+\s*=(?!=)\s*)+)(?:"(\d+)"(?=[ \t]*(?:[;})\n]|$)))?/g;
 const SPLIT_SEPARATOR = /(\bsplit\([^()"]*,\s*)"(\d+)"(?=\s*\))/g;
 const COMPARISON = /([=!])=\s*"(\d+)"(?=[ \t]*(?:[;,{})&|?:\n]|$))/g;
+/** Without these, a program computes no fraction. */
+const ARITHMETIC = /[-+*/%^]|\b(?:sqrt|sin|cos|atan2|log|exp|rand)\b/;
+/** These can cut or join texts to a decimal that the input does not have. */
+const EDITS_DIGITS =
+  /\b(?:substr|g?sub|gensub)\b|%[-\d]*\.\d+s|%\d*[sd]\.?%|[\d.]"|"[\d.]|\$\w+\s*\$|O[FR]S\s*=\s*""/;
 
 export const correctAwk: Correction = async (args, run) => {
   const { values, positionals, tokens } = parseArgs({
@@ -61,7 +66,11 @@ export const correctAwk: Correction = async (args, run) => {
     ...files,
   ]);
   if (/%[-+ #\d*]*\.(?:\d\d|\*)|OFMT/.test(begin + program)) return result;
-  return { ...result, stdout: roundComputed(result.stdout, () => `${args} ${readInputs(run)}`) };
+  if (!ARITHMETIC.test(program.replace(LITERAL, '""'))) return result;
+  const stdout = roundComputed(result.stdout, () => `${args} ${readInputs(run)}`);
+  if (stdout !== result.stdout && EDITS_DIGITS.test(begin + program))
+    run.refuse("this awk can't tell whether a long decimal is a number or a text. Use python3");
+  return { ...result, stdout };
 };
 
 function correctProgram(program: string, run: ToolRun): string {
