@@ -7,10 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ModelServer } from "@triad/testkit";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { stringify } from "yaml";
 import { z } from "zod";
 import { defineTestTeam } from "../../../test/test-team.ts";
 import { defineAgent, type TeamDefinition } from "../src/index.ts";
-import { recordedAnswers, runStep, type StepRun } from "../src/testing.ts";
+import { recordedAnswers, runStep, type StepRun, testConversation } from "../src/testing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-answers-"));
 const file = join(folder, "answers", "finder.yaml");
@@ -95,4 +96,25 @@ test("recorded answers are written in one run with TRIAD_RECORD=1, used by later
     code: "TRIAD_MODEL_UNKNOWN",
     message: expect.stringContaining("finder.yaml cannot be read"),
   });
+});
+
+test("an answer is found after Triad's notes have changed, but not for another message", async () => {
+  const reworded = join(folder, "reworded.yaml");
+  const record = (note: string, answer: string): object => ({
+    system: "Help.",
+    asked: JSON.stringify([{ role: "user", content: `Hello\n\n<triad>${note}</triad>` }]),
+    answer,
+  });
+  const entries = [
+    record("Sum up.", "A summary."),
+    record("A much longer note about something else.", "Another answer."),
+    record("An old note.", "Welcome."),
+  ];
+  writeFileSync(reworded, stringify(entries));
+  const agents = [defineAgent({ name: "desk", instructions: "Help." })];
+  const desk = defineTestTeam({ name: "desk", model: "openai:simulated", agents });
+  const say = (text: string) =>
+    testConversation(desk, { model: recordedAnswers(reworded) }).say(text);
+  expect((await say("Hello")).output).toBe("Welcome.");
+  expect((await say("Goodbye")).error?.code).toBe("TRIAD_REPLAY_MISS");
 });

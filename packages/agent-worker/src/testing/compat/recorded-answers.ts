@@ -3,7 +3,8 @@
  * model writes them. Later runs need neither an endpoint nor a key.
  *
  * An answer is found by the instructions, the prompt, and the tool results so far. If the file has
- * none, an error says how to record it.
+ * no such request, it is compared again without Triad's notes and ids. If that fails too, an error
+ * says how to record it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -20,6 +21,7 @@ import { parse, stringify } from "yaml";
 import { z } from "zod";
 import type { Asked, Model, ModelRequest } from "../../model.ts";
 import { answeringModel, inOnePiece } from "../../models/compat/answering-model.ts";
+import { removeOwnWords } from "./own-words.ts";
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;
@@ -71,7 +73,14 @@ export function modelOfAnswers(
       entries.find((entry) => sameQuestion(plain(entry), plain(sought)));
     const found = entryFor(question) ?? (released && entryFor(questionOf(released())));
     if (found !== undefined) return answerOf(found);
-    if (!process.env[RECORD]) throw missing(answersFile, question);
+    // While answers are recorded, a request that differs only in a note gets its own.
+    if (!process.env[RECORD]) {
+      const similar =
+        findWithoutNotes(entries, question) ??
+        (released && findWithoutNotes(entries, questionOf(released())));
+      if (similar === undefined) throw missing(answersFile, question);
+      return answerOf(similar);
+    }
     const answer = encodeModelResponse(await real({ request }, signal));
     // Read again, because other calls may have been recorded in the meantime.
     write(answersFile, [...readEntries(answersFile), { ...question, ...entryOf(answer) }]);
@@ -119,6 +128,22 @@ function plain(question: Question): Question {
     },
   );
   return { ...question, asked };
+}
+
+/** Of several entries that differ only in their notes, returns that with the most similar words. */
+function findWithoutNotes(entries: readonly Entry[], sought: Question): Entry | undefined {
+  const identify = (question: Question): string => {
+    const { system = null, asked, after = null } = plain(question);
+    return JSON.stringify(removeOwnWords([system, asked, after]));
+  };
+  const listWords = (question: Question): Set<string> =>
+    new Set(JSON.stringify([plain(question).asked, question.after]).match(/[\p{L}\p{N}]+/gu));
+  const [identity, words] = [identify(sought), listWords(sought)];
+  const countOtherWords = (entry: Entry): number =>
+    listWords(entry).symmetricDifference(words).size;
+  return entries
+    .filter((entry) => identify(entry) === identity)
+    .sort((a, b) => countOtherWords(a) - countOtherWords(b))[0];
 }
 
 function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry): ModelAnswer {

@@ -1,0 +1,47 @@
+/**
+ * Removes Triad's own words from a request. They may change with each release, and a recorded
+ * answer must still be found. If you reword what stands in a tool's result, add the new form here,
+ * and keep the old one.
+ */
+import { type Json, parsedJson } from "@triad/protocol";
+
+const NOTE = /<triad>(.*?)<\/triad>/gs;
+/** These notes decide what is asked: the order to write a summary, and an agent's own words. */
+const MEANINGFUL = /^Sum up|^\S+ said: .*/s;
+const IN_RESULTS = [
+  /^A person was asked\. There is no answer.*/s,
+  /^\[(?:This call was made|The state of this call).*\]$/s,
+  /A person changed the arguments\. The tool was called with .*?\}\.(?=\s|$)/gs,
+  /The outcome is unknown\. The call [^:]*: /g,
+  /This call has run\. A parallel call has changed the same facts.*/g,
+  /The same call has already been made in this task.*/g,
+  /^\[triad\]: .*(?:\n- .*)*/gm,
+];
+const OWN_ID = /\b[tc]-[0-9a-z]{26}\b/g;
+
+function cleanText(text: string): string {
+  const withoutNotes = text.replace(NOTE, (_note, words) => MEANINGFUL.exec(words)?.[0] ?? "");
+  return IN_RESULTS.reduce((rest, words) => rest.replace(words, ""), withoutNotes)
+    .replace(OWN_ID, "")
+    .replace(/\n{2,}/g, "\n")
+    .trim();
+}
+
+/** A message or a part that was only a note. */
+function isEmptied(item: Json): boolean {
+  const { type, text, role, content } = Object(item);
+  return (type === "text" && text === "") || (role === "user" && content?.length === 0);
+}
+
+/** @param value messages, results, or a text that may have them as JSON */
+export function removeOwnWords(value: Json): Json {
+  if (typeof value === "string") {
+    const messages = value.startsWith("[{") ? parsedJson(value) : undefined;
+    return messages === undefined ? cleanText(value) : removeOwnWords(messages);
+  }
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(removeOwnWords).filter((item) => !isEmptied(item));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, removeOwnWords(field)]),
+  );
+}
