@@ -5,6 +5,13 @@
 
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export { findOmissions } from "./conversation/left-out.ts";
+export {
+  OMITTED_CALLS_LENGTH_MAX,
+  OMITTED_RANGES_MAX,
+  type OmittedCalls,
+  type OmittedCallsQuery,
+} from "./conversation/omitted-calls.ts";
 export type { AnyLivePart } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";

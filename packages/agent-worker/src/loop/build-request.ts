@@ -156,8 +156,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     tokens: number,
     omitted: Omissions | undefined,
   ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
+    const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events);
+    const reader = omittedCalls === undefined ? dispatch : { ...dispatch, omittedCalls };
     const fitBeside = (changes: Changes, omissions = omitted): FittedHistory =>
-      fitHistory(history, dispatch, model, getHistoryRoom(tokens, changes), omissions);
+      fitHistory(history, reader, model, getHistoryRoom(tokens, changes), omissions);
     const besideAll = fitBeside({});
     const isWhole =
       besideAll.selection.summaryUpTo === undefined && besideAll.selection.cuts === undefined;

@@ -49,7 +49,8 @@ interface Sized {
   readonly tokens: number;
 }
 
-type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts">;
+type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts"> &
+  Pick<Selection, "omittedCalls">;
 
 /** @param room the tokens that the history may have */
 export function fitHistory(
@@ -128,7 +129,7 @@ export function selectNewestMessages(
  */
 function measureHistory(
   { entries, summary, isCut }: History,
-  { agent, task, called, user, userFacts }: HistoryReader,
+  { agent, task, called, user, userFacts, omittedCalls }: HistoryReader,
   model: string | undefined,
   room: number,
   leftOut: readonly LeftOut[] = [],
@@ -159,6 +160,7 @@ function measureHistory(
     ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
     ...(isCut ? { isCut } : {}),
     ...(leftOut.length === 0 ? {} : { leftOut }),
+    ...(omittedCalls && { omittedCalls }),
   };
   const rendered = renderEvents(entries, selection);
   const sizes = measureEvents(entries, rendered, agent);

@@ -6,6 +6,7 @@ import type { Tool, Turn } from "../authoring/turn.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import type { ServerNews } from "../ports.ts";
 import type { History } from "./history.ts";
+import type { LoadOmittedCalls } from "./omitted-calls.ts";
 
 /** An MCP server. A model knows it only by the names of its tools. */
 export interface UsedServer extends ServerNews {
@@ -25,6 +26,7 @@ export interface RoundContext {
   readonly memberRound?: number;
   loadInstructions(): Promise<string>;
   loadHistory(): Promise<History>;
+  readonly loadOmittedCalls: LoadOmittedCalls;
   /** Those whose tools the step has listed so far. */
   getServers(): readonly UsedServer[];
 }
@@ -38,6 +40,7 @@ export interface RequestInput {
   readonly serverInstructions: string;
   readonly tools: ToolSet;
   readonly history: History;
+  readonly loadOmittedCalls: LoadOmittedCalls;
   readonly contextTokens: number;
   readonly situation: Situation;
 }

@@ -87,6 +87,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
       serverInstructions: joinServerInstructions(context.getServers()),
       tools,
       history,
+      loadOmittedCalls: context.loadOmittedCalls,
       situation: { facts: turn.facts, user: turn.user, ...{ [TURN]: turn } },
       contextTokens: generation.contextTokens,
     });

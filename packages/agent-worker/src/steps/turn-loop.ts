@@ -14,6 +14,7 @@ import { buildStepMessages, createReader } from "../loop/compat/released-message
 import { selectNewestMessages } from "../loop/fit.ts";
 import { createEntry, type History } from "../loop/history.ts";
 import { type MemberPorts, runMemberStep } from "../loop/member-step.ts";
+import { createOmittedCallsLoader } from "../loop/omitted-calls.ts";
 import type { RoundContext } from "../loop/round-context.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import { withWorkspaceWords } from "../workspace/workspace-tools.ts";
@@ -127,6 +128,7 @@ export class TurnLoop {
       generation: generation(),
       getServers: this.ports.servers,
       loadInstructions: () => this.readInstructions(),
+      loadOmittedCalls: createOmittedCallsLoader(dispatch, surroundings.memory.reader),
       loadHistory() {
         history ??= surroundings.memory.histories.load(dispatch, tokensMax);
         return history;

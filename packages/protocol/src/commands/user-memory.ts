@@ -1,6 +1,7 @@
 /** Commands and messages about what a team remembers of its users. From feature level 3. */
 import { z } from "zod";
 import { who } from "../api/access.ts";
+import { omittedCallsQuerySchema, omittedCallsSchema } from "../conversation/omitted-calls.ts";
 import * as limits from "../limits.ts";
 import { outcomeSchema } from "../tasks/effects.ts";
 import { lessonQuerySchema, nearLessonsSchema } from "../wire/near-lessons.ts";
@@ -63,6 +64,8 @@ export const readMemory = z.object({
   lessons: optional(lessonQuerySchema),
   /** In place of exchanges: whether the task has ended. From feature level 5. */
   taskEnd: optional(z.literal(true)),
+  /** In place of exchanges: the calls that a shorter history leaves out. From 0.8.0. */
+  omittedCalls: optional(omittedCallsQuerySchema),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
@@ -83,5 +86,6 @@ export const memoryPage = z.object({
   isFree: optional(z.literal(true)),
   /** For `taskEnd`. */
   hasEnded: optional(z.boolean()),
+  omittedCalls: optional(omittedCallsSchema),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

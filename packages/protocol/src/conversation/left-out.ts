@@ -2,8 +2,8 @@
  * Applies what a conversation has learned from refused requests: which events a model does not get,
  * or gets only in part.
  *
- * - L1: The message of the running task always stays, and so do its calls. So a model pays nothing
- *   twice.
+ * - L1: The message of the running task always stays, and so do its calls. A note names the
+ *   calls that are left out (omitted-calls.ts). So a model pays nothing twice.
  * - L2: That also holds later for the task that made the mark, because its request was accepted
  *   with them.
  */
@@ -16,6 +16,7 @@ import {
   type MessagePart,
   type ToolOutput,
 } from "./message.ts";
+import type { OmittedCalls } from "./omitted-calls.ts";
 
 export interface LeftOutReader {
   readonly model: string | undefined;
@@ -23,6 +24,7 @@ export interface LeftOutReader {
   readonly task?: string | undefined;
   /** What this request leaves out, besides what the conversation has marked. */
   readonly leftOut?: readonly LeftOut[] | undefined;
+  readonly omittedCalls?: OmittedCalls | undefined;
 }
 
 interface Mark extends LeftOut {
@@ -59,6 +61,7 @@ export function findOmissions(
 }
 
 const LEVELS = [undefined, "files", "contents", "all"] as const;
+/** For the requests that 0.7.0 has made, which knew no states. */
 const NO_RESULT = "[This call was made, so don't repeat it. Its result could not be sent to you.]";
 const NO_FILE =
   "[A picture or file could not be sent to you. Say so if the user needs its content.]";
@@ -78,21 +81,21 @@ const NO_MESSAGES: readonly ConversationMessage[] = [
 /** Each entry stays the same object as long as the same is left out of it. */
 const lessened = new WeakMap<
   DecodedEvent,
-  { readonly level: number; readonly entry: DecodedEvent }
+  { readonly level: number; readonly calls: OmittedCalls | undefined; readonly entry: DecodedEvent }
 >();
 
 export function applyOmissions(
   entries: readonly DecodedEvent[],
   marks: readonly Mark[],
-  task: string | undefined,
+  { task, omittedCalls: calls }: LeftOutReader,
 ): readonly DecodedEvent[] {
   if (marks.length === 0) return entries;
   let isHiding = false;
   return entries.flatMap((entry) => {
     const level = marks.reduce((most, mark) => Math.max(most, levelOf(entry, mark, task)), 0);
     let known = lessened.get(entry);
-    if (known?.level !== level) {
-      known = { level, entry: level === 0 ? entry : less(entry, LEVELS[level]) };
+    if (known?.level !== level || known.calls !== calls) {
+      known = { level, calls, entry: level === 0 ? entry : less(entry, LEVELS[level], calls) };
       lessened.set(entry, known);
     }
     const wasHiding = isHiding;
@@ -117,11 +120,16 @@ function levelOf(
  * A changed message has no `model`. So it is sent like that of another model, without thoughts that
  * were signed for the whole one.
  */
-function less(entry: DecodedEvent, what: LeftOut["what"] | undefined): DecodedEvent {
+function less(
+  entry: DecodedEvent,
+  what: LeftOut["what"] | undefined,
+  calls: OmittedCalls | undefined,
+): DecodedEvent {
   const isHidden =
     what === "all" || (what === "contents" && findParts(entry.messages, "tool-call").length === 0);
   if (isHidden) return { ...entry, type: "observed", by: CLUSTER_VOICE, messages: NO_MESSAGES };
-  const change = what === "files" ? withoutFile : withoutContent;
+  const change = (part: MessagePart): readonly MessagePart[] =>
+    what === "files" ? withoutFile(part) : withoutContent(part, entry.seq, calls);
   if (entry.messages.every(({ parts }) => parts.every((part) => change(part)[0] === part)))
     return entry;
   return {
@@ -138,9 +146,22 @@ const inWords = ({ type }: ToolOutput, value: string): ToolOutput => ({
   value,
 });
 
-function withoutContent(part: MessagePart): readonly MessagePart[] {
-  if (part.type === "tool-result") return [{ ...part, output: inWords(part.output, NO_RESULT) }];
-  return part.type === "text" || part.type === "file" ? [] : [part];
+function withoutContent(
+  part: MessagePart,
+  seq: number,
+  calls: OmittedCalls | undefined,
+): readonly MessagePart[] {
+  if (part.type !== "tool-result")
+    return part.type === "text" || part.type === "file" ? [] : [part];
+  const key = `${seq} ${part.toolName}`;
+  const state =
+    calls?.states[key] ??
+    calls?.states[`${key} ${part.toolCallId}`] ??
+    (part.output.type.startsWith("error") ? "ended with an error" : "ended") +
+      ", unless a note says more";
+  const advice = state === "done" ? ", so don't repeat it" : "";
+  const words = `[The state of this call: ${state}${advice}. Its result could not be sent to you.]`;
+  return [{ ...part, output: inWords(part.output, calls === undefined ? NO_RESULT : words) }];
 }
 
 function withoutFile(part: MessagePart): readonly MessagePart[] {

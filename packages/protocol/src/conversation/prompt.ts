@@ -52,7 +52,7 @@ export function renderEvents(all: readonly DecodedEvent[], reader: Reader): read
   const entries = applyOmissions(
     applyRewrites(accepted, reader),
     findOmissions(all, reader),
-    reader.task,
+    reader,
   );
   const stored = entries === accepted ? undefined : new Set(accepted);
   const whole = {

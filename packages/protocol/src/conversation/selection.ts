@@ -25,6 +25,8 @@ export interface Selection extends Reader {
 }
 
 const NOT_SHOWN = "Earlier messages are not shown.";
+const OMITTED_CALLS =
+  "These calls of this conversation are not shown in full. Some may have been for the user's latest message";
 export const SUM_UP: string =
   "Sum up the conversation above for yourself, because you will no longer see it: what the user wants, what was done and found, " +
   "with all names, numbers and ids that may be needed again, and what is left to do. Write only the summary.";
@@ -55,14 +57,18 @@ export function renderOpening(
     ? []
     : [known, summary && truncateText(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
   const opening = notes.filter((text) => text !== undefined).map(createNote);
+  const calls = selection.omittedCalls?.summary
+    ? [createNote(`${OMITTED_CALLS}: ${selection.omittedCalls.summary}.`)]
+    : [];
   if (
     summary?.request === undefined ||
-    entries.some(({ type, task }) => type === "opened" && task === summary.task)
+    entries.some(({ type, task }) => type === "opened" && task === summary.task) ||
+    (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined))
   )
-    return opening;
-  if (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined)) return opening;
+    return [...opening, ...calls];
   return [
     ...opening,
+    ...calls,
     { role: "user", content: withFileLines(escapeNoteTags(summary.request), summary.files) },
   ];
 }

@@ -162,10 +162,11 @@ export const isSuperseded = ({ effect }: Call): boolean => effect.isSuperseded =
 
 /** Whether the call may have changed something outside, or still may. */
 export const hasLastingEffect = (call: Call): boolean =>
-  isStanding(call.state) &&
-  !isAgentCall(call) &&
-  !isSuperseded(call) &&
-  (!call.hasBegun || call.effects.some(mayAct));
+  isStanding(call.state) && mayChangeSomething(call);
+
+/** The same whatever its state. */
+export const mayChangeSomething = (call: Call): boolean =>
+  !isAgentCall(call) && !isSuperseded(call) && (!call.hasBegun || call.effects.some(mayAct));
 
 /** A deed is a call of a tool or a service. An open question may still lead to one. */
 const mayAct = (effect: Call["effect"]): boolean =>
@@ -176,7 +177,11 @@ export const describeCallState = ({ state, hasBegun }: Call): string =>
   state === "waiting" && !hasBegun ? "not called yet" : describeState(state);
 
 /** Only names and states, such as `refund (done), mail (done, 2 times)`. Empty without calls. */
-export function summarizeCalls(calls: readonly Call[], isComplete: boolean): string {
+export function summarizeCalls(
+  calls: readonly Call[],
+  isComplete: boolean,
+  lengthMax: number = Number.POSITIVE_INFINITY,
+): string {
   const counts = new Map<string, number>();
   for (const call of calls) {
     const words = `${call.name} (${describeCallState(call)}`;
@@ -185,7 +190,8 @@ export function summarizeCalls(calls: readonly Call[], isComplete: boolean): str
   const listed = [...counts]
     .slice(-SUMMARY_ENTRIES_MAX)
     .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
-  const isWhole = isComplete && counts.size <= SUMMARY_ENTRIES_MAX;
+  while (listed.join(", ").length > lengthMax) listed.shift();
+  const isWhole = isComplete && counts.size === listed.length;
   return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
 }
 

@@ -1,0 +1,72 @@
+/**
+ * Asks the cluster for the calls that a request's history leaves out. A summary may forget a
+ * payment, and a smaller request may drop it. The model would then pay again.
+ */
+import { BoundedMap, type Dispatch, type LeftOut } from "@triad/protocol";
+import {
+  findOmissions,
+  OMITTED_RANGES_MAX,
+  type OmittedCalls,
+  type OmittedCallsQuery,
+} from "@triad/protocol/internal";
+import type { TranscriptReader } from "../ports.ts";
+import type { History } from "./history.ts";
+
+type Ranges = OmittedCallsQuery["ranges"];
+
+/** Undefined if the request has the whole history. */
+export type LoadOmittedCalls = (
+  history: History,
+  model: string,
+  leftOut: readonly LeftOut[] | undefined,
+) => Promise<OmittedCalls | undefined>;
+
+const REPLIES_KEPT = 1_024;
+const replies = new WeakMap<TranscriptReader, BoundedMap<OmittedCalls>>();
+
+export function createOmittedCallsLoader(
+  { task, member, eventsTotal }: Dispatch,
+  reader: TranscriptReader,
+): LoadOmittedCalls {
+  return async (history, model, leftOut) => {
+    const ranges = listOmittedRanges(history, model, leftOut);
+    if (ranges.length === 0) return undefined;
+    const omitsOwnRounds = ranges.some(({ to }) => to > eventsTotal);
+    const omittedCalls = { ranges, ...(omitsOwnRounds && { member }) };
+
+    // The conversation gets an event whenever an earlier call changes its state. So one reply
+    // serves a task's rounds until something else happens.
+    const news = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
+    const key = JSON.stringify([task, news?.id, omittedCalls]);
+    const known = replies.get(reader) ?? new BoundedMap<OmittedCalls>(REPLIES_KEPT);
+    replies.set(reader, known);
+    const cached = known.get(key);
+    if (cached !== undefined) return cached;
+
+    const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, omittedCalls });
+    // A coordinator of 0.7.0 does not know the question.
+    if (reply.kind !== "memory" || reply.omittedCalls === undefined) return undefined;
+    known.set(key, reply.omittedCalls, 1);
+    return reply.omittedCalls;
+  };
+}
+
+function listOmittedRanges(
+  { entries, summary, isCut }: History,
+  model: string,
+  leftOut: readonly LeftOut[] | undefined,
+): Ranges {
+  const refused = findOmissions(entries, { model, leftOut })
+    .filter(({ what }) => what !== "files")
+    .map(({ from, to }) => ({ from: Math.max(1, from), to, keepsCalls: true }));
+  const bounded = refused.length < OMITTED_RANGES_MAX ? refused : joinRanges(refused);
+  if (summary === undefined && !isCut) return bounded;
+  // The history of an ensemble's member may have gaps.
+  const firstOfRest = entries.findLast(({ seq }, i) => entries[i - 1]?.seq !== seq - 1)?.seq ?? 1;
+  return [{ from: 1, to: firstOfRest - 1, keepsCalls: false }, ...bounded];
+}
+
+function joinRanges(ranges: Ranges): Ranges {
+  const from = Math.min(...ranges.map((range) => range.from));
+  return [{ from, to: Math.max(...ranges.map((range) => range.to)), keepsCalls: true }];
+}

@@ -1,0 +1,125 @@
+/**
+ * Finds the calls that a model no longer sees, because a summary or a smaller request leaves out
+ * their events. A summary may forget a payment, and the model would then pay again.
+ */
+import {
+  OMITTED_CALLS_LENGTH_MAX,
+  type OmittedCalls,
+  type OmittedCallsQuery,
+} from "@triad/protocol/internal";
+import { toToolCall } from "../../rules/state/conversations/call-notes.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import {
+  CallSearch,
+  describeCallState,
+  type FoundCall,
+  mayChangeSomething,
+  summarizeCalls,
+} from "../../rules/state/tasks/call-search.ts";
+import { isStanding } from "../../rules/state/tasks/call-states.ts";
+import { countMembers } from "../../rules/state/tasks/members.ts";
+import { findWorkState } from "../../rules/state/tasks/work-states.ts";
+import { Pace } from "../views/pace.ts";
+
+/** The newest events come first. Beyond these, the note says that there may be more calls. */
+const EVENTS_MAX = 4_096;
+
+export async function findOmittedCalls(
+  state: StateReader,
+  task: TaskRecord,
+  { ranges, member }: OmittedCallsQuery,
+): Promise<OmittedCalls> {
+  const found = new FoundSteps(state);
+  const states = new ResultStates(state);
+  const pace = new Pace();
+  if (member !== undefined) found.addStep(task, task.steps + 1, member);
+
+  let eventsRead = 0;
+  const lastEvent = state.conversation(task.conversation)?.events ?? 0;
+  for (const { from, to, keepsCalls } of ranges.toSorted((a, b) => b.to - a.to)) {
+    for (let seq = Math.min(to, lastEvent); seq >= from && eventsRead++ < EVENTS_MAX; seq--) {
+      const event = state.event(task.conversation, seq);
+      const owner = event && state.task(event.task);
+      if (event === undefined || owner === undefined) continue;
+      if (event.type === "opened") found.addReplacedTasks(owner);
+      // A task that ends early has a step without an event.
+      const calls = found.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
+      if (keepsCalls) states.add(seq, calls);
+      if (pace.took(event.text.length, 2 + calls.length)) await pace.rest();
+    }
+  }
+  return { summary: found.summarize(eventsRead <= EVENTS_MAX), states: states.words };
+}
+
+/** The calls of several steps, the newest step first. */
+class FoundSteps {
+  private readonly state: StateReader;
+  private readonly steps = new Map<string, readonly FoundCall[]>();
+  private isComplete = true;
+
+  constructor(state: StateReader) {
+    this.state = state;
+  }
+
+  addStep(task: TaskRecord, step: number, onlyMember?: number): readonly FoundCall[] {
+    const members = onlyMember === undefined ? Array(countMembers(task)).keys() : [onlyMember];
+    const work = findWorkState(this.state, task);
+    return [...members].flatMap((member) =>
+      this.searchOnce(`${task.id} ${step} ${member}`, (search) =>
+        search.findInStep(task, step, member, work),
+      ),
+    );
+  }
+
+  /** The calls of the messages that an edit has replaced were told with the task's message. */
+  addReplacedTasks({ id }: TaskRecord): void {
+    for (const replacedId of this.state.input(id)?.otherVersions ?? []) {
+      const replaced = this.state.task(replacedId);
+      if (replaced !== undefined) this.searchOnce(replacedId, (search) => search.find(replaced));
+    }
+  }
+
+  private searchOnce(
+    key: string,
+    find: (search: CallSearch) => readonly FoundCall[],
+  ): readonly FoundCall[] {
+    const search = new CallSearch(this.state);
+    const calls = this.steps.get(key) ?? find(search);
+    this.steps.set(key, calls);
+    this.isComplete &&= search.isComplete;
+    return calls;
+  }
+
+  summarize(hasReadAllEvents: boolean): string {
+    const calls = [...this.steps.values()].reverse().flat().filter(mayChangeSomething);
+    if (calls.length === 0) return "";
+    // A long summary loses its beginning, so the calls that stand come last.
+    calls.sort((a, b) => Number(isStanding(a.state)) - Number(isStanding(b.state)));
+    return summarizeCalls(calls, this.isComplete && hasReadAllEvents, OMITTED_CALLS_LENGTH_MAX);
+  }
+}
+
+/** The words for the results that are replaced. A call without an entry refers to the summary. */
+class ResultStates {
+  readonly words: Record<string, string> = {};
+  private readonly state: StateReader;
+  private room: number = OMITTED_CALLS_LENGTH_MAX;
+
+  constructor(state: StateReader) {
+    this.state = state;
+  }
+
+  add(seq: number, calls: readonly FoundCall[]): void {
+    const own = calls.filter(({ callers }) => callers.length === 0);
+    const byTool = Map.groupBy(own, (call) => toToolCall(this.state, call).toolName);
+    for (const [tool, ofTool] of byTool) {
+      const areAlike = new Set(ofTool.map(describeCallState)).size === 1;
+      for (const call of areAlike ? ofTool.slice(0, 1) : ofTool) {
+        const key = areAlike ? `${seq} ${tool}` : `${seq} ${tool} ${call.toolCall}`;
+        this.room -= JSON.stringify([key, describeCallState(call)]).length;
+        if (this.room >= 0) this.words[key] = describeCallState(call);
+      }
+    }
+  }
+}
