@@ -24,7 +24,7 @@ async function runCommand(...args: readonly string[]): Promise<string> {
 }
 
 test("a fan-out that is too wide is refused before any call", async () => {
-  expect((await runTask("lead", "1001")).error?.message).toContain("at most 1000 calls");
+  expect((await runTask("lead", "10001")).error?.message).toContain("at most 10000 calls");
   expect((await cluster.ask("GET", "/v1/cluster")).json).toMatchObject({
     tasks: { running: 0, completed: 0, cancelled: 0 },
   });

@@ -111,7 +111,7 @@ describe("a charge whose answer is lost", () => {
   });
 });
 
-test("a step with all 256 effects is undone, retried and undone again", async () => {
+test("a step with 256 effects is undone, retried and undone again", async () => {
   const held = new Set<string>();
   let made = 0;
   const cluster = await ran(async (turn) => {

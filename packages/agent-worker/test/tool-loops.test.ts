@@ -179,12 +179,12 @@ describe.each(FORMS)("%s", (form) => {
     expect([(await starts.start()).kind, starts.requests.length]).toEqual(["finished", 9]);
   });
 
-  test("names `instructions` when it has too many effects", async () => {
+  test("names `instructions` when it has too many effects for level 6", async () => {
     const message = expect.stringMatching(
       /^more than 256 effects.*`instructions`.*docs\/agents\.md\)$/,
     );
     const starts = new ToolLoop({ form, rounds: 200, result: () => "ok" }, 1_000);
-    expect(await starts.start()).toMatchObject({
+    expect(await starts.start({ level: 6 })).toMatchObject({
       error: { code: "TRIAD_EFFECTS_TOO_MANY", message },
     });
   });

@@ -20,7 +20,7 @@ export async function recordIntent(
   start: StepStart,
   { place, call, input, keepsRunning }: Intent,
 ): Promise<CommandResult | undefined> {
-  const { dispatch, phase, log, agentCalls, delivered, questions } = start;
+  const { dispatch, phase, log, agentCalls, delivered, waits } = start;
   phase.throwIfAborted();
   if (log.broken !== undefined) throw log.broken;
   if (call.order !== undefined) agentCalls.add(place.n);
@@ -28,12 +28,13 @@ export async function recordIntent(
 
   const proposal = log.propose(place, call, input, {
     after: delivered.lastSeq,
-    asks: questions,
+    // The cluster needs these only if the intent can park the step.
+    asks: keepsRunning || call.order !== undefined ? [] : waits.asks,
     // The lookup of `once` has an undo only if the cluster passes one on to it.
     ...(call.undo !== undefined && call.kind !== "note" && { undo: true }),
     ...(keepsRunning && { more: true }),
   });
-  const [reply] = await phase.unlessAborted(Promise.all([proposal, ...log.unrecorded]));
+  const [reply] = await phase.unlessAborted(Promise.all([proposal, log.allRecorded]));
   if (log.broken !== undefined) throw log.broken;
   log.isBudgetSpent ||= reply.isBudgetSpent === true;
   if (reply.outcome === "refused") throw log.break(toRefusalError(reply));
@@ -62,7 +63,7 @@ export function recordIntentAlone(
 ): Promise<CommandResult | undefined> {
   const { phase, log } = start;
   return phase.holdCodeDuring(async () => {
-    await phase.unlessAborted(Promise.all(log.unrecorded));
+    await phase.unlessAborted(log.allRecorded);
     return recordIntent(start, intent);
   });
 }

@@ -3,6 +3,7 @@
  * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
  */
 import type { CommandResult } from "@triad/protocol";
+import { type Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { recordIntent, recordIntentAlone } from "./call-intent.ts";
 import type { CallResults } from "./call-results.ts";
@@ -143,16 +144,14 @@ export class CallMaker {
       }
     }
 
-    if (isAgentCall) {
-      this.hasTimedWait ||= enclosingTool.getStore()?.hasTimeLimit === true;
-      const answer = await waits.awaitAnswer(place.n);
-      return results.replay(answer, answer.outcome, call);
-    }
+    if (!isAgentCall && call.kind !== "sleep") return waits.awaitQuestion(place.n);
+    this.hasTimedWait ||= enclosingTool.getStore()?.hasTimeLimit === true;
+    const answer = await (isAgentCall
+      ? waits.awaitAnswer(place.n)
+      : waits.awaitSleep(place.n, awaitEndOfSleep(call, record?.until)));
+    if (answer !== undefined) return results.replay(answer, answer.outcome, call);
 
-    // Only a sleep can end within this start. A person's answer comes with the next one.
-    start.questions.push(place.n);
-    await waits.awaitQuestion(place.n, awaitEndOfSleep(call, record?.until));
-    start.isAtRest = false;
+    // The worker's own timer has ended the sleep.
     if (phase.isOver) return never();
     await queue.awaitDelivery(place.n, true);
     return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);

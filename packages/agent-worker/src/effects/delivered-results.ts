@@ -2,7 +2,7 @@
  * Numbers the new results of a start, and knows which result the step's code got last, and when
  * (result-order.ts of the protocol).
  */
-import { type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
+import { advanceSeq, type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
 import { type EffectCall, getCallKind } from "./effect-call.ts";
 import { getTimeRule } from "./step-rules.ts";
 
@@ -60,6 +60,7 @@ export class DeliveredResults {
   /** The place and the time of a new result. */
   next(): Required<Delivery> {
     this.hasNew = true;
-    return { seq: ++this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };
+    this.seq = advanceSeq(this.seq);
+    return { seq: this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };
   }
 }

@@ -23,6 +23,7 @@
 
 import type { Dispatch, EffectOutcome, TriadError } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
+import { type Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
@@ -48,7 +49,12 @@ import {
 import { StepStart } from "./step-start.ts";
 import type { UndoWork } from "./undo-work.ts";
 
+/** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
+const LONG_STEP_EFFECTS = 64;
+
 export class EffectJournal implements StepJournal {
+  /** The calls that the code has made so far, without those of agents. */
+  otherEffects = 0;
   readonly delivered: DeliveredResults;
   readonly files: AttachedFiles;
   readonly log: EffectLog;
@@ -74,6 +80,7 @@ export class EffectJournal implements StepJournal {
     const { dispatch, ports, phase, matcher, activity, queue } = this.start;
     this.noteMove();
     checkCall(this, call);
+    if (call.order === undefined) this.otherEffects++;
     const input = readInput(call, ports.begin);
     if (phase.isOver) return never();
     this.start.attemptEnd.noteNextCall(call);
@@ -216,7 +223,10 @@ export class EffectJournal implements StepJournal {
     const { undoing, matcher, waits, agentCalls, isAtRest } = this.start;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
     const isWide = waits.hasCalls && agentCalls.size > 1;
-    return isAtRest && isWide && hasReplayedAll && !this.maker.hasTimedWait && !this.broken;
+    const isLong = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
+    return (
+      isAtRest && (isWide || isLong) && hasReplayedAll && !this.maker.hasTimedWait && !this.broken
+    );
   }
 
   /** Gives a kept step the new answers. Returns false if it must be replayed instead. */

@@ -45,8 +45,8 @@ export class EffectLog {
   broken: TriadError | undefined;
   /** The cluster has said so with an intent. Other steps may have spent it. */
   isBudgetSpent = false;
-  /** Outcomes that are not yet acknowledged. */
-  readonly unrecorded: Set<Promise<void>> = new Set();
+  /** Resolves when all outcomes so far are acknowledged. */
+  allRecorded: Promise<void> = Promise.resolve();
   /** They are recorded with the next outcome, by their keys. */
   readonly sessions: Map<string, McpSession> = new Map();
   /** By the model's id of a call that has no effect of its own. */
@@ -159,9 +159,8 @@ export class EffectLog {
         const { usage, fallback: model } = more;
         if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")
           recordPaid(this.dispatch, this.recorder, { usage, model, effect: n });
-        this.unrecorded.delete(recorded);
       });
-    this.unrecorded.add(recorded);
+    this.allRecorded = this.allRecorded.then(() => recorded);
     return kept;
   }
 
@@ -188,8 +187,7 @@ export class EffectLog {
       )
       .then((result) => {
         if (result.outcome === "refused") this.broken ??= toRefusalError(result);
-        this.unrecorded.delete(recorded);
       });
-    this.unrecorded.add(recorded);
+    this.allRecorded = this.allRecorded.then(() => recorded);
   }
 }

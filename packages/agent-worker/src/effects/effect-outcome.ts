@@ -3,11 +3,13 @@ import {
   type CommandResult,
   type EffectOutcome,
   errorFromBody,
+  FEATURE_LEVEL,
   type JournalEntry,
   limits,
   type RecordedModelOutput,
   type TaskError,
   TriadError,
+  truncateText,
   type Usage,
   utf8Length,
 } from "@triad/protocol";
@@ -116,8 +118,10 @@ export function toRefusalError(result: CommandResult): TriadError {
 export class JournalRoom {
   private bytes = 0;
   private count = 0;
+  private readonly level: number;
 
-  constructor(entries: readonly JournalEntry[]) {
+  constructor(entries: readonly JournalEntry[], level: number = FEATURE_LEVEL) {
+    this.level = level;
     for (const { outcome, call } of entries) {
       // A call of an agent leaves the step as many other effects as before.
       if (call === undefined) this.add(countOutcomeBytes(outcome));
@@ -138,10 +142,7 @@ export class JournalRoom {
     readonly isApart: boolean;
   } {
     const bytes = countOutcomeBytes(outcome);
-    const room =
-      isRepeated && outcome.kind === "returned"
-        ? Math.min(REPEATED_BYTES_MAX, this.available)
-        : this.available;
+    const room = this.findRoom(outcome, isRepeated);
     if (bytes <= Math.max(countReferenceBytes(0), room)) {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
@@ -157,6 +158,14 @@ export class JournalRoom {
     };
   }
 
+  private findRoom({ kind }: EffectOutcome, isRepeated: boolean): number {
+    if (kind === "returned")
+      return isRepeated ? Math.min(REPEATED_BYTES_MAX, this.available) : this.available;
+    // An error can't be stored in chunks, and the step's code may depend on its details.
+    const hasRoom = this.level >= 7 && this.bytes < limits.EFFECTS_BYTES_MAX / 2;
+    return hasRoom ? limits.INLINE_BODY_BYTES_MAX : this.available;
+  }
+
   /** Adds the output only if it fits, because it can't be stored in chunks. */
   addModelOutput(
     outcome: EffectOutcome,
@@ -169,12 +178,12 @@ export class JournalRoom {
   }
 
   /**
-   * The bytes that the next outcome may have. Each effect that may still come keeps room for a
-   * reference.
-   */
+   * The bytes that the next outcome may have. */
   private get available(): number {
-    const reserved = Math.max(0, limits.EFFECTS_MAX - this.count) * countReferenceBytes(0);
-    return Math.min(limits.INLINE_BODY_BYTES_MAX, limits.EFFECTS_BYTES_MAX - this.bytes - reserved);
+    // Each effect adds room for a small result. Level 6 has this room only for 256 references.
+    const perEffect = this.level >= 7 ? limits.SMALL_RESULT_BYTES : countReferenceBytes(0);
+    const bytes = limits.INLINE_RESULTS_BYTES + this.count * perEffect - this.bytes;
+    return Math.min(limits.INLINE_BODY_BYTES_MAX, bytes);
   }
 
   private add(bytes: number): void {
@@ -210,7 +219,7 @@ function shortenError({ code, message, details }: TaskError): TaskError {
   const isDone = typeof details === "object" && details !== null && "isDone" in details;
   return {
     code,
-    message: message.slice(0, SHORT_LENGTH),
+    message: truncateText(message, SHORT_LENGTH),
     ...(isDone ? { details: { isDone: true } } : {}),
   };
 }

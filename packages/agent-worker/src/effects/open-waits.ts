@@ -3,12 +3,17 @@
  * nothing else to do, the step is suspended. If its thread keeps it, answers of agents arrive here.
  */
 import type { Dispatch, JournalEntry } from "@triad/protocol";
+import { never } from "./effect-call.ts";
 import type { StepActivity } from "./step-activity.ts";
 
 export class OpenWaits {
-  /** Both by the numbers of their effects. */
+  /** By the numbers of their effects, like `questions`. */
   private readonly calls = new Map<number, (answer: JournalEntry) => void>();
-  private readonly questions = new Set<number>();
+  /** With the means to end it, if it is a sleep or a wait for a signal. */
+  private readonly questions = new Map<number, ((end?: JournalEntry) => void) | undefined>();
+  /** Sleeps whose time came while the step was suspended. */
+  private readonly overdue: number[] = [];
+  private isSuspended = false;
   private readonly watched = new Set<"question" | "subagent">();
   private readonly activity: StepActivity;
   private readonly suspend: () => void;
@@ -28,30 +33,56 @@ export class OpenWaits {
     return new Promise((resolve) => this.calls.set(n, resolve));
   }
 
-  /** The question or sleep is open until `end` resolves. */
-  async awaitQuestion(n: number, end: Promise<unknown>): Promise<void> {
-    this.questions.add(n);
+  /** Whether something is awaited that a kept step can be given. */
+  get canResume(): boolean {
+    return this.hasCalls || [...this.questions.values()].some((end) => end !== undefined);
+  }
+
+  /** The numbers of the open questions and sleeps. */
+  get asks(): readonly number[] {
+    return [...this.questions.keys()];
+  }
+
+  /** A person's answer comes only with a replay, because it also changes what the step sees. */
+  awaitQuestion(n: number): Promise<never> {
+    this.questions.set(n, undefined);
     void this.suspendWhenIdle("question");
-    await end;
+    return never();
+  }
+
+  /** Returns the cluster's record, or undefined if `timer` has ended the sleep in a running step. */
+  awaitSleep(n: number, timer: Promise<unknown>): Promise<JournalEntry | undefined> {
+    void timer.then(() => (this.isSuspended ? this.overdue.push(n) : this.endSleep(n)));
+    void this.suspendWhenIdle("question");
+    return new Promise((resolve) => this.questions.set(n, resolve));
+  }
+
+  private endSleep(n: number, record?: JournalEntry): void {
+    this.questions.get(n)?.(record);
     this.questions.delete(n);
   }
 
-  /** Whether only agents have answered. A person's answer also changes what the step sees. */
+  /** Whether only agents have answered, and only sleeps have ended. */
   canDeliver({ effects = [], openEffects = [] }: Dispatch): boolean {
-    const stillOpen = new Set(openEffects.map(({ n }) => n));
+    const known = new Set([...effects, ...openEffects].map(({ n }) => n));
+    const isAwaited = (n: number): boolean =>
+      this.calls.has(n) || this.questions.get(n) !== undefined;
     return (
       effects.length > 0 &&
-      effects.every(({ n, again }) => this.calls.has(n) && again !== true) &&
-      [...this.questions].every((n) => stillOpen.has(n))
+      effects.every(({ n, again }) => isAwaited(n) && again !== true) &&
+      this.asks.every((n) => known.has(n))
     );
   }
 
   /** @param answers in the order of the log */
   deliver(answers: readonly JournalEntry[]): void {
+    this.isSuspended = false;
     for (const answer of answers) {
       this.calls.get(answer.n)?.(answer);
       this.calls.delete(answer.n);
+      this.endSleep(answer.n, answer);
     }
+    for (const n of this.overdue.splice(0)) this.endSleep(n);
     if (this.questions.size > 0) void this.suspendWhenIdle("question");
     if (this.hasCalls) void this.suspendWhenIdle("subagent");
   }
@@ -62,6 +93,8 @@ export class OpenWaits {
     this.watched.add(rank);
     await this.activity.untilIdle(rank);
     this.watched.delete(rank);
-    if ((rank === "question" ? this.questions : this.calls).size > 0) this.suspend();
+    if ((rank === "question" ? this.questions : this.calls).size === 0) return;
+    this.isSuspended = true;
+    this.suspend();
   }
 }

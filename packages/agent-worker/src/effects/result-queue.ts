@@ -48,7 +48,7 @@ export class ResultQueue {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     const result: Waiting = { n, isNew, isReady: ready === undefined, deliver: resolve };
-    this.waiting.push(result);
+    this.waiting.splice(this.order.findPosition(this.waiting, result), 0, result);
     const loaded = (): void => {
       result.isReady = true;
       this.wake();
@@ -86,7 +86,7 @@ export class ResultQueue {
       await new Promise((resolve) => setImmediate(resolve));
       const next = this.order.next(this.waiting) as Waiting | undefined;
       if (next?.isReady === true) {
-        this.waiting.splice(this.waiting.indexOf(next), 1);
+        this.waiting.shift();
         this.order.told(next.n);
         this.onDelivery();
         this.prepareEnd();

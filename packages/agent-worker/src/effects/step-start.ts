@@ -33,8 +33,6 @@ export class StepStart {
   readonly undoing: UndoWork | undefined;
   /** Numbers of the calls of agents, in all starts. */
   readonly agentCalls: Set<number>;
-  /** Numbers of the questions and sleeps that this start has reached. */
-  readonly questions: number[] = [];
   /** The highest effect number of earlier starts. */
   readonly lastRecordedNumber: number;
   private lastNumber: number;
@@ -55,7 +53,11 @@ export class StepStart {
     this.lastRecordedNumber = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
-    this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
+    this.log = new EffectLog(
+      dispatch,
+      ports.recorder,
+      new JournalRoom(dispatch.effects ?? [], dispatch.level),
+    );
     this.heldFailures = new HeldFailures(this.log);
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
   }
@@ -71,8 +73,8 @@ export class StepStart {
     this.phase.end("suspended");
     this.isAtRest = outage === undefined;
     this.heldFailures.record();
-    await Promise.all(this.log.unrecorded);
-    this.ports.halt("waits", this.questions, outage);
+    await this.log.allRecorded;
+    this.ports.halt("waits", this.waits.asks, outage);
     return never();
   }
 
@@ -81,7 +83,7 @@ export class StepStart {
     this.phase.end("suspended");
     this.heldFailures.record();
     await this.activity.untilNoCalls();
-    await Promise.all(this.log.unrecorded);
+    await this.log.allRecorded;
     this.ports.halt("again");
     return never();
   }

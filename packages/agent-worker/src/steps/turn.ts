@@ -11,7 +11,6 @@ import {
   type FileView,
   getDefaults,
   type Json,
-  limits,
   type RuntimeContext,
   type StoredBody,
   type TranscriptEvent,
@@ -47,7 +46,9 @@ import type {
   Turn,
   Typed,
 } from "../authoring/turn.ts";
+import { getCountLimits } from "../effects/effect-count.ts";
 import { isPinned } from "../effects/step-rules.ts";
+import { type Asked } from "../model.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
 import type { LinePorts } from "../tools/call-limits.ts";
@@ -496,9 +497,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private callPorts(what: string): CallPorts {
-    this.callCount ??= { planned: 0, max: limits.CALLS_MAX };
+    this.callCount ??= { planned: 0, ...getCountLimits(this.dispatch) };
     return {
       callCount: this.callCount,
+      countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(what),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),

@@ -207,18 +207,22 @@ export async function fanOut(
 const countTeamCalls = (calls: readonly CheckedCall[]): number =>
   calls.filter(({ address }) => address === undefined).length;
 
-function reserveCalls(calls: readonly CheckedCall[], { callCount }: CallPorts): void {
-  const { planned, max } = callCount;
+function reserveCalls(
+  calls: readonly CheckedCall[],
+  { callCount, countOtherEffects }: CallPorts,
+): void {
+  const { planned, callsMax: max, effectsMax, isShared } = callCount;
   const inTeam = countTeamCalls(calls);
   const elsewhere = calls.length - inTeam;
-  if (elsewhere > limits.EFFECTS_MAX)
+  if (elsewhere > effectsMax)
     throw invalid(
       "turn.fanOut",
-      `at most ${limits.EFFECTS_MAX} calls of agents elsewhere are allowed, not ${elsewhere}`,
+      `at most ${effectsMax} calls of agents elsewhere are allowed, not ${elsewhere}`,
     );
   if (inTeam > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${inTeam}`);
-  if (planned + inTeam > max) {
-    const message = `turn.fanOut: a step may call ${max} agents. This one has called ${planned}, so hand off before it calls ${inTeam} more`;
+  const made = planned + (isShared ? countOtherEffects() : 0);
+  if (made + inTeam > max) {
+    const message = `turn.fanOut: a step may make ${max} ${isShared ? "effects and calls" : "calls of agents"}. This one has made ${made}, so hand off before it calls ${inTeam} more`;
     throw new TriadError("TRIAD_EFFECTS_TOO_MANY", message);
   }
   callCount.planned += inTeam;

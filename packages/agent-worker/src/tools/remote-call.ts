@@ -14,6 +14,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { approvalIn, type FactsDelta, limits, TriadError, textOf } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { type CountLimits } from "../effects/effect-count.ts";
 import type { RemoteAgent, RemoteTask } from "../ports.ts";
 import { askPerson } from "./ask-person.ts";
 import { sleep } from "./sleep.ts";
@@ -26,7 +27,9 @@ export interface CallPorts {
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
   /** The calls of the team's agents that this start has made or planned, and their limit. */
-  readonly callCount: { planned: number; readonly max: number };
+  readonly callCount: CountLimits & { planned: number };
+  /** The effects that the step has reached, without calls of agents. */
+  countOtherEffects(): number;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */

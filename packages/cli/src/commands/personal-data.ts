@@ -195,7 +195,9 @@ async function stepsOf(
   client: TriadClient,
   { task, steps }: TaskView,
 ): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
-  const found = await Promise.all(steps.map(({ n }) => client.step(task, n, { request: false })));
+  const found = await Promise.all(
+    steps.map(({ n }) => client.step(task, n, { request: false, whole: true })),
+  );
   try {
     return [...found, await client.step(task, steps.length + 1)];
   } catch (error) {

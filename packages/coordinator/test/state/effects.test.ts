@@ -356,9 +356,11 @@ describe("the limits of effects", () => {
       code: "TRIAD_BODY_TOO_LARGE",
     });
     expect(state.one(returned(state, 1, large), 1_003).outcome).toBe("ok");
-    const rest = "y".repeat(limits.EFFECTS_BYTES_MAX - limits.INLINE_BODY_BYTES_MAX);
-    state.apply([intended(state, 2), returned(state, 2, rest), intended(state, 3)], 1_004);
-    expect(state.one(returned(state, 3, "1"), 1_005)).toMatchObject({
+    const count = limits.EFFECTS_BYTES_MAX / limits.INLINE_BODY_BYTES_MAX;
+    for (let n = 2; n <= count; n++)
+      state.apply([intended(state, n), returned(state, n, large)], 1_004);
+    state.one(intended(state, count + 1), 1_004);
+    expect(state.one(returned(state, count + 1, "1"), 1_005)).toMatchObject({
       code: "TRIAD_EFFECTS_TOO_LARGE",
     });
   });

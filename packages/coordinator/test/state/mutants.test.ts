@@ -82,8 +82,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "journal kept after its task is removed",
     file: `${STATE}/retention/removal-batches.ts`,
-    find: "removeJournal(app, { task: id, step: n, member })",
-    replace: "[]",
+    find: "if (!removeStepJournals(app, removal, step, budget)) return step;",
+    replace: "",
   },
   {
     name: "unsafe team accepted outside an experiment",

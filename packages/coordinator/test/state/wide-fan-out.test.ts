@@ -14,10 +14,7 @@ import {
   registerWorker,
 } from "./memory-state.ts";
 
-const IDS = Array.from(
-  { length: limits.CALLS_MAX },
-  (_, n) => `t-${String(n + 1).padStart(4, "0")}`,
-);
+const IDS = Array.from({ length: 1_000 }, (_, n) => `t-${String(n + 1).padStart(4, "0")}`);
 const LAST = "t-1000";
 
 function createIntent(state: Counted, task: string, n: number): EffectIntended {
@@ -50,7 +47,7 @@ function fanOut(): Counted {
   }
   const copy = built.copy();
   // The caller's own effects are read several times.
-  copy.recordsMax = 12 * limits.CALLS_MAX;
+  copy.recordsMax = 12 * 1_000;
   return copy;
 }
 
@@ -90,9 +87,11 @@ describe("a step with a thousand calls", () => {
     ).toBe("ok");
   });
 
-  it("may call no further agent, but may still ask a person", () => {
+  it("shares its limit with the other effects, such as a question", () => {
     const state = fanOut();
-    expect(state.one(createCall(state, "t", 1_001, "more")).code).toBe("TRIAD_EFFECTS_TOO_MANY");
+    expect(state.one(createCall(state, "t", limits.EFFECTS_MAX + 1, "more")).code).toBe(
+      "TRIAD_EFFECTS_TOO_MANY",
+    );
     intend(state, "t", { n: 1_001, name: "ask", question: "Go on?" });
     expect(listStepQuestions(state, "t", state.task("t")!.step!)).toMatchObject([
       { effect: { n: 1_001 } },

@@ -56,7 +56,7 @@ function useEnd(
   isAnswered: boolean,
 ): string | undefined {
   const version = useChanges((row) => row.task === task, READ_EVERY_MS, task);
-  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false`;
+  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false&after=${waiting.n - 1}&limit=1`;
   const { value } = useAnswer<ShownStep>(isListed || isAnswered ? undefined : path, version);
   return value === undefined ? undefined : questionEnd(waiting, value);
 }

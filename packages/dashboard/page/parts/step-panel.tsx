@@ -3,7 +3,7 @@
  * and changed facts, why this agent got it, and its prompt.
  */
 import { type StepDetailView, verdictWords } from "@triad/protocol/words";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { bytes, costWords, duration, number, percent, plural, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";
@@ -246,6 +246,31 @@ function Neighbours({ step: { conversation, task, n, outcome } }: { readonly ste
   );
 }
 
+const PAGE_EFFECTS = 500;
+
+interface PagesProps {
+  readonly after: number;
+  readonly next: number | undefined;
+  readonly onTurn: (after: number) => void;
+}
+
+function Pages({ after, next, onTurn }: PagesProps) {
+  if (after === 0 && next === undefined) return null;
+  return (
+    <nav aria-label="Pages of calls">
+      <p class="quiet">
+        The list and its times cover the calls from {after + 1} to {next ?? "the last"}.
+      </p>
+      <button type="button" disabled={after === 0} onClick={() => onTurn(after - PAGE_EFFECTS)}>
+        Earlier calls
+      </button>{" "}
+      <button type="button" disabled={next === undefined} onClick={() => onTurn(next ?? after)}>
+        Later calls
+      </button>
+    </nav>
+  );
+}
+
 export interface StepPanelProps {
   readonly task: string;
   readonly step: number;
@@ -256,10 +281,10 @@ export interface StepPanelProps {
 }
 
 export function StepPanel({ task, step, version, onClose, hasRounds = false }: StepPanelProps) {
-  const detail = useAnswer<ShownStep>(
-    `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`,
-    version,
-  );
+  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`;
+  const [page, setPage] = useState({ path, after: 0 });
+  const after = page.path === path ? page.after : 0;
+  const detail = useAnswer<ShownStep>(`${path}?after=${after}&limit=${PAGE_EFFECTS}`, version);
   useEffect(() => {
     const close = (event: KeyboardEvent): void => {
       if (event.key === "Escape" && document.querySelector("dialog[open]") === null)
@@ -285,6 +310,7 @@ export function StepPanel({ task, step, version, onClose, hasRounds = false }: S
           Close
         </a>
       </header>
+      <Pages after={after} next={value?.next} onTurn={(to) => setPage({ path, after: to })} />
       <Answered answer={detail} what={`step ${step}`}>
         {(shown) => <Shown step={shown} />}
       </Answered>

@@ -648,6 +648,8 @@ export interface OpenStepView {
   /** ISO 8601, by the leader's clock. */
   readonly startedAt?: string;
   readonly effects: readonly EffectView[];
+  /** If there are more effects: the `after` of the next page. */
+  readonly next?: number;
   readonly failedAttempts: readonly AttemptView[];
   readonly waitingFor?: readonly WaitingView[];
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
@@ -1055,6 +1057,8 @@ export interface StepDetailView {
   readonly beforeUnknown?: readonly string[];
   /** Its effects in all attempts, in order. */
   readonly effects?: readonly EffectView[];
+  /** If there are more effects: the `after` of the next page. */
+  readonly next?: number;
   readonly failedAttempts?: readonly AttemptView[];
 }
 

@@ -29,6 +29,7 @@ import {
 } from "../tasks/effects.ts";
 import { ALL_WHEN_BUSY, REFUSALS } from "../tasks/enums.ts";
 import { eachLabel } from "../tasks/labels.ts";
+import { seqSchema } from "../tasks/result-order.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
 import {
   costUsd,
@@ -318,7 +319,7 @@ const effectIntended = z.object({
    * `seq` of the last result that the step's code got before it made this call. From feature level
    * 2, like `undo` and `asks`.
    */
-  after: optional(whole),
+  after: optional(seqSchema),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /**
@@ -356,7 +357,7 @@ const effectDone = z.object({
   serviceMs: optional(z.number().min(0).max(1e12)),
   usage: optional(usageSchema),
   /** See result-order.ts. From feature level 2, like the worker's time. */
-  seq: optional(whole),
+  seq: optional(seqSchema),
   at: optional(whole),
   /** The model that answered, if it was not the first of its list. From feature level 3. */
   fallback: optional(text(512)),

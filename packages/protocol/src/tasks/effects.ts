@@ -13,6 +13,7 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import { EFFECT_KINDS } from "./effect-kinds.ts";
+import { seqSchema } from "./result-order.ts";
 import { taskErrorSchema } from "./task.ts";
 
 /** Number of an effect within its step, from 1, in the order of the calls. */
@@ -112,7 +113,7 @@ const found = {
   /** The attempt that called it. */
   attempt: whole,
   /** See result-order.ts. From feature level 2. */
-  after: optional(whole),
+  after: optional(seqSchema),
   /** The beginning of a question. */
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
   /** The call can be undone. */
@@ -140,7 +141,7 @@ export const journalEntrySchema = z.object({
    */
   again: optional(z.boolean()),
   /** See result-order.ts. From feature level 2. */
-  seq: optional(whole),
+  seq: optional(seqSchema),
   /**
    * The time of the result as the step's code knows it. Absent if the code got the result before
    * the log had a time for it.

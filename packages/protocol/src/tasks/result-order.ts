@@ -7,12 +7,26 @@
  * came first.
  */
 
+import { z } from "zod";
+
 /**
- * The numbers of one start: first those for results of others, then those for its own. Each part
- * has more numbers than a step has effects of its own. If more called tasks answer, the late ones
- * share the last number, and come in the order of their times.
+ * The numbers of one start: first a range for the results of others, then one for its own. If more
+ * results of others come, the late ones share the last number, and come in the order of their times.
  */
 export const SEQS_APART = 512;
+
+/** A power of two, so that sums are exact. One unit has room for all effects of a step. */
+const FINE_STEP = 2 ** -16;
+
+export const seqSchema = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
+
+/**
+ * The number of a start's next own result. Stored journals fix the size of a range, so a long start
+ * goes on in fractions of its last number: 510, 511, 511.00002, 511.00003.
+ */
+export function advanceSeq(seq: number): number {
+  return seq + (seq % SEQS_APART < SEQS_APART - 1 ? 1 : FINE_STEP);
+}
 
 /** The number before those of the results that this start delivers for the first time. */
 export function seqOfOwn(start: number): number {

@@ -193,6 +193,7 @@ function isSmallFinish(value: Loose): boolean {
   );
 }
 
+const isSeq = (value: unknown): boolean => isWithin(value, Number.MAX_SAFE_INTEGER);
 const isDigest = (value: unknown): boolean => isText(value, 64);
 const isEffectNumber = (value: unknown): boolean =>
   isWhole(value, limits.EFFECT_NUMBER_MAX) && value !== 0;
@@ -210,7 +211,7 @@ const INTENDED_OPTIONAL: Checks = [
   ["kind", (kind) => KINDS.has(kind)],
   ["like", isDigest],
   ["input", (input) => isText(input, limits.INPUT_SHOWN_BYTES_MAX)],
-  ["after", (after) => isWhole(after)],
+  ["after", isSeq],
   ["asks", (asks) => isListOf(asks, limits.EFFECTS_SENT_MAX, isEffectNumber)],
   ["undo", isTrue],
   ["pinned", isTrue],
@@ -249,7 +250,7 @@ const DONE_OPTIONAL: Checks = [
   ["reached", (service) => isText(service, limits.SERVICE_LENGTH_MAX)],
   ["serviceMs", (ms) => isWithin(ms, 1e12)],
   ["usage", isUsage],
-  ["seq", (seq) => isWhole(seq)],
+  ["seq", isSeq],
   ["at", (at) => isWhole(at)],
 ];
 const DONE_FIELDS = 7;

@@ -21,7 +21,10 @@ export class ResultOrder {
   private readonly places: ReadonlyMap<number, number>;
   private readonly seqs: ReadonlyMap<number, number>;
   /** Recorded calls that this start has not made yet. */
-  private readonly unmade: Map<number, RecordedEffect>;
+  private readonly unmade: Set<number>;
+  /** Two stacks of them, the earliest on top: by their results, and by the result before each. */
+  private readonly byPlace: RecordedEffect[];
+  private readonly byAfter: RecordedEffect[];
   /** Calls that ended the attempt before, and have no new result yet. */
   private readonly repeated: Set<number>;
 
@@ -30,7 +33,11 @@ export class ResultOrder {
     const known = records.filter(({ outcome, again }) => outcome !== undefined && again !== true);
     this.places = new Map(known.map(({ n }, place) => [n, place]));
     this.seqs = new Map(known.map(({ n, seq = 0 }) => [n, seq]));
-    this.unmade = new Map(records.map((record) => [record.n, record]));
+    this.unmade = new Set(records.map(({ n }) => n));
+    this.byPlace = known.toReversed();
+    this.byAfter = records
+      .filter(({ after }) => after !== undefined)
+      .sort((a, b) => (b.after ?? 0) - (a.after ?? 0));
     this.repeated = new Set(records.filter(({ again }) => again === true).map(({ n }) => n));
   }
 
@@ -43,13 +50,20 @@ export class ResultOrder {
     this.repeated.delete(n);
   }
 
-  /**
-   * Returns undefined if a call must come first (O1).
-   * @param due in the order in which they came
-   */
-  next(due: readonly DueResult[]): DueResult | undefined {
-    const places = due.map((result) => this.placeOf(result));
-    const first = due[places.indexOf(Math.min(...places))];
+  /** Where a result belongs among the due ones, which are in their order. New ones come last. */
+  findPosition(due: readonly DueResult[], result: DueResult): number {
+    const place = this.placeOf(result);
+    let [low, high] = [0, due.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.placeOf(due[middle] as DueResult) <= place) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns undefined if a call must come first (O1). @param due as `findPosition` orders them */
+  next([first]: readonly DueResult[]): DueResult | undefined {
     return first === undefined || this.repeated.size > 0 || !this.isEarly(first)
       ? first
       : undefined;
@@ -68,8 +82,13 @@ export class ResultOrder {
     if (result.isNew) return this.unmade.size > 0;
     const place = this.placeOf(result);
     const seq = this.seqs.get(result.n) ?? 0;
-    const isBefore = ({ n, after = seq }: RecordedEffect): boolean =>
-      after < seq || (this.places.get(n) ?? place) < place;
-    return [...this.unmade.values()].some(isBefore);
+    const { after = seq } = this.peekUnmade(this.byAfter) ?? {};
+    const { n = 0 } = this.peekUnmade(this.byPlace) ?? {};
+    return after < seq || (this.places.get(n) ?? place) < place;
+  }
+
+  private peekUnmade(stack: RecordedEffect[]): RecordedEffect | undefined {
+    stack.length = stack.findLastIndex(({ n }) => this.unmade.has(n)) + 1;
+    return stack.at(-1);
   }
 }

@@ -2,7 +2,14 @@
  * Reads large outputs of earlier steps in chunks, from any coordinator. Checks the hash of each
  * chunk, and the whole against its reference.
  */
-import { joinBody, limits, type StoredBody, TriadError, untilAnswered } from "@triad/protocol";
+import {
+  joinBody,
+  limits,
+  Semaphore,
+  type StoredBody,
+  TriadError,
+  untilAnswered,
+} from "@triad/protocol";
 import type { Bus, Clock } from "../../ports.ts";
 import { sha256 } from "../../sha256.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
@@ -11,6 +18,8 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 const SEARCH_MS = 2_500;
 /** For one chunk. Long enough for an election. After that, the step gets an error. */
 const READ_MS = 10_000;
+/** The replay of a large step may ask for thousands of results together. */
+const READS_AT_ONCE = 16;
 
 /**
  * The returned function
@@ -21,9 +30,11 @@ export function bodySource(
   clock: Clock,
   directory: CoordinatorDirectory,
 ): (body: StoredBody) => Promise<string> {
+  const reads = new Semaphore(READS_AT_ONCE);
   return async (body) => {
     const chunks = new Map<string, Uint8Array>();
-    for (const name of new Set(body.chunks)) chunks.set(name, await readChunk(name));
+    for (const name of new Set(body.chunks))
+      chunks.set(name, await reads.run(() => readChunk(name)));
     const whole = joinBody(body, chunks, sha256);
     if (whole === undefined)
       throw new TriadError(

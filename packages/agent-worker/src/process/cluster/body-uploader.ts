@@ -8,7 +8,7 @@
  * - B6: Coordinators delete chunks without a reference after a grace time. Chunks that were stored
  *   longer ago than half of it are sent again before the reference is used.
  */
-import { type BodyRef, limits, pause, splitBody, untilAnswered } from "@triad/protocol";
+import { type BodyRef, limits, pause, Semaphore, splitBody, untilAnswered } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { Bus, Clock } from "../../ports.ts";
 import { sha256 } from "../../sha256.ts";
@@ -42,24 +42,17 @@ const UPLOADS_AT_ONCE = 4;
 
 export class NatsBodyUploader implements BodyUploader {
   private readonly options: BodyUploaderOptions;
-  private readonly waiting: (() => void)[] = [];
-  private running = 0;
+  private readonly uploads = new Semaphore(UPLOADS_AT_ONCE);
 
   constructor(options: BodyUploaderOptions) {
     this.options = options;
   }
 
-  async upload(text: string, signal: AbortSignal): Promise<BodyRef> {
-    while (this.running >= UPLOADS_AT_ONCE)
-      await new Promise<void>((resolve) => this.waiting.push(resolve));
-    this.running++;
-    try {
+  upload(text: string, signal: AbortSignal): Promise<BodyRef> {
+    return this.uploads.run(() => {
       signal.throwIfAborted();
-      return await this.store(text.toWellFormed(), signal);
-    } finally {
-      this.running--;
-      this.waiting.shift()?.();
-    }
+      return this.store(text.toWellFormed(), signal);
+    });
   }
 
   private async store(text: string, signal: AbortSignal): Promise<BodyRef> {

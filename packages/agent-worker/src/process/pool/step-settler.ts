@@ -10,6 +10,7 @@ import {
   type CommandResult,
   type LiveEvent,
   limits,
+  Semaphore,
   subjectsOf,
   utf8Length,
 } from "@triad/protocol";
@@ -36,11 +37,19 @@ export interface StepSettlerOptions {
 
 type StepCommand = Exclude<Extract<Command, { fence: number }>, EffectCommand>;
 
+/** Of one step. One with thousands of parallel calls must not make the others wait behind it. */
+const COMMANDS_AT_ONCE = 64;
+
+interface Unrecorded {
+  readonly answers: Set<Promise<CommandResult>>;
+  readonly window: Semaphore;
+}
+
 export function createStepSettler(options: StepSettlerOptions): StepSink {
   const { bus, link, uploader, metrics, log } = options;
   const subjects = subjectsOf(options.cluster);
   /** Unanswered commands of effects, by the fence of their step. */
-  const unrecorded = new Map<number, Set<Promise<CommandResult>>>();
+  const unrecorded = new Map<number, Unrecorded>();
   /** Outputs and results that are being stored, by the fence of their step. */
   const uploads = new Map<number, Set<AbortController>>();
   return {
@@ -62,12 +71,18 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     isApart = false,
   ): Promise<CommandResult> {
     const { fence } = command;
-    const answer = isApart ? recordApart(command, bytes) : link.propose(command, bytes);
-    const open = unrecorded.get(fence) ?? new Set();
-    unrecorded.set(fence, open.add(answer));
+    const open: Unrecorded = unrecorded.get(fence) ?? {
+      answers: new Set(),
+      window: new Semaphore(COMMANDS_AT_ONCE),
+    };
+    unrecorded.set(fence, open);
+    const answer = open.window.run(() =>
+      isApart ? recordApart(command, bytes) : link.propose(command, bytes),
+    );
+    open.answers.add(answer);
     const result = await answer;
-    open.delete(answer);
-    if (open.size === 0) unrecorded.delete(fence);
+    open.answers.delete(answer);
+    if (open.answers.size === 0) unrecorded.delete(fence);
     if (result.outcome === "fenced") metrics.fencedWrites(1);
     return result;
   }
@@ -91,9 +106,10 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   }
 
   async function settle(command: StepCommand, bytes: number): Promise<void> {
-    // Results that are still being stored belong to this step's history.
-    if (command.type !== "StepFinished" || uploads.has(command.fence))
-      await Promise.all(unrecorded.get(command.fence) ?? []);
+    // Results that still wait, or are being stored, belong to this step's history.
+    const open = unrecorded.get(command.fence);
+    if (command.type !== "StepFinished" || uploads.has(command.fence) || open?.window.waiting)
+      await Promise.all(open?.answers ?? []);
     const stored = await withStoredOutput(command, bytes);
     if (stored === undefined) return options.settled(command.fence);
     const result = await link.propose(stored.command, stored.bytes);

@@ -24,6 +24,7 @@ import type { HistoryReader, Sha256 } from "../../ports.ts";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
+import { type Room } from "../views/outlines.ts";
 import { Pace } from "../views/pace.ts";
 import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";
 import { endingOf } from "../views/task-summary.ts";
@@ -122,7 +123,9 @@ export async function taskTrace(
     const calls: TraceSpan[] = [];
     let first: StepWork | undefined;
     for (let round = step?.joined?.from ?? n; round <= n; round++) {
-      const work = await stepWork(history, task, round, readBody, content?.hasRoom);
+      const work = await stepWork(history, task, round, readBody, {
+        hasRequests: content?.hasRoom,
+      });
       first ??= work;
       calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids, content));
       if (pace.took()) await pace.rest();

@@ -2,12 +2,13 @@
 import { type AwayView, type CalledView, isSleep } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
 
 export function calledView(
   state: StateReader,
-  { call }: EffectRecord,
+  { call }: Pick<EffectRecord, "call">,
 ): { readonly call?: CalledView } {
   const task = call === undefined ? undefined : state.task(call);
   if (task === undefined) return {};
@@ -26,13 +27,18 @@ export function calledView(
 /** Unfinished tasks that an open step called. */
 export function awaitedTasks(
   state: StateReader,
-  { id, step }: TaskRecord,
+  { id: task, step }: TaskRecord,
   countMax: number = Number.POSITIVE_INFINITY,
 ): readonly CalledView[] {
   return (step?.members ?? []).flatMap(({ member }) => {
-    if (step === null || (state.journal(id, step.n, member)?.calls ?? 0) === 0) return [];
-    const open = state.effects(id, step.n, member).filter(({ outcome }) => outcome === null);
-    return open.slice(0, countMax).flatMap((effect) => calledView(state, effect).call ?? []);
+    if (step === null || (state.journal(task, step.n, member)?.calls ?? 0) === 0) return [];
+    const awaited: CalledView[] = [];
+    for (const id of readOpenCalls(state, { task, step: step.n, member })) {
+      if (awaited.length >= countMax) break;
+      const { call } = calledView(state, { call: id });
+      if (call !== undefined) awaited.push(call);
+    }
+    return awaited;
   });
 }
 

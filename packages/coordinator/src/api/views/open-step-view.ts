@@ -3,7 +3,7 @@ import type { OpenStepView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
-import { type ReadBody, stepWork } from "./step-work.ts";
+import { type ReadBody, type StepQuery, stepWork } from "./step-work.ts";
 import { goesOnView, inputOf, waitingOf } from "./task-summary.ts";
 
 /** Undefined if the task has no such step, or the step is committed. */
@@ -12,7 +12,7 @@ export async function openStepView(
   task: TaskRecord,
   n: number,
   readBody: ReadBody,
-  hasRequests: boolean = false,
+  query: StepQuery = {},
 ): Promise<OpenStepView | undefined> {
   // A cancelled or expired task keeps no record of its step, only what the step did.
   // A task without a majority failed because of its last committed step, so it has no open one.
@@ -28,7 +28,7 @@ export async function openStepView(
     (last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last),
     undefined,
   );
-  const work = await stepWork(history, task, n, readBody, hasRequests);
+  const work = await stepWork(history, task, n, readBody, query);
   const [failure] = work.failedAttempts.slice(-1);
   const waitingFor = waitingOf(history, task);
   return {

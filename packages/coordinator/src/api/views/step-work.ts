@@ -20,7 +20,8 @@ import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
-import { readCalls } from "../../rules/state/tasks/call-states.ts";
+import { type JournalAddress } from "../../rules/state/store/journal.ts";
+import { listCalls, readStepState } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
 import { requestView } from "./request-view.ts";
@@ -35,6 +36,31 @@ export type ReadBody = (body: StoredBody) => Promise<string>;
 export interface StepWork {
   readonly effects: readonly EffectView[];
   readonly failedAttempts: readonly AttemptView[];
+  /** If there are more effects: the `after` of the next page. */
+  readonly next?: number;
+}
+
+export interface StepQuery {
+  /** With what the model of each round was sent. */
+  readonly hasRequests?: boolean | undefined;
+  /** Only the effects with the next `limit` numbers after this one. */
+  readonly after?: number | undefined;
+  readonly limit?: number | undefined;
+  /** No result is cut. Instead, the page ends early. */
+  readonly isWhole?: boolean | undefined;
+}
+
+/** What is left of a page for results. */
+interface Room {
+  bytes: number;
+  readonly isWhole: boolean;
+}
+
+interface ListedEffect {
+  readonly effect: EffectRecord;
+  readonly member: number;
+  readonly inCheck: boolean;
+  readonly callState: EffectView["callState"];
 }
 
 const STATES = {
@@ -54,45 +80,44 @@ export async function stepWork(
   task: TaskRecord,
   step: number,
   readBody: ReadBody,
-  hasRequests: boolean = false,
+  {
+    hasRequests = false,
+    after = 0,
+    limit = Number.POSITIVE_INFINITY,
+    isWhole = false,
+  }: StepQuery = {},
 ): Promise<StepWork> {
+  const places = listJournalSteps(task, step).flatMap((n) =>
+    Array.from({ length: membersOf(task) }, (_, member) => ({ task: task.id, step: n, member })),
+  );
+  const listed = (await listEffects(history, task, places)).filter(
+    ({ effect }) => effect.n > after,
+  );
   const effects: EffectView[] = [];
-  const failedAttempts: AttemptView[] = [];
   const pace = new Pace();
-  const room = { bytes: VALUES_BYTES_MAX };
+  const room: Room = { bytes: VALUES_BYTES_MAX, isWhole };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
-  const places = listJournalSteps(task, step).flatMap((n) =>
-    Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })),
-  );
-  for (const { n, member } of places) {
-    const calls = readCalls(history, task, n, member);
-    const callStates = new Map(calls.map(({ effect, state }) => [effect.n, state]));
-    for (const effect of history.effects(task.id, n, member)) {
-      const callState = callStates.get(effect.n);
-      const view = {
-        ...(await effectView(effect, member, room, readBody)),
-        ...(n === CHECK_STEP ? { inCheck: true as const } : {}),
-      };
-      const request = hasRequests
-        ? await requestView(history, task.conversation, effect, readBody)
-        : undefined;
-      effects.push({
-        ...view,
-        ...(request && { request }),
-        ...(callState && { callState }),
-        ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
-        ...calledView(history, effect),
-      });
-      if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
-        await pace.rest();
-    }
-    const { failures = 0 } = history.journal(task.id, n, member) ?? {};
-    for (let k = 1; k <= failures; k++) {
-      const failure = history.failure(task.id, n, member, k);
-      if (failure !== undefined) failedAttempts.push(attemptView(failure, member));
-    }
+  let last = after + limit;
+  for (const { effect, member, inCheck, callState } of listed) {
+    if (effect.n > last) break;
+    const view = await effectView(effect, member, room, readBody);
+    const request = hasRequests
+      ? await requestView(history, task.conversation, effect, readBody)
+      : undefined;
+    effects.push({
+      ...view,
+      ...(inCheck && { inCheck }),
+      ...(request && { request }),
+      ...(callState && { callState }),
+      ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
+      ...calledView(history, effect),
+    });
+    if (room.bytes < 0) last = effect.n;
+    if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
+      await pace.rest();
   }
+  const failedAttempts = places.flatMap((place) => listFailedAttempts(history, place));
   const began = ({ startedAt = "" }: EffectView): string => startedAt;
   return {
     effects: effects.sort((a, b) =>
@@ -104,10 +129,46 @@ export async function stepWork(
             a.member - b.member ||
             a.n - b.n,
     ),
+    ...(effects.length < listed.length && { next: last }),
     failedAttempts: failedAttempts.sort((a, b) =>
       a.endedAt < b.endedAt ? -1 : a.endedAt > b.endedAt ? 1 : 0,
     ),
   };
+}
+
+/** By their numbers. */
+async function listEffects(
+  history: HistoryReader,
+  task: TaskRecord,
+  places: readonly JournalAddress[],
+): Promise<readonly ListedEffect[]> {
+  const listed: ListedEffect[] = [];
+  const pace = new Pace();
+  for (const { step, member } of places) {
+    const state = readStepState(history, task, step, member);
+    const callStates = new Map(listCalls(state).map((call) => [call.effect.n, call.state]));
+    for (const effect of state.effects)
+      listed.push({
+        effect,
+        member,
+        inCheck: step === CHECK_STEP,
+        callState: callStates.get(effect.n),
+      });
+    if (pace.took(0, state.effects.length)) await pace.rest();
+  }
+  return listed.sort((a, b) => a.effect.n - b.effect.n);
+}
+
+function listFailedAttempts(
+  history: HistoryReader,
+  { task, step, member }: JournalAddress,
+): readonly AttemptView[] {
+  const { failures = 0 } = history.journal(task, step, member) ?? {};
+  const records = Array.from(
+    { length: failures },
+    (_, k) => history.failure(task, step, member, k + 1) ?? [],
+  );
+  return records.flat().map((failure) => attemptView(failure, member));
 }
 
 function attemptView(
@@ -129,7 +190,7 @@ function attemptView(
 async function effectView(
   effect: EffectRecord,
   member: number,
-  room: { bytes: number },
+  room: Room,
   readBody: ReadBody,
 ): Promise<EffectView> {
   const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
@@ -160,11 +221,17 @@ async function effectView(
 /** Returns the whole result, or its beginning if it is too large or unavailable now. */
 async function outcomeView(
   outcome: EffectOutcome,
-  room: { bytes: number },
+  room: Room,
   readBody: ReadBody,
 ): Promise<Pick<EffectView, "output" | "outputBytes" | "error" | "usage">> {
   if (outcome.kind === "threw") return { error: outcome.error };
   const bytes = outcome.body?.bytes ?? utf8Length(outcome.value);
+  if (room.isWhole) {
+    room.bytes -= bytes;
+    const text = outcome.body === undefined ? outcome.value : await readBody(outcome.body);
+    const output = shownValue(text);
+    return output === undefined ? { output: text } : { output, ...usageOf(output) };
+  }
   if (bytes <= Math.min(VALUE_BYTES_MAX, room.bytes)) {
     room.bytes -= bytes;
     const text =
@@ -174,7 +241,7 @@ async function outcomeView(
     const output = text === undefined ? undefined : shownValue(text);
     if (output !== undefined) return { output, ...usageOf(output) };
   }
-  return { output: bodyHead(outcome.value), outputBytes: bytes };
+  return { output: outcome.body?.head ?? bodyHead(outcome.value), outputBytes: bytes };
 }
 
 function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {

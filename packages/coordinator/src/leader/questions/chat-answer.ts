@@ -13,6 +13,7 @@ import type {
 } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import { type JournalAddress, listOpenWaits } from "../../rules/state/store/journal.ts";
+import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { parseChatText } from "./answer-check.ts";
 
@@ -68,9 +69,8 @@ function findChatQuestion(
     return { task, step: step.n, member: own.member.member, effect: own.effect };
   for (const { member } of step.members) {
     if ((tx.journal(task, step.n, member)?.calls ?? 0) === 0) continue;
-    for (const { call: calledTaskId, outcome } of tx.effects(task, step.n, member)) {
-      const called =
-        calledTaskId === undefined || outcome !== null ? undefined : tx.task(calledTaskId);
+    for (const calledTaskId of readOpenCalls(tx, { task, step: step.n, member })) {
+      const called = tx.task(calledTaskId);
       const question = called === undefined ? undefined : findChatQuestion(tx, called);
       if (question !== undefined) return question;
     }

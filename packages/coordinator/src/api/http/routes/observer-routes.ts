@@ -4,7 +4,7 @@
  * has applied, without the leader.
  */
 
-import { isId, isToken, TriadError } from "@triad/protocol";
+import { isId, isToken, limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -67,6 +67,22 @@ export function registerObserverRoutes(
         request: z
           .exactOptional(z.enum(["true", "false"]))
           .describe("`false` leaves out what the model of a round was sent."),
+        after: z.coerce
+          .number()
+          .int()
+          .min(0)
+          .default(0)
+          .describe("Only effects with a higher number: the `next` of the page before."),
+        limit: z.coerce
+          .number()
+          .int()
+          .min(1)
+          .max(limits.EFFECTS_PAGE_MAX)
+          .default(limits.EFFECTS_PAGE_MAX)
+          .describe("The most effects of each member."),
+        whole: z
+          .exactOptional(z.enum(["true", "false"]))
+          .describe("`true` cuts no large result. A page then ends after 8 MiB."),
       }),
       response: {
         200: jsonAnswer(
@@ -82,7 +98,12 @@ export function registerObserverRoutes(
         throw new TriadError("TRIAD_TASK_NOT_FOUND", "The task has no step with this number.");
       return large.send(
         reply,
-        await reads.step(id, Number(request.params.n), request.query.request !== "false"),
+        await reads.step(id, Number(request.params.n), {
+          hasRequests: request.query.request !== "false",
+          after: request.query.after,
+          limit: request.query.limit,
+          isWhole: request.query.whole === "true",
+        }),
       );
     },
   });

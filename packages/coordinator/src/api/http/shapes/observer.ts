@@ -234,6 +234,7 @@ export const openStepView = z
     attempt: optional(whole),
     startedAt: optional(time),
     effects: z.array(effectView),
+    next: optional(whole).describe("If there are more effects: the `after` of the next page."),
     failedAttempts: z.array(attemptView),
     waitingFor: optional(z.array(waitingView)),
     ...goesOnView.shape,
@@ -259,6 +260,7 @@ export const stepDetailView = stepView
       "Changed facts whose earlier value is too far back in the transcript to be found.",
     ),
     effects: optional(z.array(effectView)).describe("Its effects in all attempts, in order."),
+    next: optional(whole).describe("If there are more effects: the `after` of the next page."),
     failedAttempts: optional(z.array(attemptView)),
   })
   .meta({ id: "StepDetail" });

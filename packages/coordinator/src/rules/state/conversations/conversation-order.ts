@@ -8,7 +8,8 @@
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
-import { type JournalAddress, listStepQuestions } from "../store/journal.ts";
+import { listStepQuestions } from "../store/journal.ts";
+import { hasOpenCalls, readOpenCalls } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
@@ -22,24 +23,12 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   if (unfinished.length === 0) return false;
   return unfinished.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
-    if (state !== "parked" || isNewestCallRunning(tx, { task: id, step: step.n, member }))
-      return false;
-    const calls = tx
-      .effects(id, step.n, member)
-      .filter(({ call, outcome }) => call !== undefined && outcome === null);
-    return calls.length > 0 && calls.every(({ call = "" }) => waitsForPeople(tx, tx.task(call)));
+    const place = { task: id, step: step.n, member };
+    if (state !== "parked" || !hasOpenCalls(tx, place)) return false;
+    for (const called of readOpenCalls(tx, place, "newestFirst"))
+      if (!waitsForPeople(tx, tx.task(called))) return false;
+    return true;
   });
-}
-
-/**
- * A shortcut for a step with many subagent calls: if the newest still runs, the others need not be
- * read.
- */
-function isNewestCallRunning(tx: StateReader, { task, step, member }: JournalAddress): boolean {
-  const { count = 0 } = tx.journal(task, step, member) ?? {};
-  const { call, outcome } = tx.effect(task, step, member, count) ?? {};
-  const members = call !== undefined && outcome === null ? tx.task(call)?.step?.members : undefined;
-  return members?.some(({ state }) => state === "assigned" || state === "waiting") === true;
 }
 
 /**

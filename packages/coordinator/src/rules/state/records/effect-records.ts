@@ -191,27 +191,20 @@ export interface JournalRecord {
    * level 3 on.
    */
   readonly reported?: readonly string[];
-  /** From level 5 on, once the step has called an agent. */
-  readonly fanOut?: FanOutTotals;
+  /** Once the step has called an agent or has many effects. Level 5 gave it this name. */
+  readonly fanOut?: JournalIndex;
 }
 
-/**
- * Totals for a step that calls subagents, so that a command can handle one of a thousand calls
- * without reading the others.
- */
-export interface FanOutTotals {
-  /** The parts of the journal's `count` and `bytes` that belong to calls. Undos are not counted. */
-  readonly count: number;
-  readonly bytes: number;
+/** Lets a command handle one of ten thousand effects without reading the others. */
+export interface JournalIndex {
   /** The highest `seq` of the results that came from people, timers and called tasks. */
   readonly lastSeq: number;
-  /**
-   * Only these effects can have a result that the step has not got. Set once a worker keeps the
-   * suspended step in memory.
-   */
+  /** Only these effects can have a result that the step has not got. Set once it is suspended. */
   readonly news?: readonly number[];
   /** In ascending order. Only these effects can be open questions or sleeps. */
   readonly asked: readonly number[];
+  /** Only these effects can be calls of agents without a result. From level 7 on. */
+  readonly calling?: readonly number[];
 }
 
 /**

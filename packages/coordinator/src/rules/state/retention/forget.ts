@@ -123,17 +123,15 @@ function refuseOpenTask(tx: StateReader, task: TaskRecord): CommandResult {
   return refuseCommand("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
 }
 
-/** Yields the tasks that each step has called, the newest step first. */
+/** Yields for each step and each effect, the newest step first: the task that it has called. */
 function* listCalledTasks(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
   // After an undo, `stepsMax` may be above `steps`. The open step comes after both, and the step of
   // the input guardrails (CHECK_STEP) is the lowest.
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
-    const effects = Array.from({ length: countMembers(task) }, (_, member) =>
-      tx.effects(task.id, step, member),
-    ).flat();
-    yield effects.flatMap(({ call: calledTaskId }) =>
-      calledTaskId === undefined ? [] : (tx.task(calledTaskId) ?? []),
-    );
+    yield [];
+    for (let member = 0; member < countMembers(task); member++)
+      for (const { call } of tx.iterateEffects(task.id, step, member))
+        yield call === undefined ? [] : [tx.task(call) ?? []].flat();
   }
 }
 

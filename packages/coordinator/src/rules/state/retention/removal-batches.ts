@@ -25,13 +25,13 @@ import type { EffectRecord } from "../records/records.ts";
 import { countStepsBeforePage } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
 import type { Application } from "../store/application.ts";
-import { removeJournal } from "../store/journal.ts";
+import { removeEffects } from "../store/journal.ts";
 import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
 import { removeStepsFrom } from "../store/step-outputs.ts";
 import { forgetCalled } from "./forget.ts";
 
-/** The batch size for a conversation's files, and for its entries in users' indexes. */
+/** The batch size for effects, a conversation's files, and its entries in users' indexes. */
 const BATCH_SIZE = 32;
 /** What one such file or entry counts for in a command's budget. */
 const RECORDS_PER_RELEASE = 4;
@@ -56,7 +56,7 @@ export function continueRemoval(
 
 /**
  * Removes records from the last one down, while the budget lasts. Returns how many are left.
- * @param removeLast removes at least the record with this number, and returns how many are left
+ * @param removeLast removes the record with this number or a part of it, and returns how many are left
  */
 function countDown(
   count: number,
@@ -79,7 +79,7 @@ function removeTaskRecords(
   const { task } = removal;
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
-    removeStepJournals(app, removal, step, budget);
+    if (!removeStepJournals(app, removal, step, budget)) return step;
     removeIndex(app.tx, id, step);
     return step - 1;
   });
@@ -97,21 +97,28 @@ function removeTaskRecords(
   return { ...task, journals, steps, events, notes };
 }
 
-/** Each agent in the step (a member) has a journal, which records its calls and waits (effects). */
+/**
+ * Each agent in the step (a member) has a journal, which records its calls and waits (effects).
+ * Removes a batch of each, and returns whether all are gone.
+ */
 function removeStepJournals(
   app: Application,
   removal: RemovalRecord,
   step: number,
   budget: WorkBudget,
-): void {
+): boolean {
   const { id, members } = removal.task;
   // The countdown ends at 1, so the journal of the input guardrails (step 0) goes with it.
   const steps = step === 1 ? [step, CHECK_STEP] : [step];
   for (let member = 0; member < members; member++) {
-    const effects = steps.flatMap((n) => removeJournal(app, { task: id, step: n, member }));
+    const effects = steps.flatMap((n) =>
+      removeEffects(app, { task: id, step: n, member }, BATCH_SIZE),
+    );
     budget.records -= effects.length;
     removeDependents(app, removal, effects, budget);
+    if (steps.some((n) => app.tx.journal(id, n, member) !== undefined)) return false;
   }
+  return true;
 }
 
 /**

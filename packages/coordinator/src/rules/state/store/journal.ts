@@ -12,6 +12,7 @@
  */
 
 import {
+  advanceSeq,
   type DispatchBody,
   isSleep,
   type JournalEntry,
@@ -91,20 +92,11 @@ export function readAskedEffects(
 ): readonly EffectRecord[] {
   const journal = tx.journal(task, step, member);
   if (journal === undefined) return [];
-  // A step that calls subagents may have thousands of effects, so `fanOut` lists the relevant ones.
+  // A large journal has an index (journal-index.ts).
   const candidates =
     journal.fanOut?.asked.flatMap((n) => tx.effect(task, step, member, n) ?? []) ??
     tx.effects(task, step, member);
   return candidates.filter(({ state }) => state === "asked");
-}
-
-/** Call this whenever an effect gets the state `asked`. */
-export function noteAsked(app: Application, place: JournalAddress, n: number): void {
-  const journal = readJournal(app.tx, place);
-  const { fanOut } = journal;
-  if (fanOut === undefined || fanOut.asked.includes(n)) return;
-  const numbers = [...fanOut.asked, n].sort((a, b) => a - b);
-  putJournal(app, place, { ...journal, fanOut: { ...fanOut, asked: numbers } });
 }
 
 export interface KnownEffects {
@@ -166,7 +158,7 @@ export function computeNextSeq(
   const used = tx
     .effects(task, step, member)
     .flatMap(({ seq = 0 }) => (seq > from && seq < from + SEQS_APART ? [seq] : []));
-  return Math.max(from, ...used) + 1;
+  return advanceSeq(Math.max(from, ...used));
 }
 
 /** The results of earlier starts, for a new start of the step. The first start has none. */
@@ -183,7 +175,7 @@ export function readKnownEffects(
   for (const effect of tx.effects(task, step, member.member)) {
     // The records of a finished undo are needed only by workers of the previous release, which
     // number their effects by what they are sent.
-    if (effect.undoes === "over" && count > limits.EFFECTS_MAX) continue;
+    if (effect.undoes === "over" && count > limits.LEVEL_6_EFFECTS_MAX) continue;
     if (effect.outcome !== null && !isUndelivered(effect, member)) effects.push(effect);
     else {
       const isOpen = isUnderWay(tx, effect);
@@ -260,21 +252,46 @@ function compareResultOrder(a: EffectRecord, b: EffectRecord): number {
   return (a.seq ?? 0) - (b.seq ?? 0) || (a.endedAt ?? 0) - (b.endedAt ?? 0) || a.n - b.n;
 }
 
-/** Returns the effects that it had. */
-export function removeJournal(app: Application, place: JournalAddress): readonly EffectRecord[] {
+/** Removes up to `countMax` effects, and returns them. The journal itself goes with the last. */
+export function removeEffects(
+  app: Application,
+  place: JournalAddress,
+  countMax: number,
+): readonly EffectRecord[] {
+  const { tx } = app;
   const { task, step, member } = place;
-  const journal = app.tx.journal(task, step, member);
+  const journal = tx.journal(task, step, member);
   if (journal === undefined) return [];
-  const effects = app.tx.effects(task, step, member);
+  const isLast = journal.count <= countMax;
+  const effects = isLast ? tx.effects(task, step, member) : readLastEffects(tx, place, countMax);
   for (const effect of effects) {
     const { n, outcome } = effect;
     releaseRequest(app, effect);
     setWaiter(app, place, effect, false);
     if (outcome?.kind === "returned") app.release(outcome.body);
-    app.tx.remove(keys.effect(task, step, member, n));
+    tx.remove(keys.effect(task, step, member, n));
   }
-  for (let k = 1; k <= (journal.failures ?? 0); k++)
-    app.tx.remove(keys.failure(task, step, member, k));
-  app.tx.remove(keys.journal(task, step, member));
+  if (!isLast) {
+    putJournal(app, place, { ...journal, count: journal.count - countMax });
+    return effects;
+  }
+  for (let k = 1; k <= (journal.failures ?? 0); k++) tx.remove(keys.failure(task, step, member, k));
+  tx.remove(keys.journal(task, step, member));
   return effects;
+}
+
+/** If a number was left out, any effects of the journal are returned instead. */
+function readLastEffects(
+  tx: StateReader,
+  place: JournalAddress,
+  count: number,
+): readonly EffectRecord[] {
+  const { task, step, member } = place;
+  const last = readJournal(tx, place).count;
+  const numbered = Array.from(
+    { length: count },
+    (_, i) => tx.effect(task, step, member, last - i) ?? [],
+  ).flat();
+  if (numbered.length === count) return numbered;
+  return [...tx.first(keys.effects(task, step, member), count).values()] as EffectRecord[];
 }

@@ -167,6 +167,16 @@ export abstract class StateReader implements StateSource {
       : numbered;
     return records.map((record) => restoreEffectTexts(this, record as EffectRecord));
   }
+  /** Like `effects`, for a reader that pauses or stops early. */
+  *iterateEffects(task: string, step: number, member: number): Generator<EffectRecord> {
+    const { count = 0 } = this.journal(task, step, member) ?? {};
+    for (let n = 1; n <= count; n++) {
+      const effect = this.effect(task, step, member, n);
+      if (effect === undefined)
+        return yield* this.effects(task, step, member).filter((later) => later.n > n);
+      yield effect;
+    }
+  }
   journal(task: string, step: number, member: number): JournalRecord | undefined {
     return this.get(keys.journal(task, step, member)) as JournalRecord | undefined;
   }

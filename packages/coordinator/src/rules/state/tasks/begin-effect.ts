@@ -15,12 +15,12 @@ import { noteActingTask } from "../conversations/acting-tasks.ts";
 import { getOpenStatus } from "../conversations/conversation-order.ts";
 import type { EffectRecord, Member } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
-import { noteAsked, putJournal, readJournal, writeEffect } from "../store/journal.ts";
+import { putJournal, readJournal, writeEffect } from "../store/journal.ts";
+import { ensureIndex, noteAsked, noteCalling } from "../store/journal-index.ts";
 import { announceQuestion } from "./announce-question.ts";
 import { openCall } from "./calls.ts";
 import { compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
 import { parkStep } from "./park-step.ts";
-import { computeFanOutTotals } from "./results.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import type { OwnedStep } from "./step-owner.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
@@ -42,43 +42,26 @@ export function addEffect(
   owner: OwnedStep,
   command: EffectIntended,
 ): CommandResult {
-  const journal = readJournal(app.tx, command);
-  const { count, undos = 0 } = journal;
+  const { count, undos = 0 } = readJournal(app.tx, command);
   const isUndo = owner.task.undoing !== undefined;
-  const isSubagentCall = command.call !== undefined && !isUndo;
-  // Calls of subagents (the fan-out) have their own totals and their own limit.
-  const fanOut =
-    journal.fanOut ?? (isSubagentCall ? computeFanOutTotals(app.tx, command) : undefined);
-  const subagentCalls = fanOut?.count ?? 0;
-
   // Undos have no limit, or a step that has reached it could not be undone.
-  if (isSubagentCall) {
-    if (subagentCalls >= limits.CALLS_MAX)
-      return refuseTooMany(`${limits.CALLS_MAX} calls of agents`);
-  } else if (!isUndo) {
-    // Effects are numbered from 1, so `n` is their count. But in a fan-out they arrive out of order.
-    const allEffects = fanOut === undefined ? command.n : count + 1;
-    if (allEffects - undos - subagentCalls > limits.EFFECTS_MAX)
-      return refuseTooMany(`${limits.EFFECTS_MAX} effects`);
+  if (!isUndo && Math.max(count + 1, command.n) - undos > limits.EFFECTS_MAX) {
+    const message = `more than ${limits.EFFECTS_MAX} effects and calls in one step: hand the rest on, to the same agent if you like`;
+    return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
   }
+  ensureIndex(app, command, command.call !== undefined);
 
   // The first effect fixes the last event that the step sees, so that replays read the same
   // history.
   const { sees } = owner.member;
   const pinsHistory = count === 0 && command.pinned === true && sees !== undefined;
   putJournal(app, command, {
-    ...journal,
+    ...readJournal(app.tx, command),
     ...(pinsHistory && { sees }),
     count: count + 1,
-    ...(isSubagentCall && fanOut && { fanOut: { ...fanOut, count: subagentCalls + 1 } }),
     ...(isUndo && { undos: undos + 1 }),
   });
   return beginEffect(app, owner, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
-}
-
-function refuseTooMany(limit: string): CommandResult {
-  const message = `more than ${limit} in one step: hand the rest on, to the same agent if you like`;
-  return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
 }
 
 /** Begins an effect that is new, or that is tried again. */
@@ -121,6 +104,7 @@ export function markIntended(
   const { fence, attempt } = member;
   const address = { task: task.id, step: task.step.n, member: member.member };
   writeEffect(app, address, { ...record, fence, attempt, state: "intended", outcome: null });
+  if (record.call !== undefined) noteCalling(app, address, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "intended" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: false } };
 }

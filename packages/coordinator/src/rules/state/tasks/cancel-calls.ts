@@ -12,6 +12,7 @@ import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { markCancelled, removeCancelMark } from "../store/cancel-marks.ts";
 import { putJournal, readJournal } from "../store/journal.ts";
+import { readOpenCalls } from "../store/journal-index.ts";
 import { RECORDS_OF_END } from "../store/postponed.ts";
 import { countMembers } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
@@ -28,8 +29,7 @@ export function cancelCalls(app: Application, task: TaskRecord, step: number): v
   for (let member = 0; member < countMembers(task); member++) {
     const place = { task: task.id, step, member };
     if ((readJournal(tx, place).calls ?? 0) === 0) continue;
-    for (const { call, outcome } of tx.effects(task.id, step, member)) {
-      if (call === undefined || outcome !== null) continue;
+    for (const call of [...readOpenCalls(tx, place)]) {
       if (hasBudgetLeft(app)) cancelCall(app, call);
       else markCancelled(tx, call);
     }

@@ -29,12 +29,13 @@ import {
   readJournal,
   writeEffect,
 } from "../store/journal.ts";
+import { noteSleepEnded } from "../store/journal-index.ts";
 import { retainRequest } from "../store/sent-texts.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { replaceMember } from "./assignment.ts";
 import { checkEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
-import { addOutcomeBytes, countOutcomeBytes, countOwnBytes } from "./results.ts";
+import { countOutcomeBytes } from "./results.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
 import { clearDeaths } from "./suspects.ts";
 
@@ -72,6 +73,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (refusal !== undefined) return refusal;
 
   // 3. Update what depends on it.
+  if (isAsleep) noteSleepEnded(app, command, command.n);
   updateCallStatistics(app, owner, before, command);
   updateOpenApprovals(app, owner.task, before);
   if (command.sessions !== undefined)
@@ -110,14 +112,14 @@ function recordOutcome(
     );
   }
   const journal = readJournal(app.tx, command);
-  const bytes = countOwnBytes(journal) + outcomeBytes;
+  const bytes = journal.bytes + outcomeBytes;
   if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
     return refuseCommand(
       "TRIAD_EFFECTS_TOO_LARGE",
       `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
     );
   }
-  putJournal(app, command, addOutcomeBytes(journal, before, outcomeBytes));
+  putJournal(app, command, { ...journal, bytes });
   if (outcome.kind === "returned") app.retain(outcome.body);
   writeEffect(app, command, {
     ...before,

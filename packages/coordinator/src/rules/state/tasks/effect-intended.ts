@@ -34,7 +34,7 @@ import { continueCall, openCall } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls } from "./equal-calls.ts";
 import { parkStep } from "./park-step.ts";
-import { addOutcomeBytes, countOutcomeBytes } from "./results.ts";
+import { countOutcomeBytes } from "./results.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
@@ -215,7 +215,7 @@ function callSubagentAgain(
 function subtractOutcome(app: Application, place: JournalAddress, before: EffectRecord): void {
   const journal = readJournal(app.tx, place);
   const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
-  putJournal(app, place, addOutcomeBytes(journal, before, -bytes));
+  putJournal(app, place, { ...journal, bytes: journal.bytes - bytes });
   if (before.outcome?.kind === "returned") app.release(before.outcome.body);
   releaseRequest(app, before);
   setWaiter(app, place, before, false);

@@ -5,17 +5,12 @@
  * lost the step asks for all results, and replays it.
  *
  * A member is one agent's part in the step. `start` counts its assignments, and `workerToken`
- * identifies the worker's registration. `news` lists the results that it has not got yet.
+ * identifies the worker's registration.
  */
 
 import type { Member } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import {
-  type JournalAddress,
-  putJournal,
-  readJournal,
-  readUndeliveredResults,
-} from "../store/journal.ts";
+import { type JournalAddress, readJournal } from "../store/journal.ts";
 
 /** Call this before the member gives its worker back. */
 export function keepStep(
@@ -23,10 +18,7 @@ export function keepStep(
   place: JournalAddress,
   member: Member,
 ): Pick<Member, "kept"> {
-  const journal = readJournal(app.tx, place);
-  if (journal.fanOut === undefined) return {};
-  const news = readUndeliveredResults(app.tx, place, member).map(({ n }) => n);
-  putJournal(app, place, { ...journal, fanOut: { ...journal.fanOut, news } });
+  if (readJournal(app.tx, place).fanOut === undefined) return {};
   return { kept: { start: member.start, workerToken: member.workerToken } };
 }
 

@@ -11,13 +11,7 @@
  * the agents and workers that the leader has chosen for steps that start now.
  */
 
-import {
-  type Assignment,
-  type CommandResult,
-  isSleep,
-  limits,
-  type StepWaits,
-} from "@triad/protocol";
+import { type Assignment, type CommandResult, isSleep, type StepWaits } from "@triad/protocol";
 import { getOpenStatus } from "../conversations/conversation-order.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
@@ -28,6 +22,7 @@ import {
   readJournal,
   readUndeliveredResults,
 } from "../store/journal.ts";
+import { hasOpenCalls, noteSuspended } from "../store/journal-index.ts";
 import { clearWaits, replaceMember } from "./assignment.ts";
 import { isKept, keepStep } from "./kept-steps.ts";
 import { waitForService } from "./outages.ts";
@@ -37,10 +32,11 @@ import { clearDeaths } from "./suspects.ts";
 import { freeConversation, resumeTask } from "./task-lifecycle.ts";
 
 /**
- * Delay before the step is replayed after the first answer, for each EFFECTS_MAX effects. A
+ * Delay before the step is replayed after the first answer, for each DELAYED_EFFECTS effects. A
  * start replays all of them, so a wider step starts less often.
  */
 const REPLAY_DELAY_MS = 1_000;
+const DELAYED_EFFECTS = 256;
 /**
  * The step has nothing to do until a called task ends, a person answers, a time or a signal comes,
  * or a service is back.
@@ -64,6 +60,7 @@ export function parkStep(
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
   const openWaits = keepReachedQuestions(app, place, member.fence, wait.asks);
   for (const effect of openWaits) if (effect.signal !== undefined) awaitSignal(app, place, effect);
+  noteSuspended(app, place, member);
   const parked = replaceMember(task, {
     ...rest,
     state: "parked",
@@ -108,8 +105,9 @@ function keepReachedQuestions(
   asks: StepWaits["asks"],
 ): readonly EffectRecord[] {
   const asked = readAskedEffects(app.tx, { task, step, member });
+  const reached = new Set(asks);
   const isReached = (effect: EffectRecord): boolean =>
-    effect.fence === fence || asks?.includes(effect.n) === true;
+    effect.fence === fence || reached.has(effect.n);
   for (const effect of asked) {
     if (!isReached(effect))
       app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
@@ -136,27 +134,20 @@ export function resumeStep(
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
   const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
-  const newResults = readUndeliveredResults(
-    app.tx,
-    { task: id, step, member: memberIndex },
-    member,
-  );
+  const place = { task: id, step, member: memberIndex };
+  const newResults = readUndeliveredResults(app.tx, place, member);
   if (isKept(member)) {
     if (newResults.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
     return;
   }
-  const effects = app.tx.effects(id, step, memberIndex);
-  const hasOpenWaits = effects.some(
-    ({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null),
-  );
+  const awaitsSubagents = hasOpenCalls(app.tx, place);
+  const hasOpenWaits = awaitsSubagents || readAskedEffects(app.tx, place).length > 0;
   if (newResults.length === 0 && !isReleased && hasOpenWaits) return;
   // A result that is not a subagent's, or the last subagent's answer, resumes the step without
   // delay.
   const resumesAtOnce =
-    isReleased ||
-    newResults.some(({ call }) => call === undefined) ||
-    effects.every(({ call, outcome }) => call === undefined || outcome !== null);
-  const delayMs = REPLAY_DELAY_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
+    isReleased || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
+  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, place).count / DELAYED_EFFECTS);
   const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
   const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
   resumeTask(app, replaceMember(task, next), picks);

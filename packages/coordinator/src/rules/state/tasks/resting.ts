@@ -14,7 +14,8 @@ import { addToShare } from "../accounts/shares.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { ListedQuestion, Rest } from "../records/rest-records.ts";
-import { type JournalAddress, listStepQuestions } from "../store/journal.ts";
+import { listStepQuestions, readAskedEffects } from "../store/journal.ts";
+import { readOpenCalls } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
@@ -79,18 +80,18 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   let isForUser = false;
   let dueAt = deadlineAt;
   for (const { member, state } of step.members) {
-    if (state === "parked" && hasBusyCall(tx, { task: id, step: step.n, member })) return undefined;
-    for (const effect of state === "parked" ? tx.effects(id, step.n, member) : []) {
-      if (effect.state === "asked") {
-        isForPerson ||= !isSleep(effect);
-        isForSignal ||= effect.signal !== undefined;
-        isForUser ||= effect.answer?.answeredBy === "user";
-        dueAt = pickEarlierTime(dueAt, effect.until);
-      } else if (effect.call !== undefined && effect.outcome === null) {
-        const subagentRest = tx.task(effect.call)?.rests;
-        if (subagentRest === undefined) return undefined;
-        isForPerson ||= subagentRest.isForPerson;
-      }
+    if (state !== "parked") continue;
+    const place = { task: id, step: step.n, member };
+    for (const called of readOpenCalls(tx, place, "newestFirst")) {
+      const subagentRest = tx.task(called)?.rests;
+      if (subagentRest === undefined) return undefined;
+      isForPerson ||= subagentRest.isForPerson;
+    }
+    for (const effect of readAskedEffects(tx, place)) {
+      isForPerson ||= !isSleep(effect);
+      isForSignal ||= effect.signal !== undefined;
+      isForUser ||= effect.answer?.answeredBy === "user";
+      dueAt = pickEarlierTime(dueAt, effect.until);
     }
   }
   return {
@@ -100,24 +101,6 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
     dueAt,
     questions: isForPerson ? listInboxQuestions(tx, task) : [],
   };
-}
-
-/**
- * Whether a subagent of the step is still working. Searches from the newest call, which is the most
- * likely to be.
- */
-function hasBusyCall(tx: StateReader, { task, step, member }: JournalAddress): boolean {
-  const { count: effectCount = 0, calls: openCalls = 0 } = tx.journal(task, step, member) ?? {};
-  for (let n = effectCount; openCalls > 0 && n > 0; n--) {
-    const { call: calledTaskId, outcome } = tx.effect(task, step, member, n) ?? {};
-    if (
-      calledTaskId !== undefined &&
-      outcome === null &&
-      tx.task(calledTaskId)?.rests === undefined
-    )
-      return true;
-  }
-  return false;
 }
 
 /** The task's questions for the staff's inbox, without those that only the user may answer. */

@@ -5,8 +5,7 @@
  * journal's record of one such call or wait.
  *
  * All results must fit the message that sends the step to a worker. If there is no room for a long
- * text, it is stored apart as a chunk, and the result refers to it. `fanOut` has separate totals
- * for the subagent calls.
+ * text, it is stored apart as a chunk, and the result refers to it.
  */
 import {
   bodyHead,
@@ -18,11 +17,12 @@ import {
   utf8Bytes,
   utf8Length,
 } from "@triad/protocol";
-import type { FanOutTotals, JournalRecord } from "../records/effect-records.ts";
+import type { JournalRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { computeNextSeq, type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
+import { noteResult } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
@@ -36,11 +36,6 @@ export interface EffectResult {
   readonly marks?: Pick<Extract<EffectOutcome, { kind: "returned" }>, "files" | "isPrivate">;
 }
 
-/**
- * Kept free for each effect that the step may still make, and for each running call: a reference,
- * and what a called task returns beside its output.
- */
-const REFERENCE_BYTES = 640;
 const HEAD_LENGTH = 128;
 
 export const createResult = (value: string): EffectResult => ({
@@ -62,13 +57,8 @@ export function writeResult(
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));
-  const { fanOut, ...totals } = addOutcomeBytes(journal, effect, countOutcomeBytes(outcome));
-  // For a step that a worker keeps in memory, `news` lists the results that it has yet to get.
-  const news = fanOut?.news && { news: [...new Set([...fanOut.news, effect.n])] };
-  putJournal(app, place, {
-    ...totals,
-    ...(fanOut && { fanOut: { ...fanOut, ...news, lastSeq: Math.max(fanOut.lastSeq, seq) } }),
-  });
+  putJournal(app, place, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
+  noteResult(app, place, effect.n, seq);
   app.tx.put(keys.effect(task, step, member, effect.n), {
     ...effect,
     state,
@@ -79,8 +69,8 @@ export function writeResult(
 }
 
 /**
- * The next number in the range of SEQS_APART that begins at `from`. A fan-out stores its last
- * number, which saves reading all its effects.
+ * The next number in the range of SEQS_APART that begins at `from`. An index has the last
+ * number, which saves reading all effects.
  */
 function chooseSeq(
   tx: StateReader,
@@ -93,64 +83,19 @@ function chooseSeq(
   return Math.min(rangeEnd, Math.max(from, fanOut.lastSeq) + 1);
 }
 
-/** The totals of a step that has none yet. */
-export function computeFanOutTotals(
-  tx: StateReader,
-  { task, step, member }: JournalAddress,
-): FanOutTotals {
-  const effects = tx.effects(task, step, member);
-  const calls = effects.filter(({ call }) => call !== undefined);
-  return {
-    count: calls.filter(({ undoes }) => undoes === undefined).length,
-    bytes: calls.reduce(
-      (sum, { outcome }) => sum + (outcome === null ? 0 : countOutcomeBytes(outcome)),
-      0,
-    ),
-    lastSeq: Math.max(0, ...effects.map(({ seq = 0 }) => seq)),
-    asked: effects.filter(({ state }) => state === "asked").map(({ n }) => n),
-  };
-}
-
-/** @param bytes negative if the effect loses its outcome */
-export function addOutcomeBytes(
-  journal: JournalRecord,
-  { call }: EffectRecord,
-  bytes: number,
-): JournalRecord {
-  const { fanOut } = journal;
-  const sum = { ...journal, bytes: journal.bytes + bytes };
-  if (fanOut === undefined || call === undefined) return sum;
-  return { ...sum, fanOut: { ...fanOut, bytes: fanOut.bytes + bytes } };
-}
-
-/** The size of the results without those of subagents, which have a limit of their own. */
-export const countOwnBytes = ({ bytes, fanOut }: JournalRecord): number =>
-  bytes - (fanOut?.bytes ?? 0);
-
 function storeInlineOrAsChunk(
   app: Application,
-  { name, n, call: calledTaskId }: EffectRecord,
+  { name, n }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
 ): EffectOutcome {
-  const { fanOut } = journal;
-  const hasOwnLimit = calledTaskId !== undefined && fanOut !== undefined;
-  const freeBytes = hasOwnLimit
-    ? limits.CALL_RESULTS_BYTES_MAX - fanOut.bytes
-    : limits.EFFECTS_BYTES_MAX - countOwnBytes(journal);
-  const fileBytes = countJsonBytes(marks.files);
-  const bytesLeft = freeBytes - fileBytes;
-  const effectCount = hasOwnLimit ? journal.count : journal.count - (fanOut?.count ?? 0);
-  const resultsToCome = Math.max(0, limits.EFFECTS_MAX - effectCount) + (journal.calls ?? 0);
-  const inlineBytesMax = Math.min(
-    limits.INLINE_BODY_BYTES_MAX,
-    limits.EFFECTS_BYTES_MAX - journal.bytes - fileBytes - resultsToCome * REFERENCE_BYTES,
+  const usedBytes = journal.bytes + countJsonBytes(marks.files);
+  const bytesLeft = limits.EFFECTS_BYTES_MAX - usedBytes;
+  const inlineBytesMax = Math.max(
+    limits.SMALL_RESULT_BYTES,
+    limits.INLINE_RESULTS_BYTES - usedBytes,
   );
-  // A result that is no larger than a reference would gain nothing from a chunk.
-  if (
-    utf8Length(whole) <= Math.max(REFERENCE_BYTES, inlineBytesMax) &&
-    (marks.files === undefined || bytesLeft >= 0)
-  )
+  if (utf8Length(whole) <= Math.min(inlineBytesMax, bytesLeft))
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
   if (bytes > Math.min(limits.INLINE_BODY_BYTES_MAX, bytesLeft)) {

@@ -135,12 +135,12 @@ function markCallsToRepeat(
   member: Member,
   command: StepFailed,
 ): void {
+  const again = new Set(command.again);
   for (const effect of app.tx.effects(place.task, place.step, place.member)) {
     // A failure that arrived from outside during this attempt never reached the step's code, so
     // that call is repeated too.
     const mustRepeat =
-      command.again?.includes(effect.n) === true ||
-      (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
+      again.has(effect.n) || (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
     if (mustRepeat && effect.outcome !== null) writeEffect(app, place, { ...effect, again: true });
   }
 }

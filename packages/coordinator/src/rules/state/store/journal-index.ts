@@ -1,0 +1,109 @@
+/**
+ * Keeps the index of a large journal: the numbers of its open waits and of its new results. A step
+ * may have ten thousand effects, and reading all of them for each result would stall the cluster.
+ * Small journals have no index, so each reader falls back to a scan.
+ */
+
+import { type EffectRecord, type JournalIndex } from "../records/effect-records.ts";
+import { type Member } from "../records/records.ts";
+import { Application } from "./application.ts";
+import { type JournalAddress, putJournal, readJournal, readUndeliveredResults } from "./journal.ts";
+import { StateReader } from "./state-reader.ts";
+
+/** A journal gets its index with this many effects, or with its first call of an agent. */
+const INDEXED_FROM = 32;
+
+const isOpenCall = ({ call, outcome }: EffectRecord): boolean =>
+  call !== undefined && outcome === null;
+
+/** Call this before an effect is added. */
+export function ensureIndex(app: Application, place: JournalAddress, callsAgent: boolean): void {
+  const journal = readJournal(app.tx, place);
+  if (journal.fanOut?.calling !== undefined) return;
+  if (journal.count < INDEXED_FROM && !callsAgent) return;
+  const effects = app.tx.effects(place.task, place.step, place.member);
+  const fanOut: JournalIndex = {
+    lastSeq: Math.max(0, ...effects.map(({ seq = 0 }) => seq)),
+    asked: effects.filter(({ state }) => state === "asked").map(({ n }) => n),
+    calling: effects.filter(isOpenCall).map(({ n }) => n),
+  };
+  putJournal(app, place, { ...journal, fanOut });
+}
+
+function updateIndex(
+  app: Application,
+  place: JournalAddress,
+  change: (index: JournalIndex) => Partial<JournalIndex>,
+): void {
+  const journal = readJournal(app.tx, place);
+  const { fanOut } = journal;
+  if (fanOut !== undefined)
+    putJournal(app, place, { ...journal, fanOut: { ...fanOut, ...change(fanOut) } });
+}
+
+/** Keeps the list in ascending order. */
+function addNumber(numbers: readonly number[], n: number): readonly number[] {
+  const before = numbers.findLastIndex((other) => other <= n);
+  return numbers[before] === n ? numbers : numbers.toSpliced(before + 1, 0, n);
+}
+
+function removeNumber(numbers: readonly number[], n: number): readonly number[] {
+  const at = numbers.indexOf(n);
+  return at === -1 ? numbers : numbers.toSpliced(at, 1);
+}
+
+/** Call this whenever an effect gets the state `asked`. */
+export function noteAsked(app: Application, place: JournalAddress, n: number): void {
+  updateIndex(app, place, ({ asked }) => ({ asked: addNumber(asked, n) }));
+}
+
+/** The step's own worker has ended this sleep. */
+export function noteSleepEnded(app: Application, place: JournalAddress, n: number): void {
+  updateIndex(app, place, ({ asked }) => ({ asked: removeNumber(asked, n) }));
+}
+
+/** Call this whenever the call of an agent begins, also again. */
+export function noteCalling(app: Application, place: JournalAddress, n: number): void {
+  updateIndex(app, place, ({ calling }) => (calling ? { calling: addNumber(calling, n) } : {}));
+}
+
+/** A person, a timer or a called task has ended this effect. */
+export function noteResult(app: Application, place: JournalAddress, n: number, seq: number): void {
+  updateIndex(app, place, ({ lastSeq, asked, calling, news }) => ({
+    lastSeq: Math.max(lastSeq, seq),
+    asked: removeNumber(asked, n),
+    ...(calling && { calling: removeNumber(calling, n) }),
+    ...(news && !news.includes(n) && { news: [...news, n] }),
+  }));
+}
+
+/** The step is suspended. The results that this start has got are no longer new. */
+export function noteSuspended(app: Application, place: JournalAddress, member: Member): void {
+  updateIndex(app, place, () => ({
+    news: readUndeliveredResults(app.tx, place, member).map(({ n }) => n),
+  }));
+}
+
+/**
+ * The ids of the called tasks that have not answered. They are read one by one, so a search can
+ * stop early. The newest is the most likely to be still at work.
+ */
+export function* readOpenCalls(
+  tx: StateReader,
+  { task, step, member }: JournalAddress,
+  order: "oldestFirst" | "newestFirst" = "oldestFirst",
+): Generator<string> {
+  const numbers =
+    tx.journal(task, step, member)?.fanOut?.calling ??
+    tx
+      .effects(task, step, member)
+      .filter(isOpenCall)
+      .map(({ n }) => n);
+  for (const n of order === "oldestFirst" ? numbers : numbers.toReversed()) {
+    const { call, outcome } = tx.effect(task, step, member, n) ?? {};
+    if (call !== undefined && outcome === null) yield call;
+  }
+}
+
+export const hasOpenCalls = (tx: StateReader, place: JournalAddress): boolean =>
+  readOpenCalls(tx, place).next().done !== true;
