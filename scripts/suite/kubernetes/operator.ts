@@ -12,6 +12,8 @@ const WORKERS = "deployment/triad-worker";
 const COORDINATORS = "statefulset/triad-coordinator";
 const NATS = "statefulset/triad-nats";
 const PATIENCE = { withinMs: 300_000, everyMs: 500 };
+/** It is even, so it needs an approval. No customer gets this far. */
+const WAITING_ORDER = 2_000_000;
 
 const createSecret = (): string => `k${randomBytes(24).toString("hex")}`;
 
@@ -87,10 +89,29 @@ export function listTasksOfWeek({
       await awaitWorkers(2);
     },
 
-    async "a broken rollout stands still, and is undone"() {
+    async "a broken rollout that begins with an approval stands still, and is undone"() {
       const good = kubelet.listReady("triad-worker");
+      // Without other orders, the new version's first step is the one that only replays its model.
+      await shop.close();
+      const approve = await shop.placeOrder(WAITING_ORDER);
+      await eventually(
+        "the order waits for its approval",
+        async () => (await shop.client.tasks({ status: ["waiting"] })).tasks.length > 0,
+        PATIENCE,
+      );
+      const [before] = await shop.client.versions();
       setWorkerTag("broken");
       await apply();
+      await eventually(
+        "a worker of the broken version is up",
+        async () => {
+          const [newest] = await shop.client.versions();
+          return newest?.version !== before?.version && newest?.workers.length !== 0;
+        },
+        PATIENCE,
+      );
+      await approve();
+      shop.open();
       await eventually(
         "Triad takes the version back",
         async () => JSON.stringify(await shop.client.versions()).includes("steps failed"),

@@ -134,6 +134,7 @@ export default defineTeam({
   }
 
   open(): void {
+    this.#isOpen = true;
     this.#customers = Array.from({ length: CUSTOMERS }, async () => {
       for (; this.#isOpen; await pause(500))
         await this.placeOrder()

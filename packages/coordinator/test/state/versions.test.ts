@@ -380,3 +380,71 @@ describe("under an orchestrator", () => {
     expect(state.tx.rollout()?.current).toBe(current);
   });
 });
+
+describe("the trial of each agent", () => {
+  const begin = (task: string, agent: string, worker: string): void =>
+    void state.one(openTask(task, { assign: [pick(state, task, 1, agent, worker)] }), at);
+  const resume = (task: string, agent: string, worker: string): void =>
+    void state.one({ type: "Assign", assign: [pick(state, task, 1, agent, worker)] }, at);
+  const finish = (task: string): void => void state.one(finished(state, task), at);
+  const stepOf = (task: string) => ({ task, step: 1, member: 0, fence: fenceOf(state, task) });
+
+  function passAlice(version: string): void {
+    join("new", version);
+    begin("first", "alice", "new");
+    finish("first");
+  }
+
+  it("does not end with a step that began on the previous version", () => {
+    begin("a", "alice", "w1");
+    join("w2", "two");
+    state.one({ type: "StepLost", ...stepOf("a"), alone: false, assign: [] }, at);
+    resume("a", "alice", "w2");
+    finish("a");
+    expect(state.tx.task("a")?.status).toBe("completed");
+    expect(state.tx.rollout()?.trial).toEqual({ failures: 0 });
+  });
+
+  it("needs the model's answer if the agent has instructions", () => {
+    const agents = manifest().agents.map((agent) => ({ ...agent, instructed: "step" as const }));
+    join("w2", "two", manifest({ agents }));
+    begin("a", "alice", "w2");
+    finish("a");
+    expect(state.tx.rollout()?.trial?.passed).toBeUndefined();
+    begin("b", "alice", "w2");
+    const call = { ...stepOf("b"), n: 1, name: "model", inputDigest: "d" };
+    state.one({ type: "EffectIntended", ...call, kind: "model", onDoubt: "repeat" }, at);
+    state.one({ type: "EffectDone", ...call, outcome: { kind: "returned", value: "{}" } }, at);
+    finish("b");
+    expect(state.tx.rollout()?.trial?.passed).toEqual(["alice"]);
+  });
+
+  it.each([
+    { repeat: "completed", current: "one" },
+    { repeat: "failed", current: "two" },
+  ])("after another's pass, $repeat repeats leave version $current", ({ repeat, current }) => {
+    passAlice("two");
+    for (const task of ["a", "b", "c"]) {
+      begin(task, "bob", "new");
+      fails(task, true);
+      resume(task, "bob", "w1");
+      if (repeat === "completed") finish(task);
+      else fails(task, true);
+      expect(state.tx.task(task)?.status).toBe(repeat);
+      expect(isVersionFailing(state.tx, "two")).toBe(repeat === "completed");
+    }
+    expect(state.tx.rollout()?.current).toBe(current);
+  });
+
+  it("counts the failure of a new agent at once, and forgets it when that agent passes", () => {
+    leave("w1");
+    join("w1", "small", withAgents("alice"));
+    passAlice("large");
+    begin("a", "bob", "new");
+    fails("a", true);
+    expect(isVersionFailing(state.tx, "large")).toBe(true);
+    resume("a", "bob", "new");
+    finish("a");
+    expect(isVersionFailing(state.tx, "large")).toBe(false);
+  });
+});

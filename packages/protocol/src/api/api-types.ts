@@ -1748,7 +1748,7 @@ export interface VersionView {
   readonly costUsd: number | null;
   /** Its scores and ratings. Each conversation counts once. */
   readonly scores?: readonly VersionScoreView[];
-  /** None of its steps has succeeded yet. The previous version repeats steps that fail in this one. */
+  /** None of its agents has passed its trial yet, or one is failing. The previous version repeats steps that fail in this one. */
   readonly unproven?: true;
   /** ISO 8601, by the leader's clock. Absent if no worker runs it any more. */
   readonly since?: string;

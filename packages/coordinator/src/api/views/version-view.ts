@@ -53,7 +53,8 @@ function versionView(
     .workers()
     .filter((worker) => worker.state !== "down" && getWorkerVersion(state, worker) === id);
   const record = state.version(id);
-  const { takenBack } = rollout;
+  const { takenBack, trial } = rollout;
+  const isUnproven = trial !== undefined && (trial.passed === undefined || trial.failures > 0);
   return {
     version: id,
     share: id === rollout.current ? rollout.share : id === rollout.before ? 1 - rollout.share : 0,
@@ -61,7 +62,7 @@ function versionView(
     workers: workers.map((worker) => worker.id),
     running: workers.reduce((sum, worker) => sum + index.getAssignedSteps(worker.id).size, 0),
     ...figuresView(figures),
-    ...(id === rollout.current && rollout.trial !== undefined ? { unproven: true } : {}),
+    ...(id === rollout.current && isUnproven ? { unproven: true } : {}),
     ...(record === undefined ? {} : { since: iso(record.at) }),
     ...(record?.warning === undefined ? {} : { warning: record.warning }),
     ...(takenBack?.version === id ? { takenBack: takenBack.reason } : {}),

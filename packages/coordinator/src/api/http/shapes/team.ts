@@ -110,7 +110,7 @@ export const versionView = z
       z
         .literal(true)
         .describe(
-          "None of its steps has succeeded yet. The previous version repeats steps that fail in this one.",
+          "None of its agents has passed its trial yet, or one is failing. The previous version repeats steps that fail in this one.",
         ),
     ),
     since: optional(

@@ -74,6 +74,7 @@ import type { UserRecords } from "./user-records.ts";
 import type {
   EarlierRetentions,
   RolloutRecord,
+  TrialMarks,
   VersionAgentRecord,
   VersionFigures,
   VersionRecord,
@@ -167,7 +168,7 @@ export interface AgentRecord {
 }
 
 /** One agent's part in a step, until the step is committed. */
-export interface Member {
+export interface Member extends TrialMarks {
   readonly member: number;
   /**
    * The agent that has the step or, while it waits, the one it is reserved for. null: the router

@@ -2,7 +2,7 @@
  * Record types for the versions of a team, several of which may run at the same time. Level 0 has
  * none of these records.
  */
-import type { AgentManifest, TeamManifest } from "@triad/protocol";
+import type { AgentManifest, TaskError, TeamManifest } from "@triad/protocol";
 
 /** How the tasks are shared between versions. */
 export interface RolloutRecord {
@@ -16,14 +16,35 @@ export interface RolloutRecord {
   readonly share: number;
   /** Log time of the last change. */
   readonly since: number;
-  /** Present until a step of the current version has succeeded. Counts its failures. */
-  readonly trial?: { readonly failures: number };
+  /** Present while `before` can take over again (version-trial.ts). */
+  readonly trial?: VersionTrial;
   /** The last version that was automatically taken back. */
   readonly takenBack?: { readonly version: string; readonly at: number; readonly reason: string };
   /**
    * The last versions, newest last. If a worker returns with one of them, it is not a new version.
    */
   readonly known: readonly string[];
+}
+
+export interface VersionTrial {
+  /** The failures that count against the current version. */
+  readonly failures: number;
+  /** The agents that have passed. Absent if none has. From level 7 on, like `confirmed`. */
+  readonly passed?: readonly string[];
+  /** The agent of each failure that is known to be the version's fault. */
+  readonly confirmed?: readonly string[];
+}
+
+/** What a step notes during a trial. From level 7 on. */
+export interface TrialMarks {
+  /** The version on trial, if it has run every start of the step. */
+  readonly onlyVersion?: string;
+  /** The step has failed in the version on trial, so the previous one runs it to its end. */
+  readonly trialFailure?: {
+    readonly version: string;
+    readonly agent: string;
+    readonly error: TaskError;
+  };
 }
 
 /** A version that has workers, or had some recently. */

@@ -166,7 +166,7 @@ export function isVersionDue(withoutWorkersSince: number | undefined, at: number
 }
 
 /** Whether workers of this version have the agent. `extras` are those of other versions only. */
-function hasAgent(tx: StateReader, version: string, name: string): boolean {
+export function hasAgent(tx: StateReader, version: string, name: string): boolean {
   const isCurrent = version === tx.rollout()?.current;
   return isCurrent
     ? tx.team()?.extras?.includes(name) !== true
@@ -214,13 +214,12 @@ export function selectWorkers(
     return { own: up, others: [] };
   const withAgent = up.filter((worker) => hasAgent(tx, getWorkerVersion(tx, worker), agent));
   const wanted = chooseRolloutSide(tx, rollout, task);
-  const isNew =
-    wanted.isNew &&
-    !(
-      rollout.trial !== undefined &&
+  const isRepeat =
+    member?.trialFailure?.version === rollout.current ||
+    (isOnTrial(rollout, agent) &&
       task.scores === undefined &&
-      hasFailedInVersion(tx, rollout.current, member)
-    );
+      hasFailedInVersion(tx, rollout.current, member));
+  const isNew = wanted.isNew && !isRepeat;
   const version = isNew ? rollout.current : rollout.before;
   const own = withAgent.filter((worker) => getWorkerVersion(tx, worker) === version);
   if (own.length === 0) return { own: withAgent, others: [] };
@@ -233,7 +232,21 @@ export function selectWorkers(
   };
 }
 
-/** While a new version is unproven, a step that it failed is repeated by the previous one. */
+/** Whether the agent has yet to prove itself in the current version (version-trial.ts). */
+export const isOnTrial = ({ trial }: RolloutRecord, agent: string): boolean =>
+  trial !== undefined && trial.passed?.includes(agent) !== true;
+
+/** Keeps the member's `onlyVersion` true. Call it before each start. */
+export function trackVersion(tx: StateReader, member: Member, worker: string): Member {
+  const rollout = tx.rollout();
+  if (rollout?.trial === undefined && member.onlyVersion === undefined) return member;
+  const { onlyVersion, ...rest } = member;
+  const version = findVersionByWorkerId(tx, worker);
+  const expected = member.start === 0 ? rollout?.current : onlyVersion;
+  return version !== undefined && version === expected ? { ...rest, onlyVersion: version } : rest;
+}
+
+/** The rules of level 6 write no `trialFailure`, so the step's last worker tells. */
 function hasFailedInVersion(tx: StateReader, version: string, member: Member | undefined): boolean {
   const worker = member?.because === "retry" ? tx.worker(member.worker) : undefined;
   return worker !== undefined && getWorkerVersion(tx, worker) === version;

@@ -19,6 +19,7 @@ import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { trackVersion } from "../store/version-choice.ts";
 import { checkDeaths } from "./suspects.ts";
 
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
@@ -95,7 +96,11 @@ function assignMember(
   if (!isGuardrailStep && task.undoing === undefined) reportChangedCalls(app, task);
   const lastSeenEvent = pinStart(app, task, member);
   const assigned: Member = {
-    ...(member.variant === undefined ? member : clearVariant(member)),
+    ...trackVersion(
+      app.tx,
+      member.variant === undefined ? member : clearVariant(member),
+      pick.worker,
+    ),
     ...(variant === undefined ? {} : { variant }),
     state: "assigned",
     agent: pick.agent,

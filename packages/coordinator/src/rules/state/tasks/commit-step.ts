@@ -41,7 +41,6 @@ import type { StateReader } from "../store/state-reader.ts";
 import { listStepBodies } from "../store/step-outputs.ts";
 import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
-import { noteVersionSuccess } from "../team/version-trial.ts";
 import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
 import { keepRoutingChoice } from "./failover.ts";
 import { createStep } from "./members.ts";
@@ -197,7 +196,7 @@ function measureRounds({ rounds }: TaskRecord, partial: PartialRecord): TimeAndC
 }
 
 function updateStatistics(app: Application, finished: FinishedStep, measure: TimeAndCost): void {
-  const { task, member, agent, routing, version, partial } = finished;
+  const { task, member, agent, version, partial } = finished;
   const { goesOn, refusal } = finished.options;
   const hasAgentFinished = goesOn === undefined && refusal !== "input";
   if (!app.rehearsal && hasAgentFinished)
@@ -205,8 +204,6 @@ function updateStatistics(app: Application, finished: FinishedStep, measure: Tim
       task.id,
       task.step.n,
     ]);
-  // Routing and scoring run none of the agents' code, so their steps prove nothing.
-  if (routing.reason !== "deferred" && task.scores === undefined) noteVersionSuccess(app, version);
 }
 
 /** Subagents that still run are cancelled. The conversation learns what becomes of their calls. */

@@ -53,8 +53,9 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
 
   // 2. The failure may be blamed on a new version of the team.
-  const isVersionAtFault =
-    task.scores === undefined && noteVersionFailure(app, version, command.error);
+  const repeating =
+    task.scores === undefined ? noteVersionFailure(app, task, member, command.error) : undefined;
+  const isVersionAtFault = repeating !== undefined;
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
     isVersionAtFault &&
@@ -76,7 +77,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const hasAttemptsLeft = member.attempt - (member.forgiven ?? 0) < attemptsMax;
   if (retriesOnOldVersion || (mayRetry && hasAttemptsLeft)) {
     const waiting: Member = {
-      ...clearOutage(member),
+      ...clearOutage(repeating ?? member),
       ...(retriesOnOldVersion ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
       state: "waiting",
       fence: 0,

@@ -23,6 +23,7 @@ import { type Application, ok } from "../store/application.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import { removePartials } from "../store/step-outputs.ts";
 import { NO_USAGE } from "../store/usage.ts";
+import { noteVersionSuccess } from "../team/version-trial.ts";
 import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
@@ -64,6 +65,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (error !== undefined) return failAsInvalid(error);
   if (isInGuardrailStep(task)) {
     finishCheck(app, task, member, command);
+    noteVersionSuccess(app, task, member, command);
     return { ...ok, task: task.id };
   }
 
@@ -108,6 +110,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
       ...verdict,
     };
     commitStep(app, task, member, joined?.partial ?? partial, command.next, commitOptions);
+    noteVersionSuccess(app, task, member, command);
     return { ...ok, task: task.id };
   }
 
@@ -115,6 +118,7 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
   app.retain(partial.output);
   settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
+  noteVersionSuccess(app, task, member, command);
   return { ...ok, task: task.id };
 }
 
