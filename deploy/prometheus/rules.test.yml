@@ -256,6 +256,32 @@ tests:
           - { labels: '{alertname="TriadDiskFillsUp",instance="c1"}', value: 1 }
           - { labels: '{alertname="TriadDiskFull",instance="c3"}', value: 1 }
 
+  - name: a growing disk is reported weeks ahead, and only a cluster needs room for a snapshot
+    interval: 1m
+    input_series:
+      - series: 'up{job="triad-coordinator",cluster="main",instance="c1"}'
+        values: 1x70
+      - series: 'up{job="triad-coordinator",cluster="main",instance="c2"}'
+        values: 1x70
+      - series: 'up{job="triad-coordinator",cluster="single",instance="s1"}'
+        values: 1x70
+      - series: 'triad_disk_full_in_seconds{job="triad-coordinator",cluster="main",instance="c1"}'
+        values: 1728000x70
+      - series: 'triad_disk_full_in_seconds{job="triad-coordinator",cluster="main",instance="c2"}'
+        values: 8640000x70
+      - series: 'triad_disk_snapshot_fits_seconds{job="triad-coordinator",cluster="main",instance="c1"}'
+        values: 432000x70
+      - series: 'triad_disk_snapshot_fits_seconds{job="triad-coordinator",cluster="main",instance="c2"}'
+        values: 4320000x70
+      - series: 'triad_disk_snapshot_fits_seconds{job="triad-coordinator",cluster="single",instance="s1"}'
+        values: 0x70
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing",alertname=~".*(Soon|Snapshot)"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="TriadDiskFullSoon",instance="c1"}', value: 1 }
+          - { labels: '{alertname="TriadNoRoomForSnapshot",instance="c1"}', value: 1 }
+
   - name: a stall at the start of a coordinator raises nothing
     interval: 5s
     input_series:

@@ -152,6 +152,23 @@ groups:
         annotations:
           summary: "{{ $value }} calls wait for the limits of {{ $labels.model }}"
           description: More workers don't help. Raise the limits at the provider and in the team.
+      - alert: TriadDiskFullSoon
+        expr: 0 < triad_disk_full_in_seconds{job="triad-coordinator"} / 86400 <= 30
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} will be full in {{ $value | printf "%.0f" }} days
+          description: Enlarge the disk, or remove old chats with `triad chats remove`. For other tasks, shorten the retention.
+      - alert: TriadNoRoomForSnapshot
+        # A single coordinator sends no snapshots.
+        expr: |
+          triad_disk_snapshot_fits_seconds{job="triad-coordinator"} / 86400 <= 14
+          and on (cluster) count by (cluster) (up{job="triad-coordinator"}) > 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} has room for a snapshot for {{ $value | printf "%.0f" }} more days
+          description: Without that room, no coordinator can be added or replaced. Enlarge the disk to more than twice the state's size.
       - alert: TriadDiskFillsUp
         # The log takes its space in the first minutes. So the trend counts only if it is an hour old.
         expr: |
@@ -161,14 +178,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} will reach its reserve within a day
-          description: Enlarge the disk, delete conversations, or shorten the retention.
+          description: Enlarge the disk, or remove old chats with `triad chats remove`. For other tasks, shorten the retention.
       - alert: TriadDiskFull
         expr: triad_disk_room_bytes{job="triad-coordinator"} < 0
         for: 15s
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.instance }} is below its reserve
-          description: If no majority has room, new tasks and uploads are refused. Enlarge the disk, delete conversations, or shorten the retention.
+          description: If no majority has room, new tasks and uploads are refused. Enlarge the disk, or remove old chats with `triad chats remove`. For other tasks, shorten the retention.
       - alert: TriadFilesStuck
         expr: max by (cluster) (triad_files_stuck{job="triad-coordinator"}) > 0
         for: 10m

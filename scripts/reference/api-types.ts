@@ -8,6 +8,7 @@
 
 import type { z } from "zod";
 import * as access from "../../packages/coordinator/src/api/http/shapes/access.ts";
+import * as chats from "../../packages/coordinator/src/api/http/shapes/chats.ts";
 import * as files from "../../packages/coordinator/src/api/http/shapes/files.ts";
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
 import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
@@ -31,6 +32,7 @@ const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     limit: "number",
     below: "number",
     above: "number",
+    oldChats: "boolean",
   },
   feedbackRequest: {},
   questionFilter: { limit: "number" },
@@ -57,6 +59,7 @@ const definitionOf = (schema: z.ZodType): Definition => schema.def as unknown as
 
 const schemas = Object.entries({
   ...access,
+  ...chats,
   ...files,
   ...scores,
   ...tasks,

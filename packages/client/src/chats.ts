@@ -1,5 +1,6 @@
 /** `client.chats`: the chats that Triad stores for pages. */
-import { type Json, TriadError } from "@triad/protocol/words";
+import { type ExportLine, type Json, type OldChatsPage, TriadError } from "@triad/protocol/words";
+import { readExport } from "./chat-export.ts";
 import { pathPart, queryOf } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
 import {
@@ -71,6 +72,25 @@ export interface ChatOptions {
   readonly signal?: AbortSignal;
 }
 
+export interface ExportChatsOptions {
+  /** The `cursor` of an earlier export. Default: all chats. */
+  readonly since?: string | undefined;
+  /** Default: all that the key may see. */
+  readonly space?: string | undefined;
+  readonly signal?: AbortSignal;
+}
+
+export type OldChatsCount = Omit<OldChatsPage, "next">;
+
+export interface OldChatsOptions extends Omit<ExportChatsOptions, "since"> {
+  /** The chats whose last use was before this time. */
+  readonly usedBefore: Date;
+  /** Gets the sums so far, every few seconds. */
+  readonly onProgress?: (count: OldChatsCount) => void;
+}
+
+/** A request about old chats works for up to this long. */
+const OLD_CHATS_MS = 5_000;
 /** A deletion waits this long for the undo of the tasks that it cancels. */
 const UNDO_MS = 30_000;
 
@@ -138,6 +158,48 @@ export class Chats {
    */
   resume(id: string, options: ResumeChatOptions = {}): Promise<ChatStream | undefined> {
     return resumeChat(this.#requests, id, options);
+  }
+
+  /** The chats of all users, with their messages, calls, costs and ratings, as flat objects. */
+  async *export({
+    since,
+    space,
+    ...call
+  }: ExportChatsOptions = {}): AsyncGenerator<ExportLine, void> {
+    const { response } = await this.#requests.open(
+      `/v1/chats/export${queryOf({ since, space })}`,
+      call,
+    );
+    yield* readExport(response, call.signal);
+  }
+
+  /** How many chats `removeOld` would remove. */
+  countOld(options: OldChatsOptions): Promise<OldChatsCount> {
+    return this.#sumOld("GET", options);
+  }
+
+  /** Removes the old chats of all users for good. Those with open tasks stay. */
+  removeOld(options: OldChatsOptions): Promise<OldChatsCount> {
+    return this.#sumOld("DELETE", options);
+  }
+
+  async #sumOld(
+    method: string,
+    { usedBefore, space, onProgress, ...call }: OldChatsOptions,
+  ): Promise<OldChatsCount> {
+    let sum: OldChatsCount = { chats: 0, open: 0 };
+    let after: string | undefined;
+    do {
+      const path = `/v1/chats/old${queryOf({ usedBefore: usedBefore.toJSON(), space, after })}`;
+      const page = await this.#requests.json<OldChatsPage>(method, path, ["chats"], {
+        heldMs: OLD_CHATS_MS,
+        ...call,
+      });
+      sum = { chats: sum.chats + page.chats, open: sum.open + page.open };
+      onProgress?.(sum);
+      after = page.next;
+    } while (after !== undefined);
+    return sum;
   }
 
   /** Cancels the chat's answer, if one runs or waits. */

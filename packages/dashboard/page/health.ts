@@ -6,6 +6,7 @@ import {
   describeUnreadTexts,
   type HealthState,
   type HistoryEntry,
+  listStorageWarnings,
   type OverviewView,
   type Sample,
   votersOf,
@@ -156,6 +157,7 @@ export function faultsOf(view: OverviewView): readonly Need[] {
   };
   return [
     ...clusterFaults(view.cluster, view.sample.at),
+    ...listStorageWarnings(view.cluster),
     ...(differ.length === 0 ? [] : [diverged]),
     ...(unreadTexts === undefined
       ? []

@@ -203,6 +203,8 @@ const DEEDS: Readonly<Record<string, string>> = {
   RemoveSignals: "deleted the signals of a name",
   ForgetUploads: "deleted the uploads of a user",
   ForgetUser: "deleted the memory of a user",
+  NoteExport: "exported",
+  RemoveChats: "removed old",
   NoteBackup: "downloaded a backup",
 };
 

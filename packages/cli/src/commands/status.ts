@@ -5,6 +5,7 @@ import {
   clusterFaults,
   clusterHealth,
   type HealthState,
+  listStorageWarnings,
   messageOf,
   servesPool,
 } from "@triad/protocol/words";
@@ -55,7 +56,8 @@ export async function runStatus(
     `${styled(STYLES[state], word)}  ${styled("bold", view.cluster)}  term ${view.term}  leader ${view.leader || styled("red", "none")}`,
   );
   data(`tasks: ${running} open, ${completed} completed, ${failed} failed\n`);
-  for (const fault of clusterFaults(withLogs(view, await dataFiles(flags)), Date.now())) {
+  const faults = clusterFaults(withLogs(view, await dataFiles(flags)), Date.now());
+  for (const fault of [...faults, ...listStorageWarnings(view)]) {
     data(`${styled(STYLES[fault.state], fault.title)}\n  ${fault.what}\n  → ${fault.next}\n`);
   }
   data(

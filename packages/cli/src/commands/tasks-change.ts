@@ -17,7 +17,7 @@ import { parseWhole } from "../settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
+import { eachTask, filterOf, type ListFlags, withoutOldChats } from "./tasks-list.ts";
 
 /**
  * Upper bound for effect and member numbers. The coordinator checks whether the task waits at that
@@ -107,7 +107,11 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
   const tasks: ChangedTask[] = [];
   await withProgress(`${change} all tasks that match`, async (say) => {
     const rows: TaskRow[] = [];
-    await eachTask(client, { ...filter, status }, (row) => rows.push(row) > 0);
+    await eachTask(
+      client,
+      await withoutOldChats(client, { ...filter, status }),
+      (row) => rows.push(row) > 0,
+    );
     const ids = withoutCalled(rows);
     for (const batch of batchesOf(ids)) {
       tasks.push(...(await client.changeTasks(change, batch)));

@@ -24,6 +24,7 @@ import { questionLines, rowQuestions } from "../tasks/standstill.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { clip, data, json, note, table, windowColumns } from "../terminal/output.ts";
+import { throttleProgress } from "../terminal/progress.ts";
 
 const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 10_000;
@@ -215,8 +216,14 @@ export async function eachTask(
   filter: TaskFilter,
   take: (row: TaskRow) => boolean,
 ): Promise<boolean> {
+  const report = throttleProgress(note);
+  let searched = 0;
   for (let after: string | undefined; ; ) {
-    const { tasks, next } = await client.tasks({
+    const {
+      tasks,
+      next,
+      examined = 0,
+    } = await client.tasks({
       ...filter,
       limit: PAGE,
       ...(after === undefined ? {} : { after }),
@@ -225,7 +232,18 @@ export async function eachTask(
       if (!take(row)) return next === undefined && i === tasks.length - 1;
     if (next === undefined) return true;
     after = next;
+    searched += examined;
+    report(`${plural(searched, "task")} searched so far`);
   }
+}
+
+/** Leaves out the tasks that only their chats still keep. Below level 7, no list has them. */
+export async function withoutOldChats(
+  client: TriadClient,
+  filter: TaskFilter,
+): Promise<TaskFilter> {
+  const { level = 0 } = await client.cluster();
+  return level < 7 ? filter : { ...filter, oldChats: false };
 }
 
 function checkFailedCall(filter: string): string {

@@ -99,6 +99,7 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     .action(async (options) =>
       done(await (await import("../commands/personal-data.ts")).runDataDelete(options)),
     );
+  addChatCommands(program, client, done);
   const files = program.command("files").description("read the files of tasks");
   client(
     files
@@ -109,5 +110,31 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     .requiredOption("--out <file>", "where to save it")
     .action(async (id: string, options) =>
       done(await (await import("../commands/files.ts")).runFilesGet(id, options)),
+    );
+}
+
+function addChatCommands(program: Command, client: ClientFlags, done: Done): void {
+  const chats = program
+    .command("chats")
+    .description("export the stored chats of all users, or remove old ones");
+  const addCommand = (name: string, description: string): Command =>
+    client(chats.command(name).description(description)).option(
+      "--space <name>",
+      "only the chats of this space",
+    );
+  addCommand("export", "print chats, messages, calls, costs and ratings as flat JSON Lines")
+    .option(
+      "--since <cursor>",
+      "only chats that have changed since the export that gave this cursor",
+    )
+    .action(async (options) =>
+      done(await (await import("../commands/chats.ts")).runChatsExport(options)),
+    );
+  addCommand("remove", "count old chats, ask, and remove them for good; those with open tasks stay")
+    .requiredOption("--older-than <time>", "the time since their last use, such as 90d")
+    .option("--dry-run", "only count them")
+    .option("--yes", "do not ask")
+    .action(async (options) =>
+      done(await (await import("../commands/chats.ts")).runChatsRemove(options)),
     );
 }

@@ -116,6 +116,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "spaces limit": ["triad spaces limit acme --tasks 50 --tasks-per-minute 600 --usd-per-month 200"],
   files: ["triad files get ID --out invoice.pdf"],
   "files get": ["triad files get ID --out invoice.pdf"],
+  chats: ["triad chats export", "triad chats remove --older-than 90d"],
+  "chats export": ["triad chats export", "triad chats export --space acme"],
+  "chats remove": [
+    "triad chats remove --older-than 90d",
+    "triad chats remove --older-than 365d --space acme --yes",
+  ],
   data: ["triad data export --user ada", "triad data delete --user ada"],
   "data export": ["triad data export --user ada", "triad data export --conversation chat-7"],
   "data delete": ["triad data delete --user ada", "triad data delete --conversation chat-7"],

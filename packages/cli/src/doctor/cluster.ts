@@ -3,7 +3,13 @@
  * wrong. `lookAt` collects the answers; `judgeCluster` is pure and evaluates them.
  */
 import type { ClusterView } from "@triad/client";
-import { type ClusterFault, clusterFaults, messageOf } from "@triad/protocol/words";
+import {
+  type ClusterFault,
+  clusterFaults,
+  forecastDisk,
+  listStorageWarnings,
+  messageOf,
+} from "@triad/protocol/words";
 import { describeUnusedPools } from "../cluster/unused-pools.ts";
 import { suggestDefaults } from "../terminal/defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
@@ -104,6 +110,7 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
     judgeHashes(views, new Set(silent.map(({ http }) => http))),
     judgeMishap(first, "copy"),
     judgeMishap(first, "crashed"),
+    ...judgeStorage(first),
     judgeWorkers(first),
     judgeDefaults(first),
     ...judgeRefusals(looks),
@@ -149,6 +156,16 @@ function judgeMishap(view: ClusterView, key: "copy" | "crashed"): Finding | unde
   return fault === undefined
     ? undefined
     : warn(key === "copy" ? "copy" : "crashes", `${fault.title}. ${fault.what}`, fault.next);
+}
+
+function judgeStorage(view: ClusterView): readonly Finding[] {
+  const forecast = forecastDisk(view);
+  return [
+    ...(forecast?.isSoon === false ? [ok("forecast", forecast.title)] : []),
+    ...listStorageWarnings(view).map(({ key, title, what, next }) =>
+      warn(key, `${title}. ${what}`, next),
+    ),
+  ];
 }
 
 /** An even number of voters costs one more machine and tolerates no more failures. */

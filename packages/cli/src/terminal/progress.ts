@@ -45,3 +45,15 @@ async function onTerminal<T>(title: string, work: (say: Say) => Promise<T>): Pro
   if (result === undefined) throw new Error("the list ended without its task");
   return result.value;
 }
+
+const LINE_MS = 5_000;
+
+/** For progress that is printed line by line. Short work prints nothing. */
+export function throttleProgress(say: Say): Say {
+  let lastMs = performance.now();
+  return (line) => {
+    if (performance.now() - lastMs < LINE_MS) return;
+    lastMs = performance.now();
+    say(line);
+  };
+}

@@ -73,7 +73,7 @@ export function runHeartbeat(ports: HeartbeatPorts): () => void {
 
 /** Connects the heartbeat to the parts of a coordinator. */
 export function startHeartbeat(
-  { options, metrics, clock, store, dataDir, disk, onFatal, seek }: Parts,
+  { options, metrics, clock, store, dataDir, disk, retention, log, onFatal, seek }: Parts,
   replica: Replica,
   driver: RaftDriver,
   knowledge: ClusterKnowledge,
@@ -83,7 +83,7 @@ export function startHeartbeat(
 ): () => void {
   const history = new HistoryKeeper({ state: store, replica, view: () => knowledge.view() });
   let weighedIndex = -1;
-  return runHeartbeat({
+  const stop = runHeartbeat({
     status,
     knowledge,
     levels,
@@ -99,6 +99,12 @@ export function startHeartbeat(
       weighedIndex = appliedIndex;
       noteLog(metrics, dataDir.log);
       metrics.disk.measured(disk.measure());
+      disk
+        .noteUse(clock.wallMs(), dataDir.log.bytes)
+        .catch((error: unknown) =>
+          log.warn({ error: String(error) }, "the history of the disk's use was not saved"),
+        );
+      retention.pass().catch(onFatal);
       history.pass().catch(onFatal);
     },
     checkpoints: () => replica.checkpoints,
@@ -110,4 +116,8 @@ export function startHeartbeat(
       void driver.stop();
     },
   });
+  return () => {
+    stop();
+    retention.stop();
+  };
 }

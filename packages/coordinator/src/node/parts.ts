@@ -2,6 +2,7 @@
 import type { Logger } from "pino";
 import type { Metrics } from "../api/metrics/metrics.ts";
 import type { CoordinatorOptions } from "../config.ts";
+import type { RetentionWatch } from "../leader/cluster-status/retention-watch.ts";
 import type { ModelGate } from "../leader/model-limits/model-gate.ts";
 import type { DataDir } from "../log/disk/data-dir.ts";
 import type { DiskSpace } from "../log/disk/disk-space.ts";
@@ -20,6 +21,7 @@ export interface Parts extends Links {
   readonly dataDir: DataDir;
   readonly store: StateStore;
   readonly disk: DiskSpace;
+  readonly retention: RetentionWatch;
   readonly gate: ModelGate;
   /** The store of files that the operator has named. */
   readonly objects: ObjectStore | undefined;

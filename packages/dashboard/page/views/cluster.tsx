@@ -137,6 +137,9 @@ function CoordinatorCard({
         <Fact name="Raft term">{whole(one.term)}</Fact>
         <Fact name="log entries applied">{whole(one.appliedIndex)}</Fact>
         <Fact name="behind by">{isDown ? "unknown" : plural(behind, "entry", "entries")}</Fact>
+        {one.diskFullInDays === undefined ? null : (
+          <Fact name="disk full in">{plural(one.diskFullInDays, "day")}</Fact>
+        )}
         <Fact name="data">
           {isDown ? (
             "unknown"

@@ -32,6 +32,8 @@ const ON_OTHERS: Readonly<Record<string, string>> = {
   AddKey: "made the key",
   RemoveKey: "revoked the key",
   LimitSpace: "set the limits of the space",
+  NoteExport: "exported",
+  RemoveChats: "removed old",
   NoteBackup: "downloaded a backup",
   SetVariant: "stopped or started a variant of",
 };

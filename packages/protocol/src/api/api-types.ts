@@ -278,6 +278,14 @@ export interface ClusterView {
   }[];
   /** Up to ten tools and models whose calls have failed in the last ten minutes, the worst first. */
   readonly callFailures?: readonly CallFailuresView[];
+  /** During the week after `chats.retention` was shortened: how many chats will go, and when. */
+  readonly expiringChats?: {
+    readonly chats: number;
+    /** ISO 8601, by the leader's clock. */
+    readonly at: string;
+  };
+  /** The chats of the previous release are still being listed, so a search may miss old ones. */
+  readonly isListingChats?: true;
   /** Set if many of the latest routed messages are in a language that the router can't read. */
   readonly unreadTexts?: {
     readonly unread: number;
@@ -342,6 +350,10 @@ export interface CoordinatorView {
   readonly diskFreeBytes?: number;
   /** That disk is below its reserve. */
   readonly diskFull?: true;
+  /** When that disk will reach its reserve. Absent if its use does not grow, and in the first hour. */
+  readonly diskFullInDays?: number;
+  /** For how many more days that disk has room for a snapshot. 0: it has none. Absent if no end is in sight. */
+  readonly snapshotFitsDays?: number;
   /** Why it can't copy its state for a coordinator that was away for long. */
   readonly copyProblem?: string;
   /** The file with its log, on its own machine. */
@@ -432,6 +444,98 @@ export interface ExplainView {
   /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
   readonly confidence?: Confidence;
 }
+
+export type ExportLine = {
+  readonly type: "chat";
+  /** Unique in the cluster. */
+  readonly id: string;
+  /** The id that your application gave it. Other users may have the same. */
+  readonly name: string;
+  readonly space: string;
+  readonly user: string | null;
+  readonly title: string;
+  readonly archived: boolean;
+  /** JSON. */
+  readonly metadata: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly createdAt: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly updatedAt: string;
+} | {
+  readonly type: "message";
+  /** A later line with this `type` and `id` replaces this one. */
+  readonly id: string;
+  /** The `id` of its chat's line. */
+  readonly chat: string;
+  readonly task: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly at: string;
+  /** Its branch. */
+  readonly conversation: string;
+  readonly role: string;
+  readonly agent: string | null;
+  readonly text: string;
+  /** Of its task. */
+  readonly status: string;
+  /** False if an edit has replaced it. */
+  readonly isShown: boolean;
+  /** The cluster has only the beginning of a text. */
+  readonly isCut: boolean;
+} | {
+  readonly type: "call";
+  /** A later line with this `type` and `id` replaces this one. */
+  readonly id: string;
+  /** The `id` of its chat's line. */
+  readonly chat: string;
+  readonly task: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly at: string;
+  readonly agent: string | null;
+  /** Such as `model`, `tool`, `agent` or `approval`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly status: string;
+  readonly input: string | null;
+  /** JSON. */
+  readonly output: string | null;
+  readonly error: string | null;
+  readonly durationMs: number | null;
+  /** The cluster has only the beginning of a text. */
+  readonly isCut: boolean;
+} | {
+  readonly type: "cost";
+  /** A later line with this `type` and `id` replaces this one. */
+  readonly id: string;
+  /** The `id` of its chat's line. */
+  readonly chat: string;
+  readonly task: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly at: string;
+  readonly agent: string | null;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+} | {
+  readonly type: "rating";
+  /** A later line with this `type` and `id` replaces this one. */
+  readonly id: string;
+  /** The `id` of its chat's line. */
+  readonly chat: string;
+  readonly task: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly at: string;
+  readonly agent: string | null;
+  /** `quality` for a person's rating, or the name of a score. */
+  readonly name: string;
+  readonly value: number;
+  readonly reason: string | null;
+} | {
+  readonly type: "cursor";
+  /** As `since`, it gets what has changed after the lines before it. */
+  readonly cursor: string;
+  /** An export without such a line has broken off. */
+  readonly isLast: boolean;
+};
 
 export interface FailedCallView {
   readonly kind: "tool" | "model";
@@ -619,6 +723,15 @@ export interface NewKeyView {
 export interface Observation {
   readonly by: string;
   readonly text: string;
+}
+
+export interface OldChatsPage {
+  /** The chats that this request has counted or removed. */
+  readonly chats: number;
+  /** Further old chats, which stay because they have open tasks. */
+  readonly open: number;
+  /** There may be more. Pass it as `after`. */
+  readonly next?: string;
 }
 
 export interface OpenQuestion {
@@ -1297,6 +1410,8 @@ export interface TaskFilter {
   readonly user?: string;
   /** Only what is in this space. */
   readonly space?: string;
+  /** `false` leaves out the messages of stored chats that are older than the retention of tasks. Default: `true`. */
+  readonly oldChats?: boolean;
   /** Rows per page, at most 200. */
   readonly limit?: number;
   /** Value of `next` from the previous page. */

@@ -1,7 +1,8 @@
 /** The commands about stored chats. From feature level 4. */
 import { z } from "zod";
+import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
-import { id, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+import { id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 /** SHA-256 in hex. */
 const digest = text(64);
@@ -82,3 +83,19 @@ export const adoptChat = z.object({
  * A chat that its page has kept so far becomes a stored one, with the conversation of this task.
  */
 export interface AdoptChat extends Shape<typeof adoptChat> {}
+
+/** Empty for the whole cluster. */
+const space = text(limits.SPACE_LENGTH_MAX);
+
+export const removeChats = z.object({
+  type: z.literal("RemoveChats"),
+  chats: list(digest, limits.CHATS_REMOVED_MAX),
+  usedBefore: whole,
+  space,
+  who,
+});
+/** Removes those of the chats that rest, and were last used before this time. From level 7. */
+export interface RemoveChats extends Shape<typeof removeChats> {}
+
+/** Only for the audit log. From level 7. */
+export const noteExport = z.object({ type: z.literal("NoteExport"), space, who });

@@ -58,7 +58,7 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import { callPaid } from "./call-paid.ts";
-import { adoptChat, changeChat } from "./chats.ts";
+import { adoptChat, changeChat, noteExport, removeChats } from "./chats.ts";
 import { correctRouting, feedback } from "./feedback.ts";
 import {
   addFile,
@@ -513,6 +513,8 @@ export const commandSchema = z.discriminatedUnion("type", [
   noteShown,
   adoptChat,
   changeChat,
+  removeChats,
+  noteExport,
   stepFinished,
   stepFailed,
   stepLost,

@@ -25,6 +25,9 @@ export interface ClusterFault {
 const CRASH_SHOWN_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
+export const MAKE_ROOM =
+  "Enlarge the disk, or remove old chats with `triad chats remove --older-than TIME`. For other tasks, shorten the retention.";
+
 /** A learner does not vote, so it does not count for a majority. */
 export const votersOf = ({ coordinators }: ClusterView): readonly CoordinatorView[] =>
   coordinators.filter(({ learner }) => learner !== true);
@@ -156,7 +159,7 @@ function diskFault(view: ClusterView): ClusterFault | undefined {
       state === "bad"
         ? "New tasks and uploads are refused. Running tasks and deletions go on."
         : "The other coordinators have room.",
-    next: "Enlarge the disk, delete conversations, or shorten the retention.",
+    next: MAKE_ROOM,
   };
 }
 

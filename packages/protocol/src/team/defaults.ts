@@ -167,6 +167,13 @@ const ROWS = {
     ],
     without: [false, "without `chats.retention`, it goes after the cluster's `--retention`"],
   }),
+  removesRestingChats: defineRow({
+    "0.8": [
+      true,
+      "a shorter [`chats.retention`](old-chats.md#shorten-the-retention) also reaches resting chats, after a week",
+    ],
+    without: [false, "it applies to a chat from its next message on"],
+  }),
   checksReasons: defineRow({
     "0.7": [
       true,

@@ -352,7 +352,12 @@ const run = z.object({
 export interface ProcessRun extends Shape<typeof run> {}
 
 /** `isFull`: it is below its reserve. */
-const disk = z.object({ freeBytes: whole, isFull: z.boolean() });
+const disk = z.object({
+  freeBytes: whole,
+  isFull: z.boolean(),
+  fullInDays: optional(whole),
+  snapshotFitsDays: optional(whole),
+});
 export interface DiskStatus extends Shape<typeof disk> {}
 
 const status = z.object({

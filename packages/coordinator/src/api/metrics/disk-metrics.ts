@@ -1,6 +1,13 @@
 /** The room on a coordinator's disk. */
 import { Gauge, type Registry } from "prom-client";
-import { type DiskFigures, roomOf } from "../../log/disk/disk-space.ts";
+import {
+  countDaysUntilFull,
+  countSnapshotDays,
+  type DiskFigures,
+  roomOf,
+} from "../../log/disk/disk-space.ts";
+
+const DAY_SECONDS = 86_400;
 
 const FIGURES: readonly (readonly [
   name: string,
@@ -16,6 +23,16 @@ const FIGURES: readonly (readonly [
     "triad_disk_room_bytes",
     "What may still be stored before the disk is below its reserve. Free pages of the state's file count. If it is negative on a majority, new tasks and uploads are refused.",
     roomOf,
+  ],
+  [
+    "triad_disk_full_in_seconds",
+    "Time until the disk reaches its reserve, by the growth of the last week. Infinite if its use does not grow.",
+    (figures) => countDaysUntilFull(figures) * DAY_SECONDS,
+  ],
+  [
+    "triad_disk_snapshot_fits_seconds",
+    "Time for which the disk still has room for a snapshot. At 0, no coordinator can be added or replaced.",
+    (figures) => countSnapshotDays(figures) * DAY_SECONDS,
   ],
   [
     "triad_state_bytes",

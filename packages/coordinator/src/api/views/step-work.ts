@@ -63,7 +63,7 @@ interface ListedEffect {
   readonly callState: EffectView["callState"];
 }
 
-const STATES = {
+export const EFFECT_STATES = {
   intended: "running",
   done: "done",
   failed: "failed",
@@ -201,7 +201,7 @@ async function effectView(
     member,
     name,
     kind: kindOf(effect),
-    state: STATES[state],
+    state: EFFECT_STATES[state],
     attempt,
     ...(input === undefined ? {} : { input }),
     ...(question === null ? {} : { question }),

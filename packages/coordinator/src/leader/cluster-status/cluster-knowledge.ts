@@ -48,6 +48,7 @@ export interface ClusterViewPorts {
   readonly time: Pick<ClusterTime, "hear">;
   readonly own: () => CoordinatorStatus;
   readonly level: () => number;
+  readonly retention?: { readonly expiringChats: ClusterView["expiringChats"] };
 }
 
 export class ClusterKnowledge {
@@ -192,6 +193,7 @@ export class ClusterKnowledge {
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
     const leaderStatus = ofNewestTerm.find((status) => status.id === leader);
+    const { expiringChats } = this.ports.retention ?? {};
     const { models = [] } = leaderStatus ?? {};
     return {
       cluster: this.ports.cluster,
@@ -218,6 +220,8 @@ export class ClusterKnowledge {
       ...(awaitingSignals > 0 && { awaitingSignals }),
       ...(callFailures.length === 0 ? {} : { callFailures }),
       ...(unreadTexts && { unreadTexts }),
+      ...(expiringChats && { expiringChats }),
+      ...(state.meta().unlistedChatsAfter !== undefined && { isListingChats: true }),
     };
   }
 
@@ -256,6 +260,8 @@ export class ClusterKnowledge {
       ...(disk === undefined
         ? {}
         : { diskFreeBytes: disk.freeBytes, ...(disk.isFull ? { diskFull: true } : {}) }),
+      ...(disk?.fullInDays !== undefined && { diskFullInDays: disk.fullInDays }),
+      ...(disk?.snapshotFitsDays !== undefined && { snapshotFitsDays: disk.snapshotFitsDays }),
       ...(log === undefined ? {} : { log }),
       ...(isFresh ? {} : { downSince: iso(this.ports.clock.wallMs() - (nowMs - atMs)) }),
     };

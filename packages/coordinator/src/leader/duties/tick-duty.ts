@@ -6,8 +6,9 @@
 
 import { type Command, type CommandResult, limits } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
+import { EXPIRED } from "../../rules/state/conversations/chat-retention.ts";
 import { waitsForTicks } from "../../rules/state/records/meta-record.ts";
-import { isAnythingDue } from "../../rules/state/retention/retention.ts";
+import { isAnythingDue, isPaused } from "../../rules/state/retention/retention.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** The time between ticks while expired records are left. */
@@ -66,7 +67,9 @@ export class TickDuty {
     const meta = state.meta();
     // A deletion on request backdates the ends of its tasks to 0 (forget.ts).
     const hasDeletedTasks = meta.oldestTask === 0;
-    const hasWork = meta.isRemoving === true || hasDeletedTasks || waitsForTicks(meta);
+    const hasExpiredChats = meta.oldestTask === EXPIRED && !isPaused(meta, meta.at);
+    const hasWork =
+      meta.isRemoving === true || hasExpiredChats || hasDeletedTasks || waitsForTicks(meta);
     if (this.isTicking || !this.ports.leads() || !hasWork) return this.isTicking;
     this.isTicking = true;
     const sinceMs = clock.monotonicMs();

@@ -8,27 +8,48 @@
  */
 import { statfsSync } from "node:fs";
 import type { DiskStatus } from "@triad/protocol";
+import { DiskTrend } from "./disk-trend.ts";
 import type { StateStore } from "./state-store.ts";
 
 const MIB = 1024 * 1024;
 const RESERVE_BYTES_DEFAULT = 512 * MIB;
+/** A longer forecast is not shown. */
+const FORECAST_DAYS_MAX = 3_650;
 
 export interface DiskFigures {
   readonly freeBytes: number;
   readonly reserveBytes: number;
   readonly stateBytes: number;
   readonly stateFreeBytes: number;
+  readonly growthBytesPerDay: number;
 }
 
 /** Follows S1 and S2. Negative below the reserve. */
 export const roomOf = ({ freeBytes, reserveBytes, stateFreeBytes }: DiskFigures): number =>
   freeBytes + Math.min(stateFreeBytes - reserveBytes, -reserveBytes / 2);
 
+/** Infinity if the disk's use does not grow. */
+export function countDaysUntilFull(figures: DiskFigures): number {
+  const room = roomOf(figures);
+  return room <= 0 ? 0 : room / figures.growthBytesPerDay;
+}
+
+/**
+ * For how long a snapshot still fits. It is a copy of the state's whole file. So once the free pages
+ * are used up, each new byte takes room twice.
+ */
+export function countSnapshotDays(figures: DiskFigures): number {
+  const room = figures.freeBytes - figures.reserveBytes - figures.stateBytes;
+  return room <= 0 ? 0 : (figures.stateFreeBytes + room / 2) / figures.growthBytesPerDay;
+}
+
 export class DiskSpace {
   readonly totalBytes: number;
   private readonly folder: string;
   private readonly store: Pick<StateStore, "durableIndex" | "sizes">;
   private readonly reserveBytes: number;
+  private readonly trend: DiskTrend;
+  private usedBytes = 0;
   private measuredIndex = -1;
   private sizes = { stateBytes: 0, stateFreeBytes: 0 };
   figures: DiskFigures;
@@ -42,6 +63,7 @@ export class DiskSpace {
     const { blocks, bsize } = statfsSync(folder);
     this.folder = folder;
     this.store = store;
+    this.trend = new DiskTrend(`${folder}/disk-use.txt`);
     this.totalBytes = blocks * bsize;
     this.reserveBytes =
       reserveBytes ?? Math.min(RESERVE_BYTES_DEFAULT, Math.floor(this.totalBytes / 4));
@@ -52,16 +74,31 @@ export class DiskSpace {
     const { durableIndex } = this.store;
     if (durableIndex !== this.measuredIndex) this.sizes = this.store.sizes();
     this.measuredIndex = durableIndex;
-    const { bavail, bsize } = statfsSync(this.folder);
-    this.figures = { freeBytes: bavail * bsize, reserveBytes: this.reserveBytes, ...this.sizes };
+    const { blocks, bfree, bavail, bsize } = statfsSync(this.folder);
+    this.usedBytes = (blocks - bfree) * bsize - this.sizes.stateFreeBytes;
+    this.figures = {
+      freeBytes: bavail * bsize,
+      reserveBytes: this.reserveBytes,
+      growthBytesPerDay: this.trend.bytesPerDay,
+      ...this.sizes,
+    };
     return this.figures;
+  }
+
+  /** The log does not count for the trend, because its size has a limit. */
+  noteUse(at: number, logBytes: number): Promise<void> {
+    return this.trend.note(at, Math.max(0, this.usedBytes - logBytes));
   }
 
   /** In whole MiB, because a status is published less often while nothing in it changes. */
   get status(): DiskStatus {
+    const fullInDays = Math.ceil(countDaysUntilFull(this.figures));
+    const snapshotFitsDays = Math.ceil(countSnapshotDays(this.figures));
     return {
       freeBytes: Math.floor(this.figures.freeBytes / MIB) * MIB,
       isFull: roomOf(this.figures) < 0,
+      ...(fullInDays <= FORECAST_DAYS_MAX && { fullInDays }),
+      ...(snapshotFitsDays <= FORECAST_DAYS_MAX && { snapshotFitsDays }),
     };
   }
 }

@@ -129,6 +129,7 @@ async function partOf(
       space,
       user,
       after: next,
+      oldChats: "false",
       limit: String(ROWS_READ),
     });
     const page = await reads.tasks(

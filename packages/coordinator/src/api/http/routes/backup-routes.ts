@@ -3,21 +3,15 @@
  * ordinary error answer. After that, the connection is closed.
  */
 import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
 import { limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import { z } from "zod";
 import type { LiveBackup } from "../../../backup/live-backup.ts";
 import type { CommandApi } from "../../requests/commands.ts";
+import { sendDownload } from "../download.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
 import type { HeldRequests } from "../held-requests.ts";
 import { emptyBodySchema } from "../shapes/requests.ts";
-
-/**
- * If a reader reads nothing for this long, the backup is aborted, because its copy of the state
- * takes up disk space here.
- */
-const STALLED_MS = 120_000;
 
 export function registerBackupRoutes(
   server: FastifyInstance,
@@ -45,7 +39,7 @@ export function registerBackupRoutes(
   });
   server.get("/v1/backup", {
     config: { right: "operate" },
-    // A HEAD would copy the state and send nothing.
+    // A HEAD would read the state and send nothing.
     exposeHeadRoute: false,
     schema: {
       tags: ["operations"],
@@ -72,17 +66,8 @@ export function registerBackupRoutes(
         });
         request.log.info({ who: request.caller.who }, "a backup is downloaded");
         try {
-          reply.hijack();
-          reply.raw.setTimeout(STALLED_MS, () => reply.raw.destroy());
-          reply.raw.writeHead(200, {
-            "content-type": "application/x-tar",
-            "cache-control": "no-store",
-            connection: "close",
-          });
-          await pipeline(Readable.fromWeb(open.bytes), reply.raw, { signal });
-        } catch (error) {
-          reply.raw.destroy();
-          request.log.warn({ error: String(error) }, "a backup was interrupted");
+          const body = Readable.fromWeb(open.bytes);
+          await sendDownload(reply, { name: "a backup", type: "application/x-tar", body, signal });
         } finally {
           open.close();
         }

@@ -48,7 +48,8 @@ export function registerObserverRoutes(
     schema: {
       tags: ["tasks"],
       operationId: "listTasks",
-      summary: "The tasks, as far as this coordinator knows: open ones first, then ended ones.",
+      summary:
+        "The tasks, as far as this coordinator knows: open ones first, then ended ones, then the older messages of stored chats.",
       querystring: taskFilter,
       response: { 200: jsonAnswer("A page of the list.", taskListView), ...errorAnswers() },
     },

@@ -32,7 +32,7 @@ const statusList = z
     context.addIssue(`"${unknown.slice(0, 40)}" is not a status; use ${TASK_STATUSES.join(", ")}`);
     return z.NEVER;
   });
-const moment = z
+export const moment = z
   .string()
   .refine(
     (text) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text)),
@@ -103,6 +103,11 @@ export const taskFilter = z.strictObject({
   space: z
     .exactOptional(z.string().max(limits.SPACE_LENGTH_MAX))
     .describe("Only what is in this space."),
+  oldChats: z
+    .exactOptional(z.enum(["true", "false"]))
+    .describe(
+      "`false` leaves out the messages of stored chats that are older than the retention of tasks. Default: `true`.",
+    ),
   limit: pageLength,
   after: z
     .exactOptional(z.string().max(CURSOR_LENGTH_MAX))

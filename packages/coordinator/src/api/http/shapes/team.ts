@@ -220,6 +220,12 @@ export const coordinatorView = z.object({
   ),
   diskFreeBytes: optional(z.number().int()).describe("Free space on the disk of its data folder."),
   diskFull: optional(z.literal(true)).describe("That disk is below its reserve."),
+  diskFullInDays: optional(whole).describe(
+    "When that disk will reach its reserve. Absent if its use does not grow, and in the first hour.",
+  ),
+  snapshotFitsDays: optional(whole).describe(
+    "For how many more days that disk has room for a snapshot. 0: it has none. Absent if no end is in sight.",
+  ),
   copyProblem: optional(z.string()).describe(
     "Why it can't copy its state for a coordinator that was away for long.",
   ),
@@ -312,6 +318,12 @@ export const clusterView = z
     ).describe("Unavailable services, and how many tasks wait for each."),
     callFailures: optional(z.array(callFailuresView)).describe(
       "Up to ten tools and models whose calls have failed in the last ten minutes, the worst first.",
+    ),
+    expiringChats: optional(z.object({ chats: whole, at: time })).describe(
+      "During the week after `chats.retention` was shortened: how many chats will go, and when.",
+    ),
+    isListingChats: optional(z.literal(true)).describe(
+      "The chats of the previous release are still being listed, so a search may miss old ones.",
     ),
     unreadTexts: optional(z.object({ unread: whole, routed: whole })).describe(
       "Set if many of the latest routed messages are in a language that the router can't read.",

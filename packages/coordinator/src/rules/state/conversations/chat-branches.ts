@@ -12,7 +12,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { findConversationChat, readTaskAt } from "./chat-store.ts";
 
 /** For each branch on the way to this task: the place of its last task on that way. */
-function tracePath(
+export function tracePath(
   tx: StateReader,
   { branches }: ChatRecord,
   last: TaskRecord | undefined,

@@ -10,12 +10,12 @@
  *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.
  * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next
  *   message on, and not before EARLIER_RETENTION_MS have passed. So a version with a wrong setting
- *   can be taken back.
+ *   can be taken back. With newer defaults, it then also reaches resting chats (old-chats.ts).
  * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next
  *   one due, and those that it called.
  */
 import { getDefaults, limits } from "@triad/protocol";
-import type { ChatRecord } from "../records/chat-records.ts";
+import type { ChatRecord, ChatRetentionRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -23,7 +23,7 @@ import { addEndedTask, removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { findRootTask, readTeamSettings } from "../store/version-choice.ts";
 import { isEditedAway } from "./chat-branches.ts";
-import { dropChat, findTaskChat, putChat, readChat } from "./chat-store.ts";
+import { dropChat, findTaskChat, readChat, rescheduleChat } from "./chat-store.ts";
 import { forgetExchanges } from "./user-memory.ts";
 
 /**
@@ -32,17 +32,27 @@ import { forgetExchanges } from "./user-memory.ts";
  */
 export const EXPIRED = 1;
 
+/** The settings of the current version and, during a canary rollout, of the previous one. */
+export function listServingSettings(
+  tx: StateReader,
+): readonly ReturnType<typeof readTeamSettings>[] {
+  const { share = 1, before } = tx.rollout() ?? {};
+  // Undefined stands for the current version.
+  return (share < 1 ? [undefined, before] : [undefined]).map((version) =>
+    readTeamSettings(tx, version),
+  );
+}
+
+export const readRetentionRecord = (tx: StateReader): ChatRetentionRecord | undefined =>
+  tx.get(keys.chatRetention) as ChatRetentionRecord | undefined;
+
 /**
  * How long a chat is kept, or how long its tasks may wait for the user. During a canary rollout,
  * the longer setting of the two versions counts.
  */
-function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
-  const { share: newVersionShare = 1, before: previousVersion } = tx.rollout() ?? {};
-  // Undefined stands for the current version.
-  const versions = newVersionShare < 1 ? [undefined, previousVersion] : [undefined];
+export function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
   return Math.max(
-    ...versions.map((version) => {
-      const settings = readTeamSettings(tx, version);
+    ...listServingSettings(tx).map((settings) => {
       const isKeptForEver = of === "chat" && getDefaults(settings).keepsChats;
       return (
         settings.chats?.retentionMs ??
@@ -56,8 +66,14 @@ function readChatRetention(tx: StateReader, of: "chat" | "wait"): number {
  * The time at which a retention that begins at `at` ends. A wait for the user ends even if chats
  * are kept for ever.
  */
-export const addRetention = (tx: StateReader, at: number, of: "chat" | "wait" = "wait"): number =>
-  Math.min(at + readChatRetention(tx, of), Number.MAX_SAFE_INTEGER);
+export function addRetention(tx: StateReader, at: number, of: "chat" | "wait" = "wait"): number {
+  const { earlier = [] } = readRetentionRecord(tx) ?? {};
+  const earlierEnds = earlier.map(({ keepMs, until }) => Math.min(at + keepMs, until));
+  return Math.min(
+    Math.max(at + readChatRetention(tx, of), ...earlierEnds),
+    Number.MAX_SAFE_INTEGER,
+  );
+}
 
 /** When to check the chat next. A shortened retention applies only after a grace period (R2). */
 export function computeChatExpiry({ tx, at }: Application, { dueAt }: ChatRecord): number {
@@ -76,13 +92,18 @@ export function expireChat(app: Application, key: string): void {
   const hasOpenTasks = chat.open > 0;
   const dueAt = addRetention(app.tx, chat.updatedAt, hasOpenTasks ? "wait" : "chat");
   if (dueAt > app.at) {
-    putChat(app, { ...chat, dueAt }); // Follows R2.
+    rescheduleChat(app, chat, dueAt); // Follows R2.
     return;
   }
   if (hasOpenTasks) {
     app.overdueChats.push(key);
     return;
   }
+  removeChat(app, chat);
+}
+
+/** The chat must have no open task. It is gone at once, and its records follow (R3). */
+export function removeChat(app: Application, chat: ChatRecord): void {
   // The user's memory outlives the chat. Messages that were edited away must leave it now, while
   // the chat still tells which they are.
   for (const { conversation } of chat.branches.length > 1 ? chat.branches : [])

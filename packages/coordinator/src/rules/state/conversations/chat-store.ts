@@ -1,6 +1,6 @@
 /**
- * Reads and writes the records of stored chats. A chat is listed twice, for its user and by its
- * expiry. Writing it through this file keeps both lists in step with the record.
+ * Reads and writes the records of stored chats. A chat is listed for its user, by its expiry, and
+ * among all chats. Writing it through this file keeps the lists in step with the record.
  */
 
 import type { ChatMessageRecord, ChatRecord } from "../records/chat-records.ts";
@@ -9,6 +9,8 @@ import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../
 import type { Application } from "../store/application.ts";
 import { cancelExpiry, scheduleExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { findRootTask } from "../store/version-choice.ts";
+import { addToLists, removeFromLists } from "./chat-lists.ts";
 
 export const readChat = (tx: StateReader, key: string): ChatRecord | undefined =>
   tx.get(keys.chat(key)) as ChatRecord | undefined;
@@ -55,12 +57,29 @@ export function listBranches(tx: StateReader, conversation: string): readonly st
 export function putChat(app: Application, chat: ChatRecord): void {
   const before = readChat(app.tx, chat.key);
   if (before !== undefined) unlistChat(app, before);
-  app.tx.put(keys.chat(chat.key), { ...chat, version: app.seq });
+  const stored = { ...chat, version: app.seq };
+  app.tx.put(keys.chat(chat.key), stored);
+  addToLists(app.tx, stored);
   app.tx.put(keys.listedChat(chat), { key: chat.key });
   scheduleExpiry(app, "chat", chat.key, chat.dueAt);
 }
 
+/** Changes only when retention checks the chat next. So no export repeats it. */
+export function rescheduleChat(app: Application, chat: ChatRecord, dueAt: number): void {
+  cancelExpiry(app, "chat", chat.key, chat.dueAt);
+  app.tx.put(keys.chat(chat.key), { ...chat, dueAt });
+  scheduleExpiry(app, "chat", chat.key, dueAt);
+}
+
+/** Call this when a task gets a rating or a cost. The next export then has its chat again. */
+export function noteChatChange(app: Application, task: TaskRecord): void {
+  const chat = findTaskChat(app.tx, findRootTask(app.tx, task));
+  // The end of an open task changes the chat anyway.
+  if (chat?.open === 0 || (chat !== undefined && task.phase === "ended")) putChat(app, chat);
+}
+
 function unlistChat(app: Application, chat: ChatRecord): void {
+  removeFromLists(app.tx, chat);
   app.tx.remove(keys.listedChat(chat));
   cancelExpiry(app, "chat", chat.key, chat.dueAt);
 }

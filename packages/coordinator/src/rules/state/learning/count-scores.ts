@@ -21,6 +21,7 @@ import {
   withChange,
   withValue,
 } from "../../variants/evidence.ts";
+import { noteChatChange } from "../conversations/chat-store.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { NO_TRIAL, type OutcomeRecord, type ScoreSubject } from "../records/score-records.ts";
@@ -64,6 +65,7 @@ export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeR
     if (before !== value) replaceScore(app, task, subject, before, value);
   }
   app.tx.put(keys.outcome(task.id), { ...outcome, counted });
+  noteChatChange(app, task);
 }
 
 /**

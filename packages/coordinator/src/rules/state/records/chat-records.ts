@@ -57,4 +57,32 @@ export interface ChatMessageRecord {
   readonly titling?: string;
 }
 
-export type ChatRecords = ChatRecord | ListedChat | ChatMessageRecord;
+/** A chat in a list of all chats. From level 7 on. */
+export interface ChatEntry {
+  readonly key: string;
+  /** Its `updatedAt` or its `version`, by the order of the list. */
+  readonly at: number;
+  /** It has open tasks. */
+  readonly isOpen?: true;
+}
+
+/** The retention of chats, and what its last changes have left to do. From level 7 on. */
+export interface ChatRetentionRecord {
+  readonly keepMs: number;
+  /** Longer retentions. Each still applies until its time. */
+  readonly earlier: readonly { readonly keepMs: number; readonly until: number }[];
+  /** From this time on, it also reaches resting chats. Absent if the team's defaults say no. */
+  readonly reachesAllFrom?: number;
+  /**
+   * The chats that were last used up to the time `upTo` are due by an earlier setting. Those after
+   * the list's key `after` are left, and the first of them is checked at `dueAt`.
+   */
+  readonly sweep?: { readonly upTo: number; readonly after: string; readonly dueAt: number };
+}
+
+export type ChatRecords =
+  | ChatRecord
+  | ChatEntry
+  | ChatRetentionRecord
+  | ListedChat
+  | ChatMessageRecord;

@@ -10,6 +10,7 @@
 import type { SignalWaiterRecord } from "./signal-records.ts";
 
 export type DueKind = "task" | "key" | "own";
+export type ChatOrder = "used" | "changed";
 
 const WIDTH = 16;
 const ZEROS = "0".repeat(WIDTH);
@@ -247,6 +248,12 @@ export const keys = {
   holder: (source: string, task: string): string => `holder/${source}/${task}`,
   holders: (source: string): string => `holder/${source}/`,
   chat: (key: string): string => `chat/${key}`,
+  chats: "chat/",
+  /** The chats of a space, by their last use or their last change. The space "" has all. */
+  chatsBy: (order: ChatOrder, space: string): string => `${order}/${space}/`,
+  chatBy: (order: ChatOrder, space: string, at: number, key: string): string =>
+    `${keys.chatsBy(order, space)}${padNumber(at)}.${key}`,
+  chatRetention: "keepchats",
   /** The chats of a person, by their last use. */
   listedChats: (list: string, archived: boolean): string =>
     `chats/${list}/${archived ? "archived" : "shown"}/`,

@@ -41,6 +41,8 @@ export interface MetaRecord {
    * (gone-agents.ts). From level 4 on.
    */
   readonly goneAgents?: { readonly names: readonly string[]; readonly after: string };
+  /** The chats after this key may be missing from the lists of all chats. From level 7 on. */
+  readonly unlistedChatsAfter?: string;
   /** Until this log time, only a deletion on request removes tasks and files. From level 4 on. */
   readonly pausedUntil?: number;
   /**
@@ -63,6 +65,7 @@ export const waitsForTicks = (meta: MetaRecord): boolean =>
     meta.goneAgents ??
     meta.hasCancelMarks ??
     meta.lostStepsAfter ??
+    meta.unlistedChatsAfter ??
     meta.hasPendingSignals) !== undefined;
 
 export const INITIAL_META: MetaRecord = {

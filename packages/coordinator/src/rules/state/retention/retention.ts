@@ -24,6 +24,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
 import { FORGOTTEN_AT, forgetSomeConversations, readRemoval } from "./forget.ts";
 import { forgetSomeUsers, isForgettingUsers } from "./forget-user.ts";
+import { sweepOldChats } from "./old-chats.ts";
 import { beginRemoval } from "./removal.ts";
 import { continueRemoval } from "./removal-batches.ts";
 
@@ -59,7 +60,7 @@ export function pauseRetention({ tx, at }: Application): CommandResult {
   return ok;
 }
 
-const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < pausedUntil;
+export const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < pausedUntil;
 
 /**
  * Tasks that ended up to this time are due. Those that were deleted on request have the time 0
@@ -102,6 +103,7 @@ export function removeDue(app: Application, countMax: number): void {
       file: expireFile,
       user: expireUser,
       chat: expireChat,
+      oldChats: sweepOldChats,
       signal: expireSignal,
       record: expireRecord,
     });

@@ -3,7 +3,7 @@
  * for each successful command that names its sender. It has no texts of users, and no new tasks.
  * There is one list for the cluster, and one for each space (tenant).
  */
-import { type Command, type CommandResult, limits, spaceOf } from "@triad/protocol";
+import { type Command, type CommandResult, idIn, limits, spaceOf } from "@triad/protocol";
 import type { AuditRangeRecord, AuditRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "./application.ts";
@@ -77,6 +77,8 @@ const TARGETS = [
 function describeTarget({ sha256 }: Application, command: Command): string {
   if (command.type === "SendSignal" || command.type === "RemoveSignals")
     return getSignalId(sha256, command.space, command.name);
+  if (command.type === "RemoveChats" || command.type === "NoteExport")
+    return idIn(command.space, "chats");
   const fields: Readonly<Record<string, unknown>> = { ...command };
   for (const name of TARGETS) if (typeof fields[name] === "string") return fields[name];
   return "";

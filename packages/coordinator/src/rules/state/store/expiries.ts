@@ -8,7 +8,7 @@ import { keys } from "../records/keys.ts";
 import type { DueRecord } from "../records/records.ts";
 import type { Application } from "./application.ts";
 
-export type ExpiryKind = "upload" | "file" | "user" | "chat" | "signal" | "record";
+export type ExpiryKind = "upload" | "file" | "user" | "chat" | "oldChats" | "signal" | "record";
 
 export function scheduleExpiry(
   { tx }: Application,

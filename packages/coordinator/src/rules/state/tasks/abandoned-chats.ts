@@ -6,7 +6,7 @@
 import { getDefaults } from "@triad/protocol";
 import { listOtherVersions } from "../conversations/chat-branches.ts";
 import { addRetention } from "../conversations/chat-retention.ts";
-import { putChat, readChat } from "../conversations/chat-store.ts";
+import { readChat, rescheduleChat } from "../conversations/chat-store.ts";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -31,7 +31,7 @@ export function endAbandonedTasks(app: Application, key: string): void {
     endsAt: addRetention(tx, findWaitForUser(tx, task) ?? app.at),
   }));
   const nextLook = Math.min(addRetention(tx, app.at), ...waits.map(({ endsAt }) => endsAt));
-  putChat(app, { ...chat, dueAt: Math.max(nextLook, app.at + PAUSE_MS_MIN) });
+  rescheduleChat(app, chat, Math.max(nextLook, app.at + PAUSE_MS_MIN));
   for (const { id, endsAt } of waits) {
     const task = tx.task(id);
     if (endsAt < app.at && task !== undefined && task.phase !== "ended")

@@ -1,0 +1,86 @@
+/** `triad chats export` and `triad chats remove`: the stored chats of all users. */
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { plural, TriadError } from "@triad/protocol/words";
+import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { parseAgeMs } from "../settings/values.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, jsonLine, note } from "../terminal/output.ts";
+import { throttleProgress } from "../terminal/progress.ts";
+
+interface ExportFlags extends ClusterFlags {
+  readonly since?: string;
+  readonly space?: string;
+}
+
+interface RemoveFlags extends ClusterFlags {
+  readonly olderThan: string;
+  readonly space?: string;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+}
+
+export async function runChatsExport(flags: ExportFlags): Promise<number> {
+  const client = await connectCluster(flags);
+  const report = throttleProgress(note);
+  let chats = 0;
+  let cutLines = 0;
+  for await (const line of client.chats.export({ since: flags.since, space: flags.space })) {
+    jsonLine(line);
+    if (process.stdout.writableNeedDrain) await once(process.stdout, "drain");
+    if (line.type === "chat") chats++;
+    if ("isCut" in line && line.isCut) cutLines++;
+    if (line.type !== "cursor") continue;
+    const done = `exported ${plural(chats, "chat")}`;
+    if (line.isLast) note(`${done}; for later changes, add --since ${line.cursor}`);
+    else report(`${done} so far`);
+  }
+  if (cutLines > 0)
+    note(
+      `warning: the cluster has only the beginning of a text for ${plural(cutLines, "line")}; see \`isCut\``,
+    );
+  return EXIT.done;
+}
+
+export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
+  const age = parseAgeMs(flags.olderThan);
+  if (!age.ok) throw new TriadError("TRIAD_USAGE", `--older-than ${age.problem}`);
+  const client = await connectCluster(flags);
+  const usedBefore = new Date(Date.now() - age.value);
+  const old = { usedBefore, space: flags.space };
+  const found = await client.chats.countOld(old);
+  const staying = found.open === 0 ? "" : `; ${found.open} more with open tasks will stay`;
+  const summary = `found ${plural(found.chats, "chat")} last used before ${usedBefore.toISOString()}${staying}`;
+  if (flags.dryRun === true || found.chats === 0) {
+    if (flags.json === true) json({ ...found, removed: 0 });
+    else data(summary);
+    return EXIT.done;
+  }
+  note(summary);
+  if (flags.yes !== true && !(await askToRemove()))
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "nothing was removed; answer yes in a terminal, or add --yes",
+    );
+  const report = throttleProgress(note);
+  const { chats: removed } = await client.chats.removeOld({
+    ...old,
+    onProgress: ({ chats }) => report(`removed ${chats} of ${found.chats}`),
+  });
+  if (flags.json === true) json({ ...found, removed });
+  else data(`removed ${plural(removed, "chat")}`);
+  return EXIT.done;
+}
+
+async function askToRemove(): Promise<boolean> {
+  if (!process.stdin.isTTY) return false;
+  using lines = createInterface({
+    input: process.stdin,
+    output: process.stderr,
+    prompt: "Remove them for good? [y/N] ",
+  });
+  lines.prompt();
+  for await (const line of lines) return /^y(?:es)?$/i.test(line.trim());
+  return false;
+}

@@ -1,0 +1,80 @@
+/** The shapes of the routes about the chats of all users. See tasks.ts. */
+import { z } from "zod";
+import { optional, time, whole } from "./parts.ts";
+
+export const oldChatsPage = z.object({
+  chats: whole.describe("The chats that this request has counted or removed."),
+  open: whole.describe("Further old chats, which stay because they have open tasks."),
+  next: optional(z.string()).describe("There may be more. Pass it as `after`."),
+});
+
+const text = z.string();
+const ofTask = {
+  id: text.describe("A later line with this `type` and `id` replaces this one."),
+  chat: text.describe("The `id` of its chat's line."),
+  task: text,
+  at: time,
+};
+const isCut = z.boolean().describe("The cluster has only the beginning of a text.");
+
+export const exportLine = z
+  .discriminatedUnion("type", [
+    z.object({
+      type: z.literal("chat"),
+      id: text.describe("Unique in the cluster."),
+      name: text.describe("The id that your application gave it. Other users may have the same."),
+      space: text,
+      user: text.nullable(),
+      title: text,
+      archived: z.boolean(),
+      metadata: text.describe("JSON."),
+      createdAt: time,
+      updatedAt: time,
+    }),
+    z.object({
+      type: z.literal("message"),
+      ...ofTask,
+      conversation: text.describe("Its branch."),
+      role: text,
+      agent: text.nullable(),
+      text,
+      status: text.describe("Of its task."),
+      isShown: z.boolean().describe("False if an edit has replaced it."),
+      isCut,
+    }),
+    z.object({
+      type: z.literal("call"),
+      ...ofTask,
+      agent: text.nullable(),
+      kind: text.describe("Such as `model`, `tool`, `agent` or `approval`."),
+      name: text,
+      status: text,
+      input: text.nullable(),
+      output: text.nullable().describe("JSON."),
+      error: text.nullable(),
+      durationMs: whole.nullable(),
+      isCut,
+    }),
+    z.object({
+      type: z.literal("cost"),
+      ...ofTask,
+      agent: text.nullable(),
+      tokensIn: whole,
+      tokensOut: whole,
+      costUsd: z.number(),
+    }),
+    z.object({
+      type: z.literal("rating"),
+      ...ofTask,
+      agent: text.nullable(),
+      name: text.describe("`quality` for a person's rating, or the name of a score."),
+      value: z.number(),
+      reason: text.nullable(),
+    }),
+    z.object({
+      type: z.literal("cursor"),
+      cursor: text.describe("As `since`, it gets what has changed after the lines before it."),
+      isLast: z.boolean().describe("An export without such a line has broken off."),
+    }),
+  ])
+  .meta({ id: "ExportLine" });

@@ -1,0 +1,88 @@
+/**
+ * Walks through the messages that only their chats still keep. Their tasks have left the list of
+ * ended tasks. The chat that was used last comes first, and in it the newest branch and message.
+ */
+
+import { spaceOf } from "@triad/protocol";
+import type { HistoryReader } from "../../ports.ts";
+import { readChat, readTaskAt } from "../../rules/state/conversations/chat-store.ts";
+import type { ChatEntry } from "../../rules/state/records/chat-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+
+const ENTRIES_READ = 100;
+
+/** The walk continues after this message. */
+export interface ChatCursor extends ChatEntry {
+  readonly part: "chats";
+  readonly branch: number;
+  readonly place: number;
+  /** The tasks that ended at this time or later were listed before the walk began. */
+  readonly endedBefore: number;
+}
+
+interface ChatCandidate {
+  /** Undefined if it is in another part of the list. */
+  readonly task: TaskRecord | undefined;
+  readonly cursor: ChatCursor;
+}
+
+export function beginWalk(endedBefore: number): ChatCursor {
+  return { part: "chats", at: Number.MAX_SAFE_INTEGER, key: "", branch: 0, place: 0, endedBefore };
+}
+
+export const formatChatCursor = ({ at, key, branch, place, endedBefore }: ChatCursor): string =>
+  `chats.${at}.${key}.${branch}.${place}.${endedBefore}`;
+
+export function parseChatCursor(text: string): ChatCursor | undefined {
+  const found = /^chats\.(\d{1,16})\.([0-9a-f]{64})\.(\d{1,9})\.(\d{1,9})\.(\d{1,16})$/.exec(text);
+  if (found === null) return undefined;
+  const [, at, key = "", branch, place, endedBefore] = found;
+  return {
+    part: "chats",
+    at: Number(at),
+    key,
+    branch: Number(branch),
+    place: Number(place),
+    endedBefore: Number(endedBefore),
+  };
+}
+
+/** @param from chats that were last used before this time are left out */
+export function* walkChatTasks(
+  state: HistoryReader,
+  space: string,
+  from: number,
+  after: ChatCursor,
+): Generator<ChatCandidate> {
+  // The caller may have written the cursor, and named a chat of another space.
+  if (space === "" || spaceOf(readChat(state, after.key)?.head ?? "") === space)
+    yield* walkChat(state, after);
+  for (let below = keys.chatBy("used", space, after.at, after.key); ; ) {
+    const entries = state.last(keys.chatsBy("used", space), ENTRIES_READ, below);
+    for (const [listKey, entry] of entries) {
+      const { at, key } = entry as ChatEntry;
+      if (at < from) return;
+      below = listKey;
+      yield* walkChat(state, { ...after, at, key, branch: Infinity });
+    }
+    if (entries.size < ENTRIES_READ) return;
+  }
+}
+
+function* walkChat(state: HistoryReader, after: ChatCursor): Generator<ChatCandidate> {
+  const branches = readChat(state, after.key)?.branches.slice(0, after.branch + 1) ?? [];
+  for (const [branch, { conversation }] of [...branches.entries()].reverse()) {
+    const last =
+      branch === after.branch ? after.place - 1 : (state.conversation(conversation)?.opened ?? 0);
+    for (let place = last; place > 0; place--) {
+      const task = readTaskAt(state, conversation, place);
+      if (task === undefined) break;
+      const isOnlyInChat =
+        task.endedAt !== null &&
+        task.endedAt < after.endedBefore &&
+        state.get(keys.due("task", task.endedAt, task.id)) === undefined;
+      yield { task: isOnlyInChat ? task : undefined, cursor: { ...after, branch, place } };
+    }
+  }
+}

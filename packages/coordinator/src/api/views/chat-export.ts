@@ -1,0 +1,272 @@
+/** Turns a chat into flat lines for a database: its messages, calls, costs and ratings. */
+import {
+  type Body,
+  calledName,
+  type ExportLine,
+  isWholeInput,
+  kindOf,
+  modelName,
+  RATING_SCORE,
+  spaceOf,
+  TriadError,
+  type Usage,
+} from "@triad/protocol";
+import { iso } from "../../iso-time.ts";
+import { tracePath } from "../../rules/state/conversations/chat-branches.ts";
+import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
+import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type {
+  ConversationTaskRecord,
+  EffectRecord,
+  TaskRecord,
+} from "../../rules/state/records/records.ts";
+import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { NO_USAGE, sumUsage } from "../../rules/state/store/usage.ts";
+import { readCalls } from "../../rules/state/tasks/call-states.ts";
+import { countMembers } from "../../rules/state/tasks/members.ts";
+import { lastAgent } from "./last-agent.ts";
+import { shownValue } from "./shown-value.ts";
+import { EFFECT_STATES, type ReadBody } from "./step-work.ts";
+
+export interface ExportPorts {
+  readonly state: StateReader;
+  readonly readBody: ReadBody;
+}
+
+interface Source extends ExportPorts {
+  readonly chat: string;
+  readonly task: TaskRecord;
+}
+
+interface Message {
+  /** Tells it from the task's other messages. */
+  readonly part: string;
+  readonly role: string;
+  readonly body: Body;
+  readonly agent?: string | null;
+  readonly at?: number;
+}
+
+/** One agent's part in a step. */
+interface Work {
+  readonly step: number;
+  readonly member: number;
+  readonly agent: string | null;
+}
+
+/** A smaller difference of costs comes from rounding. */
+const COST_USD_MIN = 1e-12;
+
+export async function* exportChat(
+  ports: ExportPorts,
+  chat: ChatRecord,
+): AsyncGenerator<ExportLine> {
+  const { state } = ports;
+  const { key, id: name, user = null, title, archived, metadata } = chat;
+  const times = { createdAt: iso(chat.createdAt), updatedAt: iso(chat.updatedAt) };
+  yield {
+    type: "chat",
+    id: key,
+    name,
+    space: spaceOf(chat.head),
+    user,
+    title,
+    archived,
+    metadata,
+    ...times,
+  };
+  const shownPath = tracePath(state, chat, state.task(chat.head));
+  for (const { conversation } of chat.branches) {
+    for (const record of state.list(keys.conversationTasks(conversation)).values()) {
+      const task = state.task((record as ConversationTaskRecord).task);
+      if (task === undefined) continue;
+      const source = { ...ports, chat: key, task };
+      const isShown = task.place <= (shownPath.get(conversation) ?? 0);
+      for (const { part, role, body, agent = null, at } of listMessages(source)) {
+        const { text, isCut } = await readWhole(ports, body);
+        yield {
+          type: "message",
+          ...identify(source, part, at),
+          conversation,
+          role,
+          agent,
+          text,
+          status: task.status,
+          isShown,
+          isCut,
+        };
+      }
+      yield* exportWork(source);
+    }
+  }
+}
+
+function identify(
+  { chat, task }: Source,
+  part: string,
+  at: number = task.openedAt,
+): { id: string; chat: string; task: string; at: string } {
+  return { id: `${task.id}/${part}`, chat, task: task.id, at: iso(at) };
+}
+
+/** A lost text must not block every later export, so its line is marked. */
+async function readWhole(
+  { readBody }: ExportPorts,
+  body: Body,
+): Promise<{ text: string; isCut: boolean }> {
+  if (typeof body === "string") return { text: body, isCut: false };
+  try {
+    return { text: await readBody(body), isCut: false };
+  } catch (error) {
+    if (!(error instanceof TriadError && error.code === "TRIAD_BODY_UNAVAILABLE")) throw error;
+    return { text: body.head, isCut: true };
+  }
+}
+
+function* listMessages({ state, task }: Source): Generator<Message> {
+  const { input = "", observations = [], imported = [] } = state.input(task.id) ?? {};
+  for (const [n, { shown }] of imported.entries()) {
+    const { role, parts } = JSON.parse(shown) as {
+      role: string;
+      parts: { type: string; text?: string }[];
+    };
+    const texts = parts.flatMap(({ type, text = "" }) => (type === "text" ? text : []));
+    yield { part: `imported/${n}`, role, body: texts.join("\n\n") };
+  }
+  for (const [n, { by, text }] of observations.entries())
+    yield { part: `earlier/${n}`, role: by, body: text };
+  yield { part: "input", role: "user", body: input };
+  for (const [n, { text }] of (readChatMessage(state, task.id).replies ?? []).entries())
+    yield { part: `reply/${n}`, role: "user", body: text };
+  // The output of the last step is the task's answer.
+  const stepsBeforeAnswer = task.output === null ? task.steps : task.steps - 1;
+  for (let n = 1; n <= stepsBeforeAnswer; n++) {
+    const step = state.step(task.id, n);
+    if (step !== undefined && step.output !== "")
+      yield {
+        part: `step/${n}`,
+        role: "assistant",
+        body: step.output,
+        agent: step.agent,
+        at: step.finishedAt,
+      };
+  }
+  const answer = task.output ?? task.shown?.text;
+  if (answer !== undefined)
+    yield {
+      part: "answer",
+      role: "assistant",
+      body: answer,
+      agent: lastAgent(state, task),
+      at: task.endedAt ?? task.openedAt,
+    };
+}
+
+/** The committed steps, and the one that is open or has failed. */
+function* listWork({ state, task }: Source): Generator<Work> {
+  for (let n = 1; n <= Math.max(task.steps, task.stepsMax ?? 0) + 1; n++) {
+    const committed = state.step(task.id, n);
+    const members = (committed ?? task.step ?? task.failedStep)?.members;
+    for (const step of listJournalSteps(task, n))
+      for (let member = 0; member < countMembers(task); member++) {
+        if (state.journal(task.id, step, member) === undefined) continue;
+        const named = members?.find((one) => one.member === member)?.agent;
+        yield { step, member, agent: named ?? committed?.agent ?? lastAgent(state, task) };
+      }
+  }
+}
+
+/** The calls, costs and ratings of a task, and of its subagents, scores and title. */
+async function* exportWork(source: Source): AsyncGenerator<ExportLine> {
+  const { state, task } = source;
+  const { ratings = [], scores = [] } = state.outcome(task.id) ?? {};
+  const otherTasks = new Set([
+    readChatMessage(state, task.id).titling,
+    ...scores.map((score) => score.task),
+  ]);
+  const costs = new Map<string | null, Usage>();
+  let explained = NO_USAGE;
+  const charge = (agent: string | null, usage: Usage): void => {
+    costs.set(agent, sumUsage(costs.get(agent) ?? NO_USAGE, usage));
+    explained = sumUsage(explained, usage);
+  };
+  for (const work of listWork(source)) {
+    const { step, member, agent } = work;
+    const { usage } = state.journal(task.id, step, member) ?? {};
+    if (usage !== undefined) charge(agent, usage);
+    const states = new Map(
+      readCalls(state, task, step, member).map((call) => [call.effect.n, call.state]),
+    );
+    for (const effect of state.effects(task.id, step, member)) {
+      otherTasks.add(effect.call);
+      if (kindOf(effect) !== "note")
+        yield await exportCall(source, work, effect, states.get(effect.n));
+    }
+  }
+  for (const id of otherTasks) {
+    const other = id === undefined ? undefined : state.task(id);
+    if (other === undefined) continue;
+    explained = sumUsage(explained, other.parent?.paid ?? NO_USAGE);
+    yield* exportWork({ ...source, task: other });
+  }
+
+  // No journal has the calls that got no answer. They go to the last agent, so that the sum is right.
+  const last = lastAgent(state, task);
+  const rest = subtractUsage(task.usage ?? NO_USAGE, explained);
+  if (rest.tokensIn + rest.tokensOut > 0 || rest.costUsd > COST_USD_MIN) charge(last, rest);
+  for (const [agent, usage] of costs)
+    yield { type: "cost", ...identify(source, agent ?? ""), agent, ...usage };
+
+  for (const { quality, step, at } of ratings) {
+    const agent = state.step(task.id, step)?.agent ?? null;
+    yield {
+      type: "rating",
+      ...identify(source, `${step}/${at}`, at),
+      agent,
+      name: RATING_SCORE,
+      value: quality,
+      reason: null,
+    };
+  }
+  for (const { name, score, reason = null } of scores)
+    if (score != null)
+      yield { type: "rating", ...identify(source, name), agent: last, name, value: score, reason };
+}
+
+const subtractUsage = (all: Usage, part: Usage): Usage => ({
+  tokensIn: Math.max(0, all.tokensIn - part.tokensIn),
+  tokensOut: Math.max(0, all.tokensOut - part.tokensOut),
+  costUsd: Math.max(0, all.costUsd - part.costUsd),
+});
+
+async function exportCall(
+  source: Source,
+  { step, member, agent }: Work,
+  effect: EffectRecord,
+  callState: string | undefined,
+): Promise<ExportLine> {
+  const { n, input, question, outcome, startedAt, endedAt } = effect;
+  const kind = kindOf(effect);
+  const result =
+    outcome?.kind === "returned"
+      ? await readWhole(source, outcome.body ?? outcome.value)
+      : undefined;
+  // A model's input is the chat so far.
+  const shownInput = kind === "model" ? null : (input ?? question);
+  const value = result && shownValue(result.text);
+  return {
+    type: "call",
+    ...identify(source, `${step}/${member}/${n}`, startedAt),
+    agent,
+    kind,
+    name: (kind === "model" ? modelName(input) : undefined) ?? calledName(effect),
+    status: callState ?? EFFECT_STATES[effect.state],
+    input: shownInput,
+    output: value === undefined ? (result?.text ?? null) : JSON.stringify(value),
+    error: outcome?.kind === "threw" ? outcome.error.message : null,
+    durationMs: startedAt === undefined || endedAt === undefined ? null : endedAt - startedAt,
+    isCut: result?.isCut === true || (shownInput === input && !isWholeInput(input)),
+  };
+}

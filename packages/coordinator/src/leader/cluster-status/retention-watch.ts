@@ -1,0 +1,67 @@
+/** Counts the chats that a shorter retention will remove, while it can still be taken back. */
+import type { ClusterView } from "@triad/protocol";
+import { iso } from "../../iso-time.ts";
+import type { Clock } from "../../ports.ts";
+import { findGracePeriod } from "../../rules/state/retention/old-chats.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { readOldChats } from "./old-chat-batches.ts";
+
+/** The pause after a count, as a multiple of the time that it took. */
+const PAUSE_BY_COUNT = 100;
+const PAUSE_MS_MIN = 5_000;
+const WARN_AGAIN_MS = 86_400_000;
+
+interface WatchPorts {
+  readonly state: StateReader;
+  readonly clock: Clock;
+  readonly warn: (message: string, details: object) => void;
+}
+
+export class RetentionWatch {
+  expiringChats: ClusterView["expiringChats"];
+  private readonly ports: WatchPorts;
+  private usedBefore: number | undefined;
+  private nextCountMs = 0;
+  private nextWarningMs = 0;
+  private isCounting = false;
+  private isStopped = false;
+
+  constructor(ports: WatchPorts) {
+    this.ports = ports;
+  }
+
+  async pass(): Promise<void> {
+    const { state, clock } = this.ports;
+    if (this.isCounting || state.meta().unlistedChatsAfter !== undefined) return;
+    const grace = findGracePeriod(state, clock.wallMs());
+    if (grace?.usedBefore !== this.usedBefore) {
+      this.usedBefore = grace?.usedBefore;
+      this.expiringChats = undefined;
+      this.nextCountMs = 0;
+      this.nextWarningMs = 0;
+    }
+    const sinceMs = clock.monotonicMs();
+    if (grace === undefined || sinceMs < this.nextCountMs) return;
+
+    this.isCounting = true;
+    let chats = 0;
+    for await (const { resting } of readOldChats(state, { space: "", ...grace })) {
+      if (this.isStopped) return;
+      chats += resting.length;
+    }
+    this.isCounting = false;
+    const nowMs = clock.monotonicMs();
+    this.nextCountMs = nowMs + Math.max(PAUSE_MS_MIN, PAUSE_BY_COUNT * (nowMs - sinceMs));
+    this.expiringChats = chats === 0 ? undefined : { chats, at: iso(grace.until) };
+    if (this.expiringChats === undefined || nowMs < this.nextWarningMs) return;
+    this.nextWarningMs = nowMs + WARN_AGAIN_MS;
+    this.ports.warn(
+      "`chats.retention` will remove old chats for good; until then, a longer one keeps them",
+      this.expiringChats,
+    );
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+}
