@@ -120,8 +120,7 @@ export function backupSuite(shared: () => TestCluster): void {
         missingChunks: 0,
         chunks: 3,
       });
-      // The coordinator removes its copy after it has sent the last byte.
-      await expect.poll(() => readdirSync(join(cluster.dataDir, "c1"))).not.toContain("backup.out");
+      expect(readdirSync(join(cluster.dataDir, "c1"))).not.toContain("backup.out");
       const before = cluster.info.cluster;
       await killAll();
       rmSync(cluster.dataDir, { recursive: true });

@@ -11,7 +11,7 @@ const PAUSE_AGAIN_MS = 30_000;
  * Returns the body from the first coordinator that delivers one. If none does, throws the last
  * refusal.
  */
-export async function ask(
+async function ask(
   urls: readonly string[],
   path: string,
   body?: object,
@@ -38,12 +38,37 @@ export async function ask(
   throw refusal;
 }
 
+/** Waits for as long as a coordinator makes progress with what must come before a backup. */
+export async function downloadBackup(urls: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
+  for (;;) {
+    try {
+      return explainBreak(await ask(urls, "/v1/backup"));
+    } catch (error) {
+      if (!(error instanceof TriadError && "isProgressing" in Object(error.details))) throw error;
+      note("the backup waits until the coordinator has caught up, and has ended its deletions");
+    }
+  }
+}
+
+async function* explainBreak(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  try {
+    yield* body;
+  } catch (cause) {
+    const message = `the coordinator broke off (${messageOf(cause)}); its log has the reason, such as a disk near its reserve`;
+    throw new Error(message, { cause });
+  }
+}
+
 async function refusalOf(response: Response): Promise<TriadError> {
   const body: unknown = await response.json().catch(() => undefined);
   const error =
     typeof body === "object" && body !== null && "error" in body ? body.error : undefined;
   if (typeof error === "object" && error !== null && "code" in error && "message" in error)
-    return errorFromBody({ code: String(error.code), message: String(error.message) });
+    return errorFromBody({
+      code: String(error.code),
+      message: String(error.message),
+      ...("details" in error && { details: Object(error.details) }),
+    });
   return new TriadError(
     "TRIAD_BACKUP_FAILED",
     `${response.url} answered with status ${response.status}`,

@@ -19,7 +19,7 @@ import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { type ClusterPlan, countWorkers, writePlan } from "./plan.ts";
-import { askToRaise, clusterView, coordinatorReady } from "./readiness.ts";
+import { askToRaise, clusterView, coordinatorReady, isSendingSnapshot } from "./readiness.ts";
 
 /**
  * Elections and the first registration take a second or two. The rest is for slow machines and
@@ -95,7 +95,7 @@ export async function launch(
       );
       if (missing.length === 0) return { state, absent: hopeless.map(whyHopeless) };
       options.say(missing.map(({ what }) => what).join(", "));
-      if (performance.now() > until)
+      if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators))
         throw failed(
           `not ready within ${READY_MS_MAX / 1_000} s: ${missing.map(({ what }) => what).join(", ")}`,
           missing[0]?.logFile ?? files.logFile("supervisor"),

@@ -2,9 +2,12 @@
  * Queries a cluster from outside. Each function asks once and never retries; callers poll while a
  * cluster starts or stops.
  */
+
+import { existsSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import type { ClusterMembersView, ClusterView } from "@triad/client";
 import { lightGet } from "../connection/light-get.ts";
+import { type ClusterFiles } from "./cluster-files.ts";
 
 /** A coordinator that does not answer within this time counts as not up. The caller asks again. */
 const LOOK_MS = 2_000;
@@ -80,4 +83,17 @@ async function ask<T>(url: string, token: string | undefined): Promise<T | undef
   } catch {
     return undefined; // another program answers at this port
   }
+}
+
+/**
+ * Whether a coordinator on this machine makes or sends a snapshot, which may take hours. It removes
+ * its copy when no peer has used it for a minute.
+ */
+export function isSendingSnapshot(
+  files: ClusterFiles,
+  coordinators: readonly { readonly id: string }[],
+): boolean {
+  return coordinators.some(({ id }) =>
+    existsSync(`${files.storeFolder(id)}/snapshot.out/data.mdb`),
+  );
 }

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { BackupContents, BackupProgress, CopiedFiles } from "@triad/coordinator/backup";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { ask, filesOfCluster, pauseRetention } from "../backups/cluster-source.ts";
+import { downloadBackup, filesOfCluster, pauseRetention } from "../backups/cluster-source.ts";
 import { findKey, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { refuseRunning } from "../cluster/preflight.ts";
@@ -16,7 +16,7 @@ import { dataDir } from "../settings/settings.ts";
 import { parsePath } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
-import { withProgress } from "../terminal/progress.ts";
+import { throttleProgress, withProgress } from "../terminal/progress.ts";
 
 export interface BackupFlags {
   readonly url?: string;
@@ -58,7 +58,7 @@ const WITHOUT_KEY =
 
 /** No route gives the key away, so it must be on this machine. */
 async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Promise<void> {
-  const { countLockedTasks, readStateOfBackup } = await import("@triad/coordinator/backup");
+  const { countLockedInBackup } = await import("@triad/coordinator/backup");
   const layers = {
     flags: { dataDir: flags.dataDir },
     env: process.env,
@@ -75,7 +75,7 @@ async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Pro
       `${backup} is written, but no context.key was found; name the cluster's --data-dir, or set TRIAD_CONTEXT_KEY_FILE`,
     );
   writeKeyFile(keyFile, key);
-  const locked = await readStateOfBackup(backup, (state) => countLockedTasks(state, key));
+  const locked = await countLockedInBackup(backup, key);
   note(
     locked === 0
       ? `${keyFile} has the cluster's context.key; keep it apart from the backup`
@@ -124,9 +124,9 @@ export function pathOf(name: string, word: string): string {
   return resolve(parsed.value);
 }
 
-/** Progress is shown on a terminal only. In a pipe, each update would be a line. */
+/** In a pipe, each update is a line, so there are few. */
 export function progressOf(say: (line: string) => void): Required<BackupProgress> {
-  const shown = process.stderr.isTTY ? say : () => undefined;
+  const shown = process.stderr.isTTY ? say : throttleProgress(say);
   return {
     written: (bytes) => shown(`${megabytes(bytes)} written`),
     checked: (bytes, size) => shown(`${megabytes(bytes)} of ${megabytes(size)} checked`),
@@ -143,7 +143,7 @@ async function fromCluster(
   progress: BackupProgress,
 ): Promise<BackupContents> {
   const { writeBackup } = await import("@triad/coordinator/backup");
-  return writeBackup(file, () => ask(urls, "/v1/backup"), progress);
+  return writeBackup(file, () => downloadBackup(urls), progress);
 }
 
 /**

@@ -8,7 +8,7 @@ import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
 import { type ClusterPlan, readPlan } from "../cluster/plan.ts";
-import { clusterView, coordinatorReady } from "../cluster/readiness.ts";
+import { clusterView, coordinatorReady, isSendingSnapshot } from "../cluster/readiness.ts";
 import { replaceSupervisor } from "../cluster/replace-supervisor.ts";
 import { isAlive, type ProcessIdentity, signal } from "../processes/process-identity.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../settings/configuration.ts";
@@ -145,7 +145,7 @@ async function replace(
     const started = successorOf(child, childrenOf(files), workers);
     if (started?.process !== undefined && (await isReady(child, started.process, plan)))
       return { name: started.name, pid: started.process.pid, cut };
-    if (performance.now() > until) {
+    if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators)) {
       const message = `${child.name} was not replaced within ${REPLACE_MS_MAX / 1_000} s; the remaining processes were not restarted (log: ${child.logFile})`;
       throw new TriadError("TRIAD_UP_FAILED", message);
     }

@@ -12,7 +12,7 @@ import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
 import { coordinators, dataDir } from "../settings/settings.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
-import { withProgress } from "../terminal/progress.ts";
+import { throttleProgress, withProgress } from "../terminal/progress.ts";
 import { megabytes, pathOf, progressOf } from "./backup.ts";
 
 export interface RestoreFlags {
@@ -41,7 +41,7 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   const { contents, identity } = await withProgress(
     `restoring ${file} into ${files.dataDir}`,
     async (say) => {
-      const shown = process.stderr.isTTY ? say : () => undefined;
+      const shown = process.stderr.isTTY ? say : throttleProgress(say);
       const contents = await readBackup(file, { progress: progressOf(say).checked });
       const progress = (read: number, size: number): void =>
         shown(`${megabytes(read)} of ${megabytes(size)} restored`);

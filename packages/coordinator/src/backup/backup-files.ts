@@ -18,7 +18,7 @@ import { MissingObject, type ObjectStore } from "../log/files/object-store.ts";
 import type { FileRecord } from "../rules/state/records/file-records.ts";
 import { keys } from "../rules/state/records/keys.ts";
 import { readBackup } from "./backup-reader.ts";
-import { withFile } from "./with-file.ts";
+import { StateWriter } from "./state-writer.ts";
 
 const AT_ONCE = 8;
 
@@ -45,18 +45,25 @@ export function filesIn(folder: string): readonly NamedFile[] {
 }
 
 export const filesOfBackup = (file: string): Promise<readonly NamedFile[]> =>
-  readStateOfBackup(file, filesIn);
+  readStateOfBackup(file, keys.files, filesIn);
 
-/** Unpacks the backup's state beside it for a moment. */
-export async function readStateOfBackup<T>(file: string, read: (folder: string) => T): Promise<T> {
+/** Unpacks at least the records under `prefix` beside the backup, for a moment. */
+export async function readStateOfBackup<T>(
+  file: string,
+  prefix: string,
+  read: (folder: string) => T,
+): Promise<T> {
   const work = `${file}.work`;
+  rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true, mode: 0o700 });
   try {
-    await withFile(`${work}/data.mdb`, "w", (state) =>
-      readBackup(file, {
-        take: async (part, piece) => (part === "state" ? state.writeFile(piece) : undefined),
-      }),
-    );
+    {
+      await using state = new StateWriter(work, prefix);
+      await readBackup(file, {
+        take: async (part, piece) =>
+          typeof part === "string" ? state.write(part, piece) : undefined,
+      });
+    }
     return read(work);
   } finally {
     rmSync(work, { recursive: true, force: true });

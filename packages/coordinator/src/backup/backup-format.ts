@@ -2,7 +2,8 @@
  * The format of a backup file. A backup is a tar archive, so that an operator can look into it:
  *
  *     triad-backup.json    the format; first, so that a newer one is refused before anything else is read
- *     state.mdb            the applied state at one checkpoint (lmdb)
+ *     records/<n>          format 2: the records of the state at one checkpoint (log/disk/record-copy.ts)
+ *     state.mdb            format 1: the same as a file of lmdb
  *     chunks/<sha256>      each chunk of a large output that the state refers to
  *     contents.json        the origin of the backup, and the SHA-256 and length of each part
  *     contents.sha256      SHA-256 of contents.json
@@ -15,13 +16,14 @@ import { FEATURE_LEVEL, isToken, TriadError } from "@triad/protocol";
 export const PARTS = {
   head: "triad-backup.json",
   state: "state.mdb",
+  records: "records/",
   chunks: "chunks/",
   contents: "contents.json",
   contentsDigest: "contents.sha256",
 } as const;
 
-/** Version of the archive's format. */
-const BACKUP_FORMAT = 1;
+/** The newest version of the archive's format. */
+const BACKUP_FORMAT = 2;
 /** A longer description is treated as damaged. */
 export const DESCRIPTION_BYTES_MAX: number = 1024 * 1024;
 
@@ -48,8 +50,8 @@ export interface BackupContents extends BackupOrigin {
 }
 
 /** @param level the feature level of the state */
-export function headText(level: number): string {
-  return `${JSON.stringify({ format: BACKUP_FORMAT, level })}\n`;
+export function headText(format: 1 | 2, level: number): string {
+  return `${JSON.stringify({ format, level })}\n`;
 }
 
 export function invalidBackup(file: string, why: string, cause?: unknown): TriadError {

@@ -16,12 +16,21 @@ import {
   parseContents,
 } from "./backup-format.ts";
 
+/** A larger slice of records is treated as damaged. */
+const SLICE_BYTES_MAX: number = 256 * 1024 * 1024;
+
+/** Each piece of `records` is a whole slice. */
+export type StatePart = "state" | "records";
+
 export interface BackupReading {
   /**
    * Receives the pieces of a part: the state, or the chunk with that hash. Without it, the backup
    * is only checked.
    */
-  readonly take?: (part: "state" | { readonly chunk: string }, piece: Uint8Array) => Promise<void>;
+  readonly take?: (
+    part: StatePart | { readonly chunk: string },
+    piece: Uint8Array,
+  ) => Promise<void>;
   /** Called with the bytes read so far and the size of the file. */
   readonly progress?: (read: number, size: number) => void;
 }
@@ -64,6 +73,8 @@ class Check {
   readonly #take: BackupReading["take"];
   readonly #names = createHash("sha256");
   #state: BackupContents["state"] | undefined;
+  readonly #records = createHash("sha256");
+  #recordBytes = 0;
   #chunks = { count: 0, bytes: 0 };
   #contents: { readonly text: string; readonly sha256: string } | undefined;
   #whole = false;
@@ -80,8 +91,14 @@ class Check {
       if (name !== PARTS.head) throw invalidBackup(this.#file, "it is not a backup of Triad");
       checkHead(this.#file, (await this.#text(name, size, body)).text);
       this.begun = true;
-    } else if (name === PARTS.state && this.#state === undefined) {
+    } else if (name === PARTS.state && this.#state === undefined && this.#recordBytes === 0) {
       this.#state = { bytes: size, sha256: await this.#digest(name, body, "state") };
+    } else if (name.startsWith(PARTS.records) && this.#state === undefined) {
+      if (size > SLICE_BYTES_MAX) throw this.#damaged(name);
+      const slice = Buffer.concat(await Array.fromAsync(this.#pieces(name, body)));
+      this.#records.update(slice);
+      this.#recordBytes += size;
+      await this.#take?.("records", slice);
     } else if (name.startsWith(PARTS.chunks)) {
       const chunk = name.slice(PARTS.chunks.length);
       if (!/^[0-9a-f]{64}$/.test(chunk)) throw this.#unknown(name);
@@ -101,8 +118,9 @@ class Check {
       throw invalidBackup(this.#file, "it is incomplete");
     const contents = parseContents(this.#file, this.#contents.text);
     const { state, chunks } = contents;
-    if (state.sha256 !== this.#state?.sha256 || state.bytes !== this.#state.bytes)
-      throw this.#damaged(PARTS.state);
+    const found = this.#state ?? { bytes: this.#recordBytes, sha256: this.#records.digest("hex") };
+    if (state.sha256 !== found.sha256 || state.bytes !== found.bytes)
+      throw this.#damaged(this.#recordBytes > 0 ? PARTS.records : PARTS.state);
     if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#names.digest("hex"))
       throw this.#damaged(PARTS.chunks);
     return contents;

@@ -1,6 +1,7 @@
 /** Writes a backup as a stream of bytes, at the reader's pace. */
 import { createHash, hash } from "node:crypto";
 import { createTarPacker, type TarPackController } from "modern-tar";
+import { decodeSlice } from "../log/disk/record-copy.ts";
 import { readKeys, readRecord } from "../log/disk/state-store.ts";
 import { keys } from "../rules/state/records/keys.ts";
 import type { LevelRecord } from "../rules/state/records/records.ts";
@@ -15,10 +16,8 @@ export interface BackupSource {
   readonly term: number;
   /** The feature level of the state. */
   readonly level: number;
-  /** The lmdb file. It must not change while it is read. */
-  readonly stateFile: string;
-  /** Hashes of all chunks that the state refers to. */
-  readonly chunks: readonly string[];
+  /** Slices of its records, or the folder of a state that is not open. */
+  readonly state: AsyncIterable<Buffer> | string;
   /** Returns a chunk whose bytes match its hash, or undefined if it is unavailable. */
   readonly readChunk: (hash: string) => Promise<Uint8Array | undefined>;
 }
@@ -38,20 +37,28 @@ export function packBackup(source: BackupSource): ReadableStream<Uint8Array> {
 
 async function packParts(source: BackupSource, controller: TarPackController): Promise<void> {
   const { origin, index, term } = source;
-  await addText(controller, PARTS.head, headText(source.level));
-  const state = await addFile(controller, PARTS.state, source.stateFile);
   const names = createHash("sha256");
   let [count, bytes, missingChunks] = [0, 0, 0];
-  for (const chunk of source.chunks) {
+  const addChunk = async (key: string): Promise<void> => {
+    const chunk = key.slice(keys.chunks.length);
     const found = await source.readChunk(chunk);
     if (found === undefined) {
       missingChunks++;
-      continue;
+      return;
     }
     await addBytes(controller, `${PARTS.chunks}${chunk}`, found);
     names.update(chunk);
     count++;
     bytes += found.length;
+  };
+  let state: BackupContents["state"];
+  if (typeof source.state === "string") {
+    await addText(controller, PARTS.head, headText(1, source.level));
+    state = await addFile(controller, PARTS.state, `${source.state}/data.mdb`);
+    for (const key of readKeys(source.state, keys.chunks)) await addChunk(key);
+  } else {
+    await addText(controller, PARTS.head, headText(2, source.level));
+    state = await addRecords(controller, source.state, addChunk);
   }
   const chunks = { count, bytes, sha256: names.digest("hex") };
   const contents: BackupContents = {
@@ -110,9 +117,21 @@ function addFile(
   });
 }
 
-/** Hashes of the chunks that a state refers to. The state must not be open. */
-export function chunksIn(folder: string): readonly string[] {
-  return readKeys(folder, keys.chunks).map((key) => key.slice(keys.chunks.length));
+/** The chunks follow the slice that refers to them, so that no list of them is needed. */
+async function addRecords(
+  controller: TarPackController,
+  slices: AsyncIterable<Buffer>,
+  addChunk: (key: string) => Promise<void>,
+): Promise<BackupContents["state"]> {
+  const digest = createHash("sha256");
+  let [count, bytes] = [0, 0];
+  for await (const slice of slices) {
+    digest.update(slice);
+    bytes += slice.length;
+    await addBytes(controller, `${PARTS.records}${++count}`, slice);
+    for (const { key } of decodeSlice(slice, keys.chunks)) await addChunk(key);
+  }
+  return { bytes, sha256: digest.digest("hex") };
 }
 
 /** The feature level of a state. The state must not be open. */

@@ -9,7 +9,6 @@ export {
   type FileSource,
   filesIn,
   filesOfBackup,
-  readStateOfBackup,
   sourceOf,
   storeOf,
 } from "./backup-files.ts";
@@ -17,4 +16,4 @@ export type { BackupContents } from "./backup-format.ts";
 export { readBackup } from "./backup-reader.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
 export { failedRestore, restoreMembers } from "./restore.ts";
-export { countLockedTasks } from "./sealed-contexts.ts";
+export { countLockedInBackup, countLockedTasks } from "./sealed-contexts.ts";

@@ -20,6 +20,7 @@ import { sha256 } from "../sha256.ts";
 import { type BackupContents, invalidBackup } from "./backup-format.ts";
 import { type BackupReading, readBackup } from "./backup-reader.ts";
 import { levelIn } from "./backup-writer.ts";
+import { StateWriter } from "./state-writer.ts";
 import { withFile } from "./with-file.ts";
 
 const disk = new NodeDisk();
@@ -99,6 +100,7 @@ async function unpack(
   folders: readonly string[],
   progress: BackupReading["progress"],
 ): Promise<BackupContents> {
+  await using state = new StateWriter(stateFolder(folders[0]!));
   const written = new Set<string>();
   let current: { readonly name: string; readonly files: readonly FileHandle[] } = {
     name: "",
@@ -117,13 +119,11 @@ async function unpack(
     const contents = await readBackup(file, {
       ...(progress === undefined ? {} : { progress }),
       take: async (part, piece) => {
-        const name = part === "state" ? part : part.chunk;
+        if (typeof part === "string") return state.write(part, piece);
+        const name = part.chunk;
         if (name !== current.name) {
           await finish();
-          const paths =
-            part === "state"
-              ? [`${stateFolder(folders[0]!)}/data.mdb`]
-              : folders.map((folder) => chunkPath(folder, part.chunk, written));
+          const paths = folders.map((folder) => chunkPath(folder, part.chunk, written));
           current = {
             name,
             files: await Promise.all(paths.map((path) => open(path, "wx", 0o600))),

@@ -4,6 +4,7 @@ import { CONTEXT_CIPHER } from "@triad/protocol";
 import { readRecords } from "../log/disk/state-store.ts";
 import type { SealedRecord } from "../rules/state/records/input-records.ts";
 import { keys } from "../rules/state/records/keys.ts";
+import { readStateOfBackup } from "./backup-files.ts";
 
 /** The number of tasks whose context this secret can't open. */
 export function countLockedTasks(stateFolder: string, secret: string | undefined): number {
@@ -12,6 +13,9 @@ export function countLockedTasks(stateFolder: string, secret: string | undefined
     if (secret === undefined || !canOpen((record as SealedRecord).sealed, secret)) count++;
   return count;
 }
+
+export const countLockedInBackup = (file: string, secret: string): Promise<number> =>
+  readStateOfBackup(file, keys.runtimeContext(""), (state) => countLockedTasks(state, secret));
 
 function canOpen(sealed: string, secret: string): boolean {
   const { name, nonceBytes, tagBytes } = CONTEXT_CIPHER;

@@ -183,8 +183,9 @@ export class StateImages implements SnapshotImages {
     const image = this.#image;
     this.#image = undefined;
     this.#cancelIdle?.();
-    await image?.close();
+    // While the file is open, this frees no blocks. Freeing gigabytes would block the event loop.
     rmSync(this.#folder, { recursive: true, force: true });
+    await image?.close();
   }
 }
 

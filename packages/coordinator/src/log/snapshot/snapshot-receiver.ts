@@ -101,7 +101,8 @@ export class SnapshotReceiver {
       going.from === from &&
       going.offer.term === offer.term
     ) {
-      if (!going.checking) this.#ask(going, true);
+      // The check of a large image takes minutes. This answer keeps the sender waiting.
+      this.#ask(going, !going.checking);
       return;
     }
     if (!this.#options.driver().lacksSnapshot(index, snapshotTerm) || this.holds(snapshot)) {

@@ -8,7 +8,7 @@
  * - A peer that is silent for a while has failed. The core asks again once it hears from the peer.
  * - While an image is being sent, the log keeps the entries after it (`heldIndex`). Otherwise the
  *   peer would need the next image as soon as it has this one, forever. This ends when the peer is
- *   silent for too long or the transfer exceeds its time limit.
+ *   silent for too long or the transfer makes no progress.
  */
 
 import type { Clock } from "../../ports.ts";
@@ -30,10 +30,9 @@ import {
 
 const PASS_MS = 250;
 const OFFER_AGAIN_MS = 500;
-/** Long enough for a receiver to check and sync a large image before it confirms. */
 const SILENCE_MS = 30_000;
-/** A transfer that takes longer is given up. */
-const TRANSFER_MS_MAX = 600_000;
+/** A transfer that makes no progress for this long is given up. */
+const STALLED_MS = 600_000;
 /**
  * How long the log keeps the entries after a delivered image, so that the peer can install it and
  * ask for what follows.
@@ -58,7 +57,9 @@ interface Transfer {
   cursor: number;
   until: number;
   pumping: boolean;
-  readonly startedMs: number;
+  /** The bytes that the peer has confirmed, and when they last grew. */
+  confirmed: number;
+  progressMs: number;
   heardMs: number;
   offeredMs: number;
 }
@@ -96,7 +97,8 @@ export class SnapshotSender {
       cursor: 0,
       until: 0,
       pumping: false,
-      startedMs: nowMs,
+      confirmed: 0,
+      progressMs: nowMs,
       heardMs: nowMs,
       offeredMs: nowMs,
     };
@@ -129,6 +131,10 @@ export class SnapshotSender {
       this.#end(transfer, frame.taken ? "finished" : "failed");
       return;
     }
+    // A peer that has all bytes is checking them.
+    if (frame.offset > transfer.confirmed || frame.offset >= transfer.image.bytes)
+      transfer.progressMs = transfer.heardMs;
+    transfer.confirmed = frame.offset;
     if (frame.rewind) transfer.cursor = frame.offset;
     transfer.until = Math.min(frame.until, transfer.image.bytes);
     void this.#pump(transfer);
@@ -145,10 +151,10 @@ export class SnapshotSender {
     const nowMs = clock.monotonicMs();
     for (const transfer of this.#transfers.values()) {
       images.use(transfer.image.snapshot);
-      if (nowMs - transfer.heardMs > SILENCE_MS || nowMs - transfer.startedMs > TRANSFER_MS_MAX)
+      if (nowMs - transfer.heardMs > SILENCE_MS || nowMs - transfer.progressMs > STALLED_MS)
         this.#end(transfer, "failed");
       // A peer that restarted has forgotten the transfer and needs a new offer. One that is busy
-      // checking ignores it.
+      // checking says so.
       else if (nowMs - Math.max(transfer.heardMs, transfer.offeredMs) >= OFFER_AGAIN_MS)
         this.#offer(transfer);
     }

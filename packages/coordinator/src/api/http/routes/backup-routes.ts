@@ -60,8 +60,8 @@ export function registerBackupRoutes(
       try {
         const open = await backup.open(signal);
         // No byte is sent before the download is in the audit log.
-        await commands.noteBackup(request.caller.who).catch((error: unknown) => {
-          open.close();
+        await commands.noteBackup(request.caller.who).catch(async (error: unknown) => {
+          await open.close();
           throw error;
         });
         request.log.info({ who: request.caller.who }, "a backup is downloaded");
@@ -69,7 +69,7 @@ export function registerBackupRoutes(
           const body = Readable.fromWeb(open.bytes);
           await sendDownload(reply, { name: "a backup", type: "application/x-tar", body, signal });
         } finally {
-          open.close();
+          await open.close();
         }
       } finally {
         release();
