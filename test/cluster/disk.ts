@@ -5,10 +5,9 @@
  */
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually, type TestCluster } from "@triad/testkit";
+import { canMount, eventually, SmallDisk, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { START_MS } from "../integration/support/orders-cluster.ts";
-import { canMount, SmallDisk } from "../integration/support/small-disk.ts";
 
 const DISK_MIB = 48;
 const FULL = "c3";

@@ -8,12 +8,11 @@ import { statfsSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
-import { eventually } from "@triad/testkit";
+import { canMount, eventually, SmallDisk } from "@triad/testkit";
 import { pino } from "pino";
 import { expect, it } from "vitest";
 import { ClusterFiles } from "../../packages/cli/src/cluster/cluster-files.ts";
 import { startOneProcess } from "../../packages/cli/src/cluster/one-process.ts";
-import { canMount, SmallDisk } from "./support/small-disk.ts";
 
 const DISK_MIB = 192;
 
@@ -71,6 +70,19 @@ it.runIf(canMount())(
 
     const order = { to: "asker", input: "Ask me.", idempotencyKey: "asked" };
     const asking = await client.submit(order);
+    for (let n = 0; n < 40; n++) {
+      const parts = [{ type: "text" as const, text: randomBytes(90_000).toString("base64") }];
+      const messages = [{ id: "1", role: "user" as const, parts }];
+      await Array.fromAsync(
+        await client.streamChat({
+          id: `chat-${n}`,
+          user: "ada",
+          agent: "keeper",
+          messages,
+          messageId: "2",
+        }),
+      );
+    }
     let answer: Response;
     for (;;) {
       // The state is compressed, and the deletion must free more than the log takes.
@@ -98,6 +110,18 @@ it.runIf(canMount())(
       output: "You said yes.",
       outputFiles: [{ name: "report.txt" }],
     });
+
+    // An operator saves the chats, and then removes them.
+    expect(await (await fetch(`${running.url}/v1/backup`)).text()).toContain("contents.sha256");
+    const freeBefore = await metric("triad_state_free_bytes");
+    expect(await client.chats.removeOld({ usedBefore: new Date() })).toEqual({
+      chats: 40,
+      open: 0,
+    });
+    await eventually(
+      "their pages are free",
+      async () => (await metric("triad_state_free_bytes")) > freeBefore + 40 * 90_000,
+    );
 
     expect(
       (await fetch(`${running.url}/v1/conversations/hoard`, { method: "DELETE" })).status,

@@ -1,6 +1,7 @@
 /** Chats that Triad stores, through `chatHandler` and the AI SDK's own client. */
 import { TriadClient } from "@triad/client";
 import { describe, expect, it, vi } from "vitest";
+import { testAllChats } from "./protocols/all-chats.ts";
 import { House } from "./protocols/house.ts";
 import { testMovedRoute } from "./protocols/moved-route.ts";
 import { openedEqualsLive } from "./protocols/opened-chats.ts";
@@ -267,3 +268,5 @@ it.each(SENDS)("an opened chat equals what a page saw live that sends %s", (send
 );
 
 testMovedRoute(house);
+
+testAllChats(house);

@@ -25,3 +25,4 @@ export {
 } from "./processes.ts";
 export { type CliResult, type RunCliOptions, runCli } from "./run-cli.ts";
 export * from "./simulator/index.ts";
+export { canMount, SmallDisk } from "./small-disk.ts";

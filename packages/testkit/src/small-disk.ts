@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "@triad/testkit";
+import { eventually } from "./eventually.ts";
 
 /** Whether a file can be mounted as a file system: needs Linux, root and loop devices. */
 export function canMount(): boolean {

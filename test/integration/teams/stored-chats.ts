@@ -22,8 +22,23 @@ const broken = defineAgent({
   },
 });
 
+const priced = defineAgent({
+  name: "priced",
+  instructions: "You are priced.",
+  price: { inputUsdPerMillion: 1_000_000, outputUsdPerMillion: 0 },
+});
+
+/** Pays for a subagent, and gives an answer that is stored in chunks. */
+const wordy = defineAgent({
+  name: "wordy",
+  async step(turn) {
+    await turn.call({ to: "priced", input: "red" });
+    return turn.finish({ output: `${"word ".repeat(40_000)}finale` });
+  },
+});
+
 export default defineTestTeam({
   ...airline,
-  agents: [...airline.agents, notes, broken],
+  agents: [...airline.agents, notes, broken, priced, wordy],
   chats: { retention: "365d", title: true },
 });

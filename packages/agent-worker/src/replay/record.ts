@@ -6,11 +6,10 @@
  */
 import {
   type Dispatch,
-  limits,
+  isWholeInput,
   type RecordedCall,
   type Recording,
   TOOL_PREFIX,
-  utf8Length,
 } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { hasSameInput } from "../core/index.ts";
@@ -20,13 +19,9 @@ export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like
 };
 export type Place = Pick<Dispatch, "task" | "step" | "attempt">;
 
-/** A character has up to four bytes. */
-const isWhole = (input: string): boolean =>
-  utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");
-
 const isAlike = (call: RecordedCall, sought: Sought): boolean =>
   call.name === sought.name &&
-  ((call.input === sought.input && isWhole(call.input)) || hasSameInput(call, sought));
+  ((call.input === sought.input && isWholeInput(call.input)) || hasSameInput(call, sought));
 
 export const hasEnded = ({ value, error }: RecordedCall): boolean =>
   value !== undefined || error !== undefined;

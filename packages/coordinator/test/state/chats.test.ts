@@ -3,150 +3,29 @@
  * read.
  */
 
-import {
-  type Command,
-  limits,
-  type OpenTask,
-  SCORING_AGENT,
-  type StepFinished,
-  type TeamManifest,
-} from "@triad/protocol";
+import { limits, SCORING_AGENT } from "@triad/protocol";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
-import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
-import { findBranchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
-import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
 import { findTaskChat, readChatMessage } from "../../src/rules/state/conversations/chat-store.ts";
 import { readFacts } from "../../src/rules/state/conversations/facts.ts";
 import { findTaskFile } from "../../src/rules/state/conversations/files.ts";
 import { readExchanges } from "../../src/rules/state/conversations/user-memory.ts";
-import type { StateRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
-import { isAnythingDue } from "../../src/rules/state/retention/retention.ts";
+import type { TaskRecord } from "../../src/rules/state/records/records.ts";
+import { Chats, DAY_MS, KEY } from "./chat-state.ts";
 import {
   fenceOf,
   finished,
-  MemoryState,
   manifest,
-  openTask,
   pick,
   registerTeam,
   registerWorker,
   sha256,
 } from "./memory-state.ts";
-
-const DAY_MS = 24 * 3_600_000;
-const KEY: Caller = { who: "web", space: "", can: ["submit", "read"] };
-
-class Chats extends MemoryState {
-  at = Date.UTC(2026, 0);
-  reads = 0;
-
-  constructor(chats?: TeamManifest["chats"], more: Partial<TeamManifest> = {}) {
-    super();
-    const team = manifest(chats === undefined ? more : { chats, ...more });
-    this.apply([registerTeam(team), registerWorker("w1", "b1", team)], this.at);
-  }
-
-  override get(key: string): StateRecord | undefined {
-    this.reads++;
-    return super.get(key);
-  }
-
-  override list(prefix: string): ReadonlyMap<string, StateRecord> {
-    const found = super.list(prefix);
-    this.reads += found.size;
-    return found;
-  }
-
-  /** As on disk, it reads only what it returns. */
-  last(prefix: string, limit: number): ReadonlyMap<string, StateRecord> {
-    const found = new Map([...super.list(prefix)].reverse().slice(0, limit));
-    this.reads += found.size;
-    return found;
-  }
-
-  chat(id = "c"): StoredChat {
-    return new StoredChat({ state: this as never, sha256 }, KEY, "ada", id);
-  }
-
-  run(command: Command): string | undefined {
-    return this.one(command, ++this.at).code;
-  }
-
-  /** Opens a task after the head. */
-  begin(
-    task: string,
-    id = "c",
-    more: Partial<OpenTask> = {},
-    place: object = {},
-  ): string | undefined {
-    const head = this.chat(id).head();
-    const own = {
-      ...this.chat(id).names("hello"),
-      message: `m-${task}`,
-      form: '{"parts":[]}',
-      ...(head && { head: head.id }),
-      ...place,
-    };
-    const order = {
-      user: "ada",
-      conversation: head?.conversation ?? `of-${task}`,
-      assign: [pick(this, task, 1, "alice", "w1")],
-    };
-    return this.run(
-      openTask(task, { ...order, sender: { digest: task, chat: task, place: own }, ...more }),
-    );
-  }
-
-  say(task: string, id = "c", facts: StepFinished["facts"] = {}): void {
-    this.begin(task, id);
-    this.run(finished(this, task, { facts }));
-  }
-
-  async branch(task: string, after: string): Promise<string | undefined> {
-    const refusal = this.begin(
-      task,
-      "c",
-      { conversation: `of-${task}` },
-      { after: await findBranchPoint(this, this.task(after) as TaskRecord) },
-    );
-    return refusal ?? this.run(finished(this, task));
-  }
-
-  /** The task calls an agent, and both end. */
-  call(task: string): void {
-    const step = { task, step: 1, member: 0, fence: fenceOf(this, task), n: 1 };
-    const call = { task: "called", conversation: "of-called", input: "x", to: "alice", facts: {} };
-    const assign = [pick(this, "called", 1, "alice", "w1")];
-    this.run({
-      type: "EffectIntended",
-      ...step,
-      name: "call",
-      inputDigest: "x",
-      onDoubt: "sameKey",
-      call,
-      assign,
-    });
-    for (const one of ["called", task]) this.run(finished(this, one));
-  }
-
-  pass(ms: number): void {
-    this.at += ms;
-    do this.run({ type: "Tick" });
-    while (isAnythingDue({ tx: this }, this.at));
-  }
-
-  left(): readonly string[] {
-    return [...this.records.keys()].filter((key) =>
-      /^(?:chat|chats|chatmsg|task|conv|event|fact|was|due|request|held|forget)\//.test(key),
-    );
-  }
-}
 
 const valuesOf = (state: Chats, conversation: string): object =>
   Object.fromEntries(

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { answerFiles } from "../commands/files.ts";
 import * as limits from "../limits.ts";
+import { utf8Length } from "../text/utf8.ts";
 import { bodyRefSchema } from "../wire/body.ts";
 import {
   factsDeltaSchema,
@@ -222,3 +223,7 @@ export const chatAnswer = z.object({
 });
 /** The question, and the answer as JSON text. */
 export interface ChatAnswer extends Shape<typeof chatAnswer> {}
+
+/** Whether an effect's recorded `input` is all of it. A cut may leave three bytes unused. */
+export const isWholeInput = (input: string): boolean =>
+  utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");

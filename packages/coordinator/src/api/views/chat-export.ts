@@ -8,7 +8,6 @@ import {
   modelName,
   RATING_SCORE,
   spaceOf,
-  TriadError,
   type Usage,
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
@@ -29,6 +28,7 @@ import { countMembers } from "../../rules/state/tasks/members.ts";
 import { lastAgent } from "./last-agent.ts";
 import { shownValue } from "./shown-value.ts";
 import { EFFECT_STATES, type ReadBody } from "./step-work.ts";
+import { readWholeText } from "./whole-texts.ts";
 
 export interface ExportPorts {
   readonly state: StateReader;
@@ -85,7 +85,7 @@ export async function* exportChat(
       const source = { ...ports, chat: key, task };
       const isShown = task.place <= (shownPath.get(conversation) ?? 0);
       for (const { part, role, body, agent = null, at } of listMessages(source)) {
-        const { text, isCut } = await readWhole(ports, body);
+        const { text, isCut } = await readWholeText(ports.readBody, body);
         yield {
           type: "message",
           ...identify(source, part, at),
@@ -109,20 +109,6 @@ function identify(
   at: number = task.openedAt,
 ): { id: string; chat: string; task: string; at: string } {
   return { id: `${task.id}/${part}`, chat, task: task.id, at: iso(at) };
-}
-
-/** A lost text must not block every later export, so its line is marked. */
-async function readWhole(
-  { readBody }: ExportPorts,
-  body: Body,
-): Promise<{ text: string; isCut: boolean }> {
-  if (typeof body === "string") return { text: body, isCut: false };
-  try {
-    return { text: await readBody(body), isCut: false };
-  } catch (error) {
-    if (!(error instanceof TriadError && error.code === "TRIAD_BODY_UNAVAILABLE")) throw error;
-    return { text: body.head, isCut: true };
-  }
 }
 
 function* listMessages({ state, task }: Source): Generator<Message> {
@@ -251,7 +237,7 @@ async function exportCall(
   const kind = kindOf(effect);
   const result =
     outcome?.kind === "returned"
-      ? await readWhole(source, outcome.body ?? outcome.value)
+      ? await readWholeText(source.readBody, outcome.body ?? outcome.value)
       : undefined;
   // A model's input is the chat so far.
   const shownInput = kind === "model" ? null : (input ?? question);

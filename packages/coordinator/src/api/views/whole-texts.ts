@@ -3,7 +3,7 @@
  * texts must be read from disks and other coordinators. So the view is built with the texts at
  * hand, the missing ones are fetched, and the view is built again until none is missing.
  */
-import { type Body, type BodyRef, limits, type StoredBody } from "@triad/protocol";
+import { type Body, type BodyRef, limits, type StoredBody, TriadError } from "@triad/protocol";
 
 /**
  * Returns the text to show: the whole text, or its beginning if the answer would grow too large.
@@ -30,5 +30,19 @@ export async function withWholeTexts<T>(
     });
     if (missing.size === 0) return built;
     for (const body of missing.values()) known.set(body.ref, await read(body));
+  }
+}
+
+/** For searches and exports, which one lost text must not block. They get its beginning. */
+export async function readWholeText(
+  read: (body: StoredBody) => Promise<string>,
+  body: Body,
+): Promise<{ readonly text: string; readonly isCut: boolean }> {
+  if (typeof body === "string") return { text: body, isCut: false };
+  try {
+    return { text: await read(body), isCut: false };
+  } catch (error) {
+    if (!(error instanceof TriadError && error.code === "TRIAD_BODY_UNAVAILABLE")) throw error;
+    return { text: body.head, isCut: true };
   }
 }
