@@ -13,10 +13,10 @@ import {
 } from "../../packages/coordinator/src/log/disk/record-compression.ts";
 import { openDatabase } from "../../packages/coordinator/src/log/disk/state-file.ts";
 import { readRecords } from "../../packages/coordinator/src/log/disk/state-store.ts";
-import { type ChatRecord } from "../../packages/coordinator/src/rules/state/records/chat-records.ts";
-import { type SentUsesRecord } from "../../packages/coordinator/src/rules/state/records/effect-records.ts";
+import type { ChatRecord } from "../../packages/coordinator/src/rules/state/records/chat-records.ts";
+import type { SentUsesRecord } from "../../packages/coordinator/src/rules/state/records/effect-records.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
-import { type TaskRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
+import type { TaskRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
 
 export const YEAR_MS: number = 365 * 86_400_000;
 const COPIES_PER_COMMIT = 500;

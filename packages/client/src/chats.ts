@@ -77,15 +77,21 @@ export interface ExportChatsOptions {
   readonly since?: string | undefined;
   /** Default: all that the key may see. */
   readonly space?: string | undefined;
+  /** Stops it. Default: none. */
   readonly signal?: AbortSignal;
 }
 
-export type OldChatsCount = Omit<OldChatsPage, "next">;
+export interface OldChatsCount {
+  /** The chats that were counted or removed. */
+  readonly chats: number;
+  /** Further old chats, which stay because they have open tasks. */
+  readonly open: number;
+}
 
 export interface OldChatsOptions extends Omit<ExportChatsOptions, "since"> {
   /** The chats whose last use was before this time. */
   readonly usedBefore: Date;
-  /** Gets the sums so far, every few seconds. */
+  /** Gets the sums so far, every few seconds. Default: none. */
   readonly onProgress?: (count: OldChatsCount) => void;
 }
 

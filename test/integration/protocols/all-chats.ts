@@ -21,6 +21,7 @@ export function testAllChats(house: House): void {
   const readExport = (since?: string) => Array.fromAsync(client.chats.export({ since }));
   const runChats = (...args: readonly string[]) =>
     runCli(["chats", ...args, "--url", house.url], {
+      timeoutMs: 60_000,
       cwd: house.folder,
       env: { ...(process.env as Record<string, string>), TRIAD_API_TOKEN: token },
     });

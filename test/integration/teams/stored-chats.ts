@@ -32,7 +32,7 @@ const priced = defineAgent({
 const wordy = defineAgent({
   name: "wordy",
   async step(turn) {
-    await turn.call({ to: "priced", input: "red" });
+    await turn.call("priced", { input: "red" });
     return turn.finish({ output: `${"word ".repeat(40_000)}finale` });
   },
 });

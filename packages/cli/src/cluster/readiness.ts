@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import type { ClusterMembersView, ClusterView } from "@triad/client";
 import { lightGet } from "../connection/light-get.ts";
-import { type ClusterFiles } from "./cluster-files.ts";
+import type { ClusterFiles } from "./cluster-files.ts";
 
 /** A coordinator that does not answer within this time counts as not up. The caller asks again. */
 const LOOK_MS = 2_000;

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { messageOf, TriadError } from "@triad/protocol";
 import { createTarDecoder, type ParsedTarEntry } from "modern-tar";
 import {
@@ -95,7 +96,7 @@ class Check {
       this.#state = { bytes: size, sha256: await this.#digest(name, body, "state") };
     } else if (name.startsWith(PARTS.records) && this.#state === undefined) {
       if (size > SLICE_BYTES_MAX) throw this.#damaged(name);
-      const slice = Buffer.concat(await Array.fromAsync(this.#pieces(name, body)));
+      const slice = await buffer(this.#pieces(name, body));
       this.#records.update(slice);
       this.#recordBytes += size;
       await this.#take?.("records", slice);

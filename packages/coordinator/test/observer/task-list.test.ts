@@ -70,7 +70,9 @@ describe("the task list", () => {
         fc.integer({ min: 1, max: 9 }),
         async (tasks, limit) => {
           const state = stateOf(tasks);
-          const found = await everyPage(new TaskList(state, LiveIndex.of, async () => ""(state)), { limit });
+          const found = await everyPage(new TaskList(state, LiveIndex.of(state), async () => ""), {
+            limit,
+          });
           expect([...found].sort()).toEqual(tasks.map((_, i) => `t-${i}`).sort());
           const recordOf = (id: string) => {
             const record = state.tx.task(id);
@@ -98,7 +100,7 @@ describe("the task list", () => {
       { openedAt: 1, endsAfter: undefined },
       { openedAt: 2, endsAfter: undefined },
     ]);
-    const list = new TaskList(state, LiveIndex.of, async () => ""(state));
+    const list = new TaskList(state, LiveIndex.of(state), async () => "");
     const ids = async (query: Partial<TaskListQuery>) =>
       (await list.page({ limit: 10, ...query })).tasks.map(({ task }) => task);
     expect(await ids({ status: ["cancelled"] })).toEqual(["t-0"]);
@@ -140,7 +142,7 @@ describe("the task list", () => {
       }),
       20,
     );
-    const list = new TaskList(state, LiveIndex.of, async () => ""(state));
+    const list = new TaskList(state, LiveIndex.of(state), async () => "");
     for (const [q, found] of [
       ["refunded", 1],
       ["bk-20931", 1],
@@ -154,7 +156,7 @@ describe("the task list", () => {
     const state = stateOf(
       Array.from({ length: 60 }, (_, i) => ({ openedAt: i, endsAfter: i < 20 ? undefined : 1 })),
     );
-    const list = new TaskList(state, LiveIndex.of, async () => ""(state), 8);
+    const list = new TaskList(state, LiveIndex.of(state), async () => "", 8);
     state.gets = 0;
     const first = await list.page({ limit: 5, q: "nothing says this" });
     expect(first.tasks).toEqual([]);
@@ -194,14 +196,16 @@ describe("the task list", () => {
 
   it("yields to the event loop while it searches many open tasks, and returns the newest", async () => {
     const { state, tasks, index } = manyOpen();
-    const { value: page, turns } = await turnsOf(new TaskList(state, index, async () => "").page({ limit: 3 }));
+    const { value: page, turns } = await turnsOf(
+      new TaskList(state, index, async () => "").page({ limit: 3 }),
+    );
     expect(turns).toBeGreaterThanOrEqual(4);
     const newest = [...tasks.values()].sort((a, b) => b.openedAt - a.openedAt).slice(0, 3);
     expect(page.tasks.map(({ task }) => task)).toEqual(newest.map(({ id }) => id));
   });
 
   it("refuses an invalid cursor", async () => {
-    const list = new TaskList(new ObservedState(), new, async () => "" LiveIndex());
+    const list = new TaskList(new ObservedState(), new LiveIndex(), async () => "");
     for (const after of ["", "open", "open.x.t-1", "ended.1.", "ended.1.a/b", "else.1.t-1"]) {
       await expect(list.page({ limit: 1, after })).rejects.toThrow(TriadError);
     }
@@ -236,7 +240,7 @@ it("the pages of a space are the same whatever other spaces do, also around the 
         ? { at: listedFrom, id: "" }
         : get(key),
     );
-    const list = new TaskList(state, LiveIndex.of, async () => ""(state), 2);
+    const list = new TaskList(state, LiveIndex.of(state), async () => "", 2);
     const pages = [await list.page({ space: "acme", limit: 3 })];
     for (let after = pages[0]?.next; after !== undefined; after = pages.at(-1)?.next)
       pages.push(await list.page({ space: "acme", limit: 3, after }));

@@ -1,5 +1,5 @@
 /** A state in memory, with helpers that write chats. */
-import { type Command, type OpenTask, type StepFinished, type TeamManifest } from "@triad/protocol";
+import type { Command, OpenTask, StepFinished, TeamManifest } from "@triad/protocol";
 import type { Caller } from "../../src/api/access/guard.ts";
 import { findBranchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";

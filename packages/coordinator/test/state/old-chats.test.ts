@@ -1,11 +1,11 @@
 /** The list of all chats: the staff's search, a shorter retention, and data of the previous release. */
 import { encodeLevelEntry, type TeamManifest } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { type TaskListQuery } from "../../src/api/reads/api.ts";
+import type { TaskListQuery } from "../../src/api/reads/api.ts";
 import { TaskList } from "../../src/api/reads/task-list.ts";
 import { RetentionWatch } from "../../src/leader/cluster-status/retention-watch.ts";
-import { type Clock } from "../../src/ports.ts";
-import { type ChatRecord } from "../../src/rules/state/records/chat-records.ts";
+import type { Clock } from "../../src/ports.ts";
+import type { ChatRecord } from "../../src/rules/state/records/chat-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
 import { StateMachine } from "../../src/rules/state/state-machine.ts";

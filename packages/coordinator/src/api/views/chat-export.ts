@@ -2,6 +2,7 @@
 import {
   type Body,
   calledName,
+  decodeEvent,
   type ExportLine,
   isWholeInput,
   kindOf,
@@ -26,6 +27,7 @@ import { NO_USAGE, sumUsage } from "../../rules/state/store/usage.ts";
 import { readCalls } from "../../rules/state/tasks/call-states.ts";
 import { countMembers } from "../../rules/state/tasks/members.ts";
 import { lastAgent } from "./last-agent.ts";
+import { Pace } from "./pace.ts";
 import { shownValue } from "./shown-value.ts";
 import { EFFECT_STATES, type ReadBody } from "./step-work.ts";
 import { readWholeText } from "./whole-texts.ts";
@@ -79,12 +81,13 @@ export async function* exportChat(
   };
   const shownPath = tracePath(state, chat, state.task(chat.head));
   for (const { conversation } of chat.branches) {
+    const roundTexts = await readRoundTexts(ports, conversation);
     for (const record of state.list(keys.conversationTasks(conversation)).values()) {
       const task = state.task((record as ConversationTaskRecord).task);
       if (task === undefined) continue;
       const source = { ...ports, chat: key, task };
       const isShown = task.place <= (shownPath.get(conversation) ?? 0);
-      for (const { part, role, body, agent = null, at } of listMessages(source)) {
+      for (const { part, role, body, agent = null, at } of listMessages(source, roundTexts)) {
         const { text, isCut } = await readWholeText(ports.readBody, body);
         yield {
           type: "message",
@@ -111,7 +114,37 @@ function identify(
   return { id: `${task.id}/${part}`, chat, task: task.id, at: iso(at) };
 }
 
-function* listMessages({ state, task }: Source): Generator<Message> {
+/** What models have said beside their calls of tools, by task and step. */
+async function readRoundTexts(
+  { state, readBody }: ExportPorts,
+  conversation: string,
+): Promise<ReadonlyMap<string, string>> {
+  const texts = new Map<string, string>();
+  const { events = 0, sources = [] } = state.conversation(conversation) ?? {};
+  const [, inherited = 0] = sources.at(-1) ?? [];
+  const pace = new Pace();
+  for (let seq = inherited + 1; seq <= events; seq++) {
+    const event = state.event(conversation, seq);
+    if (pace.took(event?.text.length)) await pace.rest();
+    if (event?.type !== "round") continue;
+    const body = event.body === undefined ? event.text : { ...event.body, head: event.text };
+    const { text, isCut } = await readWholeText(readBody, body);
+    // The beginning of a round can't be decoded. The line of its model's call has the text too.
+    if (isCut) continue;
+    const said = decodeEvent({ ...event, text }).flatMap((message) =>
+      message.role === "assistant"
+        ? message.parts.flatMap((part) => (part.type === "text" ? part.text : []))
+        : [],
+    );
+    texts.set(`${event.task} ${event.step}`, said.join(""));
+  }
+  return texts;
+}
+
+function* listMessages(
+  { state, task }: Source,
+  roundTexts: ReadonlyMap<string, string>,
+): Generator<Message> {
   const { input = "", observations = [], imported = [] } = state.input(task.id) ?? {};
   for (const [n, { shown }] of imported.entries()) {
     const { role, parts } = JSON.parse(shown) as {
@@ -130,11 +163,12 @@ function* listMessages({ state, task }: Source): Generator<Message> {
   const stepsBeforeAnswer = task.output === null ? task.steps : task.steps - 1;
   for (let n = 1; n <= stepsBeforeAnswer; n++) {
     const step = state.step(task.id, n);
-    if (step !== undefined && step.output !== "")
+    const body = step?.output || roundTexts.get(`${task.id} ${n}`);
+    if (step !== undefined && body)
       yield {
         part: `step/${n}`,
         role: "assistant",
-        body: step.output,
+        body,
         agent: step.agent,
         at: step.finishedAt,
       };

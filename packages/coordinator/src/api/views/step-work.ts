@@ -20,7 +20,7 @@ import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
-import { type JournalAddress } from "../../rules/state/store/journal.ts";
+import type { JournalAddress } from "../../rules/state/store/journal.ts";
 import { listCalls, readStepState } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
