@@ -53,3 +53,38 @@ export async function listOrUseLast(
     clearTimeout(timer);
   }
 }
+
+interface FirstList {
+  readonly listing: Promise<ToolList>;
+  readonly atMs: number;
+}
+
+const COMMANDS_KEPT = 256;
+/** After this time, a command is asked again, because its program may have changed. */
+const FIRST_LIST_MS = 5 * 60_000;
+
+const firstListsByCluster = new WeakMap<object, BoundedMap<FirstList>>();
+
+/**
+ * The tools that a command offers before its first call. All conversations share this list, so a
+ * conversation starts its own process only when it calls a tool.
+ */
+export async function shareFirstList(
+  server: unknown,
+  { cluster }: McpUser,
+  list: () => Promise<ToolList>,
+): Promise<ToolList> {
+  const lists = firstListsByCluster.get(cluster) ?? new BoundedMap<FirstList>(COMMANDS_KEPT);
+  firstListsByCluster.set(cluster, lists);
+  const key = hash("sha256", JSON.stringify(server));
+  const shared = lists.get(key);
+  if (shared !== undefined && Date.now() - shared.atMs < FIRST_LIST_MS) {
+    // The step that has asked reports a failure. This one then tries for itself.
+    const [settled] = await Promise.allSettled([shared.listing]);
+    if (settled.status === "fulfilled")
+      return { tools: settled.value.tools, instructions: settled.value.instructions };
+  }
+  const listing = list();
+  lists.set(key, { listing, atMs: Date.now() }, 1);
+  return listing;
+}

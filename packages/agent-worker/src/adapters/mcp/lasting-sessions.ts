@@ -11,6 +11,8 @@ export interface Lasting {
   readonly connection: McpConnection;
   /** The id of the session that this thread has last recorded. */
   noted?: string;
+  /** A tool was called through it, so its server may have state. */
+  isUsed?: true;
 }
 
 interface Kept extends Lasting {
@@ -61,6 +63,10 @@ export class LastingSessions {
       this.kept.delete(key);
       one.connection.close().catch(failed);
     };
+    if (idleMs === 0) {
+      one.end();
+      return;
+    }
     one.timer = setTimeout(one.end, idleMs).unref();
     const idle = [...this.kept.values()].filter(
       ({ kind, users }) => kind === one.kind && users === 0,

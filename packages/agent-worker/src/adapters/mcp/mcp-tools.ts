@@ -14,7 +14,7 @@ import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
 import { assertNotRounded } from "../../tools/rounded-numbers.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
-import { listOrUseLast, type ToolList } from "./last-lists.ts";
+import { listOrUseLast, shareFirstList, type ToolList } from "./last-lists.ts";
 import { type McpConnection, sendControl } from "./mcp-connection.ts";
 import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
 import { SessionLost } from "./not-taken.ts";
@@ -117,7 +117,11 @@ function createToken(
 
 async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const { server, lasting, user } = link;
-  const list = (): Promise<ToolList> => toolsOf(link);
+  const isBeforeFirstCall = lasting?.needsNoProcess === true && lasting.known === undefined;
+  const list = (): Promise<ToolList> =>
+    isBeforeFirstCall && user !== undefined
+      ? shareFirstList(identifyServer(server, user), user, () => toolsOf(link))
+      : toolsOf(link);
   const listed = await (user === undefined
     ? list()
     : listOrUseLast(identifyServer(server, user), user, list));

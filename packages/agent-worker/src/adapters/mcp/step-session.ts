@@ -34,6 +34,7 @@ export class StepSession {
   private readonly lasting: Lasting;
   private readonly user: McpUser;
   private readonly label: string;
+  private readonly isCommand: boolean;
 
   constructor(server: Server, label: string, user: McpUser) {
     const { conversation, user: person = "", sessions = [] } = user.dispatch;
@@ -54,6 +55,12 @@ export class StepSession {
     this.names = names;
     this.user = user;
     this.label = label;
+    this.isCommand = !("url" in server);
+  }
+
+  /** A command in which no tool was called has no state, so it needs no process of its own. */
+  get needsNoProcess(): boolean {
+    return this.isCommand && this.lasting.isUsed !== true;
   }
 
   /**
@@ -71,6 +78,7 @@ export class StepSession {
 
   /** A tool is called in this session. An empty id is that of a server without sessions. */
   use(id: string): void {
+    this.lasting.isUsed = true;
     if (
       id === "" ||
       id.length > MCP_SESSION_LENGTH_MAX ||
@@ -83,7 +91,8 @@ export class StepSession {
   }
 
   end(idleMs: number = IDLE_MS_DEFAULT): void {
-    LastingSessions.of(this.user.cluster).giveBack(this.names.key, idleMs, (error) =>
+    const keepMs = this.needsNoProcess ? 0 : idleMs;
+    LastingSessions.of(this.user.cluster).giveBack(this.names.key, keepMs, (error) =>
       this.user.warn(
         `the connection to the MCP server ${this.label} was not closed cleanly: ${String(error)}`,
       ),
