@@ -36,8 +36,8 @@ test("parallel additions all count, also after a crash", async () => {
   expect(shop.lastRequest).not.toContain("could not be joined");
 });
 
-test("a lost increment is told with the result, and no call runs again", async () => {
-  const shop = new Shop({ count });
+test("with merges, a lost increment is told with the result, and no call runs again", async () => {
+  const shop = new Shop({ count }, { defaults: "0.7" });
   await shop.order([["count a", "count b"]]);
   expect(shop.payments).toHaveLength(2);
   expect(shop.lastRequest).toMatch(/could not be joined.*count.*receipt of count/);
@@ -51,11 +51,30 @@ test("with older defaults the later call wins, and the log says so", async () =>
   expect(shop.cluster.warnings.join()).toContain("changed the same facts");
 });
 
-test("a round that has waited keeps what another message has added, and tells what it replaces", async () => {
-  const shop = new Shop({ add, count, confirm: { needsApproval: true } });
+test("with merges, a round that has waited keeps what another message has added, and tells what it replaces", async () => {
+  const shop = new Shop({ add, count, confirm: { needsApproval: true } }, { defaults: "0.7" });
   await shop.order([["add lamp", "count", "confirm"]]);
   await shop.order([["add sofa", "count"]]);
   await shop.answer("confirm");
   expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa", "lamp"], count: 1 });
   expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*count/);
+});
+
+test("between two messages, the call that ends last wins, and the model is told", async () => {
+  const shop = new Shop({ add, count, countLater: { ...count, needsApproval: true } });
+  await shop.order([["add lamp", "countLater"]]);
+  await shop.order([["add sofa", "count a", "count b"]]);
+  await shop.answer("countLater");
+  expect(shop.cluster.facts("chat")).toEqual({ cart: ["sofa"], count: 1 });
+  expect(shop.lastRequest).toMatch(/could not be joined[^:]*: \W*cart\W+(and )?\W*count/);
+});
+
+test("a call that is cut off by a crash sees the recorded changes, and leaves no doubt about the next", async () => {
+  const shop = new Shop({
+    count,
+    crash: { ...count, faults: ["crash"] },
+    careful: { ...count, onDoubt: "ask" },
+  });
+  await shop.order([["count", "crash", "careful"]]);
+  expect(shop.cluster.facts("chat")).toEqual({ count: 3 });
 });

@@ -38,6 +38,7 @@ export type {
   ExplainView,
   FeedbackRequest,
   FileView,
+  HeldKeyView,
   HistoryEntry,
   IntervalView,
   KeyRequest,

@@ -3,6 +3,7 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 
+export type { FreeKey } from "./commands/free-key.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
 export { findOmissions } from "./conversation/left-out.ts";
@@ -16,6 +17,17 @@ export type { AnyLivePart } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
+export { writeApprovalQuestion } from "./tasks/effect-kinds.ts";
+export {
+  addTry,
+  type FailedTry,
+  hasUnclearRequest,
+  judgeTry,
+  type KeyUse,
+  WRITE_LENGTH_MAX,
+  WRITES_KEPT,
+  type WritingRequest,
+} from "./tasks/key-rule.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { nameService } from "./tasks/service-name.ts";

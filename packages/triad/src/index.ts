@@ -189,6 +189,7 @@ export type {
   Fetch,
   Files,
   FileView,
+  HeldKeyView,
   HistoryEntry,
   IncomingRequest,
   IntervalView,

@@ -6,6 +6,7 @@ import type { CommandResult } from "@triad/protocol";
 import { type Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { recordIntent, recordIntentAlone } from "./call-intent.ts";
+import { orderedCall } from "./call-order.ts";
 import type { CallResults } from "./call-results.ts";
 import { decideRepeat } from "./decide-call.ts";
 import {
@@ -48,12 +49,16 @@ export class CallMaker {
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
     const { start, results } = this;
     const { phase, activity, log, queue, ports } = start;
-    const { call, input, invoke } = pending;
+    const { call, input } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
     // The cluster answers the second intent of such a call with a question to a person.
-    const mayAsk = record !== undefined && record.outcome === undefined && call.onDoubt === "ask";
-    if (mayAsk) await activity.untilIdle("doubt");
+    const isInDoubt = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
+    const mayAsk = isInDoubt === true && call.onDoubt === "ask";
+    if (mayAsk) {
+      orderedCall.getStore()?.stepAside();
+      await activity.untilIdle("doubt");
+    } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
     if (phase.isOver) return never();
 
     // Before the intent, so that a crash leaves no doubt about a call that only waited.
@@ -71,8 +76,7 @@ export class CallMaker {
       const intent = { place, call, input };
       const reply = await (mayAsk ? recordIntentAlone(start, intent) : recordIntent(start, intent));
       if (record !== undefined) call.onRepeat?.();
-      if (reply !== undefined)
-        ended = await this.runCode(call, () => invoke(this.chooseKey(place.n, reply)));
+      if (reply !== undefined) ended = await this.runCode(pending, place.n, reply);
     } finally {
       releaseLimit();
       activity.endCall();
@@ -103,20 +107,28 @@ export class CallMaker {
     }
   }
 
-  /** @throws Error, as the call's failure, if `once` forbids it */
-  private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
-    if (equalCall?.isDuplicate === true)
-      throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
-    return equalCall?.key ?? createEffectKey(this.start.dispatch, n, effect?.round ?? 0);
-  }
-
-  private async runCode(call: EffectCall, invoke: () => unknown): Promise<Ended> {
-    const { attemptEnd, ports, phase } = this.start;
+  private async runCode(
+    { call, invoke }: PendingCall,
+    n: number,
+    { effect, equalCall }: CommandResult,
+  ): Promise<Ended> {
+    const { dispatch, attemptEnd, ports, phase, queue } = this.start;
+    if (call.ordered !== undefined) {
+      // The tool must see the changes of the calls that an earlier start has recorded.
+      await phase.unlessAborted(queue.awaitRecordedResults());
+      await phase.unlessAborted(call.ordered.awaitReaders());
+    }
+    const isDuplicate = equalCall?.isDuplicate === true;
+    const key = equalCall?.key ?? createEffectKey(dispatch, n, effect?.round ?? 0);
+    // Level 6 can't store what the watch finds.
+    const watches = isWatched(call) && !isDuplicate && (dispatch.level ?? 0) >= 7;
     this.running.add(call);
     attemptEnd.hasCalled = true;
     try {
-      return await invokeCall(call, invoke, {
+      return await invokeCall(call, isDuplicate ? throwDuplicate : () => invoke(key), {
         journal: this.journal,
+        hasEarlierDoubt: watches && equalCall?.isInDoubt === true,
+        watchedKey: watches ? key : undefined,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
       });
@@ -156,6 +168,16 @@ export class CallMaker {
     await queue.awaitDelivery(place.n, true);
     return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);
   }
+}
+
+/** The error of an MCP server says itself whether the call was taken. */
+function isWatched({ kind, readOnly, isServerCall, isUnwatched }: EffectCall): boolean {
+  return (kind === "tool" || kind === "effect") && !readOnly && !isServerCall && !isUnwatched;
+}
+
+/** The call's failure if `once` forbids it. */
+function throwDuplicate(): never {
+  throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
 }
 
 function throwCutOff(): never {

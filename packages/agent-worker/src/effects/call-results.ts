@@ -3,7 +3,13 @@
  * read from its record, so that the code gets the same value as in a replay. The labels are those
  * of effect-journal.ts.
  */
-import { type EffectOutcome, type Outage, type StoredBody, TriadError } from "@triad/protocol";
+import {
+  type EffectOutcome,
+  hasOnlyAsked,
+  type Outage,
+  type StoredBody,
+  TriadError,
+} from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { AttachedFiles } from "./attached-files.ts";
@@ -36,6 +42,7 @@ export class CallResults {
     const { log, queue, phase, delivered, attemptEnd, matcher } = this.start;
     const { n } = record;
     log.noteRecord(record, call);
+    call.ordered?.noteReplay(outcome.kind === "returned" && outcome.overwritten !== undefined);
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undeliveredFailures.add(n);
     const loading =
@@ -61,7 +68,11 @@ export class CallResults {
   }
 
   /** Records the result of a call that has just ended, and returns it. */
-  recordResult(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
+  recordResult(
+    n: number,
+    { value, marks, serviceMs, keyReport }: Returned,
+    call: EffectCall,
+  ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
     const outcome = createOutcome(call, value, marks);
     const delivery = this.numberDelivery(call);
@@ -72,6 +83,8 @@ export class CallResults {
       ...(ports.outages?.waitMs && reached ? { reached } : {}),
       ...(failedModels && { failedModels }),
       ...(invalidCalls && { invalidCalls }),
+      // A tool that has asked a person goes on with its key.
+      ...((outcome.kind === "threw" || hasOnlyAsked(outcome.value)) && keyReport),
       // A result that can't be stored is recorded as a failure, but the call was made.
       ...(outcome.kind === "threw" && { doubt: true as const }),
     };
@@ -86,7 +99,7 @@ export class CallResults {
   /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
   recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
     const { log, phase, ports, delivered, heldFailures } = this.start;
-    const { error, lastError, serviceMs, isInDoubt } = failure;
+    const { error, lastError, serviceMs, isInDoubt, isWatchDoubt, keyReport } = failure;
     const outage = canWaitForService(call, failure)
       ? ports.outages?.findOutage(lastError ?? error)
       : undefined;
@@ -97,7 +110,12 @@ export class CallResults {
       case "askPerson":
         return this.start.restart();
       case "approveAgain":
-        log.record(n, outcome, serviceMs, { ...delivered.next(), doubt: true, again: true });
+        log.record(n, outcome, serviceMs, {
+          ...delivered.next(),
+          ...keyReport,
+          doubt: true,
+          again: true,
+        });
         return this.start.restart();
       case "hold":
         // Code that has ended can't go on after this failure. The call stays in doubt.
@@ -105,7 +123,12 @@ export class CallResults {
         heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(call) });
         return this.deliverFailure(n, failure, call, outcome);
       case "record": {
-        const fields = { ...this.numberDelivery(call), ...(isInDoubt && { doubt: true as const }) };
+        const fields = {
+          ...this.numberDelivery(call),
+          ...(isInDoubt && { doubt: true as const }),
+          ...(isWatchDoubt && { isWatchDoubt }),
+          ...keyReport,
+        };
         const recorded = log.record(n, outcome, serviceMs, fields, call);
         return this.deliverFailure(n, failure, call, recorded);
       }
@@ -141,11 +164,11 @@ export class CallResults {
     n: number,
     seq: number,
     call: EffectCall,
-    { value, facts, files, isPrivate, modelOutput }: ReturnedOutcome,
+    { value, facts, overwritten, files, isPrivate, modelOutput }: ReturnedOutcome,
     body?: string,
   ): unknown {
     this.start.attemptEnd.noteDeliveredResult(n, call);
-    if (facts !== undefined) call.facts?.keep(facts);
+    if (facts !== undefined) call.facts?.keep(facts, overwritten);
     if (files !== undefined) this.files.add(files, call.kind === "note");
     if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
     if (isPrivate === true) markPrivate();
@@ -159,7 +182,7 @@ export class CallResults {
 
   private deliverFailure(
     n: number,
-    { error, isInDoubt }: Threw,
+    { error, isInDoubt, followsDoubt }: Threw,
     call: EffectCall,
     recorded: EffectOutcome,
   ): Promise<never> {
@@ -168,7 +191,7 @@ export class CallResults {
       attemptEnd.noteLateFailure(n);
       return never();
     }
-    if (isInDoubt) noteDoubtInTool(call);
+    if (isInDoubt || followsDoubt) noteDoubtInTool(call);
     const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
     const thrown =
       isRebuilt && recorded.kind === "threw" ? rebuildError(recorded.error, error) : error;

@@ -90,11 +90,14 @@ export function decideRepeat(
  */
 export function decideFailure(
   call: EffectCall,
-  { isInDoubt }: Threw,
+  { isInDoubt, isWatchDoubt }: Threw,
   hasCodeEnded: boolean,
 ): "askPerson" | "approveAgain" | "hold" | "record" {
   if (!isInDoubt) return "record";
-  if (call.onDoubt === "ask") return "askPerson";
+  // A step gets the error of its own effect. With `ask`, a person is asked before the next try.
+  const isOfTool = call.kind === "tool" || call.equality !== undefined;
+  if (call.onDoubt === "ask" && (isOfTool || !isWatchDoubt)) return "askPerson";
+  if (isWatchDoubt) return "record";
   const isInApprovedTool = call.approveAgain !== undefined && call.kind === "effect";
   if (isInApprovedTool && !hasCodeEnded) return "approveAgain";
   return call.onDoubt === "repeat" ? "hold" : "record";

@@ -22,6 +22,7 @@ import {
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
 import type { EffectRecorder, QuestionSharing } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
+import type { OrderedCall } from "./call-order.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
 import type { OutageWaits } from "./outages.ts";
 import { within } from "./within.ts";
@@ -40,6 +41,16 @@ export interface InputPart {
    * every start.
    */
   readonly isExact?: boolean;
+}
+
+export interface RecordedFacts {
+  /**
+   * What the latest try has changed, as fields of its outcome.
+   * @throws TriadError if a value can't be a fact
+   */
+  takeChanges(): { readonly facts?: FactsDelta; readonly overwritten?: readonly string[] };
+  /** These changes count. They may be recorded ones. */
+  keep(changes: FactsDelta, overwritten: readonly string[] | undefined): void;
 }
 
 export interface EffectCall {
@@ -89,7 +100,14 @@ export interface EffectCall {
   /**
    * For a tool: what it has changed is recorded with its result, and kept when that is delivered.
    */
-  readonly facts?: { changes(): FactsDelta | undefined; keep(changes: FactsDelta): void };
+  readonly facts?: RecordedFacts;
+  /** For a tool: its place among the calls of its round. */
+  readonly ordered?: OrderedCall | undefined;
+  readonly edit?: EffectIntended["edit"];
+  /** For a tool: adds to its error that its requests have left the outcome unknown. */
+  readonly addDoubt?: (error: unknown) => unknown;
+  /** Its HTTP requests don't decide about its outcome. */
+  readonly isUnwatched?: boolean;
   /**
    * For a tool with `toModelOutput`. Like `facts`, it is recorded and delivered with the result.
    */

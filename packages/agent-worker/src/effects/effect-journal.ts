@@ -27,12 +27,14 @@ import { type Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
+import { orderedCall } from "./call-order.ts";
 import { CallResults } from "./call-results.ts";
 import { type CallDecision, decideCall } from "./decide-call.ts";
 import type { DeliveredResults } from "./delivered-results.ts";
 import {
   checkCall,
   type EffectCall,
+  getCallKind,
   type JournalPorts,
   never,
   type StepJournal,
@@ -97,7 +99,10 @@ export class EffectJournal implements StepJournal {
       match = matcher.decide(sought);
     }
     activity.noteMove();
-    if (undoing?.stopsAt(call, invoke, match) === true) return never();
+    if (undoing?.stopsAt(call, invoke, match) === true) {
+      orderedCall.getStore()?.stepAside();
+      return never();
+    }
 
     const isUndoing = this.start.undoing !== undefined;
     const decision = decideCall(call, match, {
@@ -113,6 +118,9 @@ export class EffectJournal implements StepJournal {
 
   private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
     const { call, input } = pending;
+    // Also in a replay, so that the round's other calls start as they did before the answer.
+    const isForPerson = getCallKind(call).endedBy === "person" || decision.kind === "askPerson";
+    if (isForPerson || call.signal !== undefined) orderedCall.getStore()?.stepAside();
     switch (decision.kind) {
       case "replay":
         return this.results.replay(decision.record, decision.outcome, call);

@@ -75,7 +75,7 @@ export class EffectLog {
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
-    const { equality, signal } = call;
+    const { signal } = call;
     const inTool = describeEnclosingTool(call);
     const details = {
       // For a question, the input would only repeat it.
@@ -83,7 +83,7 @@ export class EffectLog {
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
-      ...(equality && { equality }),
+      ...describeEquality(call, this.dispatch),
       ...(signal && { signal }),
       ...(inTool && { inTool }),
       ...more,
@@ -190,4 +190,15 @@ export class EffectLog {
       });
     this.allRecorded = this.allRecorded.then(() => recorded);
   }
+}
+
+/** A coordinator of level 6 would drop the newer fields, and so store another record. */
+function describeEquality(
+  { equality, edit }: EffectCall,
+  { level = 0 }: Dispatch,
+): Pick<EffectIntended, "equality" | "edit"> {
+  if (level >= 7) return { ...(equality && { equality }), ...(edit && { edit }) };
+  if (equality === undefined) return {};
+  const { mayNeedApproval: _, ...released } = equality;
+  return { equality: released };
 }

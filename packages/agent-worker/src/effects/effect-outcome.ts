@@ -38,10 +38,10 @@ export function createOutcome(
 ): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
+    const { facts: changes, overwritten } = own?.takeChanges() ?? {};
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
-    const facts =
-      marks?.facts === undefined ? own?.changes() : { ...own?.changes(), ...marks.facts };
+    const facts = marks?.facts === undefined ? changes : { ...changes, ...marks.facts };
     if (countJsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
       throw new TriadError(
         "TRIAD_BODY_TOO_LARGE",
@@ -52,6 +52,7 @@ export function createOutcome(
         kind: "returned",
         value,
         ...(facts === undefined ? {} : { facts }),
+        ...(overwritten && { overwritten }),
         ...toMarkFields(marks),
       };
     const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;

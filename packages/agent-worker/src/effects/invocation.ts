@@ -1,16 +1,31 @@
-/** Makes one call for a step. */
+/** Runs the code of one call for a step, and judges what its error means. */
+import {
+  addTry,
+  type FailedTry,
+  hasUnclearRequest,
+  judgeTry,
+  type KeyUse,
+} from "@triad/protocol/internal";
 import { type CallMarks, callMarks, createMarks } from "./call-marks.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "./effect-call.ts";
-import { isUncertain, neverArrived } from "./uncertain-outcome.ts";
+import { RequestWatch } from "./request-watch.ts";
+import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
 import { within } from "./within.ts";
 
 /** How a call ended. */
 export type Ended = Returned | Threw;
 
+/** What the watch of its requests has seen. It is recorded with a failure. */
+interface KeyReport {
+  readonly keyUse?: KeyUse;
+  readonly writes?: readonly string[];
+}
+
 export interface Returned {
   readonly value: unknown;
   readonly marks?: CallMarks;
   readonly serviceMs: number;
+  readonly keyReport?: KeyReport;
 }
 
 export interface Threw {
@@ -20,10 +35,18 @@ export interface Threw {
   readonly serviceMs: number;
   /** One of its tries may have happened. */
   readonly isInDoubt: boolean;
+  /** Only its requests show that. Triad never repeats a call for such a doubt. */
+  readonly isWatchDoubt: boolean;
+  /** An earlier try with its key may have happened. */
+  readonly followsDoubt?: boolean;
+  readonly keyReport: KeyReport;
 }
 
 interface InvocationPorts {
   readonly journal: StepJournal;
+  /** The idempotency key, if the call's requests are to be watched. */
+  readonly watchedKey: string | undefined;
+  readonly hasEarlierDoubt: boolean;
   nowMs(): number;
   /** The step was ended from outside, so the call stays in doubt. */
   isAborted(): boolean;
@@ -33,40 +56,76 @@ interface InvocationPorts {
 export async function invokeCall(
   call: EffectCall,
   invoke: () => unknown,
-  { journal, nowMs, isAborted }: InvocationPorts,
+  { journal, watchedKey, hasEarlierDoubt, nowMs, isAborted }: InvocationPorts,
 ): Promise<Ended> {
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
-  const tryOnce = async (): Promise<Ended> => {
+  const tryOnce = async (followsDoubt: boolean): Promise<Ended> => {
+    const requestWatch = watchedKey === undefined ? undefined : new RequestWatch(watchedKey);
     const marks = createMarks();
+    const run = requestWatch === undefined ? invoke : () => requestWatch.run(invoke);
     try {
-      return {
-        value: await within.run(journal, () => callMarks.run(marks, invoke)),
-        marks,
-        serviceMs: serviceMs(),
-      };
+      const value = await within.run(journal, () => callMarks.run(marks, run));
+      const { requests = [], successes = [] } = requestWatch?.close() ?? {};
+      const keyReport = requests.length === 0 ? {} : createKeyReport("used", successes);
+      return { value, marks, serviceMs: serviceMs(), keyReport };
     } catch (error) {
+      const seen = requestWatch?.close();
       if (isAborted()) throw error;
-      return { error, serviceMs: serviceMs(), isInDoubt: isUncertain(call, error) };
+      return { ...judgeFailure(call, error, seen, followsDoubt), serviceMs: serviceMs() };
     }
   };
-  const first = await tryOnce();
-  // With `sameKey`, a call that ended without an answer is made once more at once.
-  if (
-    !("error" in first) ||
-    !first.isInDoubt ||
-    call.onDoubt !== "sameKey" ||
-    call.isSingleTry === true ||
-    getCallKind(call).work === "model"
-  )
-    return first;
-  const second = await tryOnce();
-  return "error" in second
-    ? {
-        ...second,
-        error: neverArrived(second.error) ? first.error : second.error,
-        lastError: second.error,
-        isInDoubt: true,
-      }
-    : second;
+  const first = await tryOnce(hasEarlierDoubt);
+  if (!("error" in first) || !isRepeatedAtOnce(call, first)) return first;
+  const second = await tryOnce(watchedKey !== undefined);
+  return "error" in second ? joinFailures(first, second) : second;
+}
+
+function judgeFailure(
+  call: EffectCall,
+  error: unknown,
+  seen: ReturnType<RequestWatch["close"]> | undefined,
+  followsDoubt: boolean,
+): Omit<Threw, "serviceMs"> {
+  const failed: FailedTry = {
+    requests: seen?.requests ?? [],
+    error: classifyError(error),
+    certain: error instanceof OutcomeUnknown ? false : call.certain?.(error),
+  };
+  const isErrorInDoubt = !(failed.certain ?? failed.error !== "unanswered");
+  const isWatchDoubt = !isErrorInDoubt && hasUnclearRequest(failed);
+  // A 409 for a key that is in use says nothing about the try before it.
+  const hidesDoubt = isWatchDoubt || (followsDoubt && !isErrorInDoubt);
+  return {
+    followsDoubt,
+    error: hidesDoubt && call.addDoubt !== undefined ? call.addDoubt(error) : error,
+    isInDoubt: isErrorInDoubt || isWatchDoubt,
+    isWatchDoubt,
+    keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
+  };
+}
+
+const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =>
+  writes.length === 0 ? { keyUse } : { keyUse, writes };
+
+/** With `sameKey`, a call that has ended without an answer is made once more. */
+function isRepeatedAtOnce(call: EffectCall, { isInDoubt, isWatchDoubt }: Threw): boolean {
+  const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
+  return isInDoubt && !isWatchDoubt && mayRepeat && getCallKind(call).work !== "model";
+}
+
+function joinFailures(first: Threw, second: Threw): Threw {
+  const { keyUse } = second.keyReport;
+  return {
+    error: neverArrived(second.error) ? first.error : second.error,
+    lastError: second.error,
+    serviceMs: second.serviceMs,
+    isInDoubt: true,
+    isWatchDoubt: false,
+    keyReport: {
+      ...first.keyReport,
+      ...second.keyReport,
+      ...(keyUse && { keyUse: addTry(first.keyReport.keyUse, keyUse) }),
+    },
+  };
 }

@@ -11,6 +11,7 @@ interface Waiting extends DueResult {
   /** A stored result is loaded before it is delivered. */
   isReady: boolean;
   readonly deliver: () => void;
+  readonly delivery: Promise<void>;
 }
 
 export class ResultQueue {
@@ -47,7 +48,13 @@ export class ResultQueue {
   async awaitDelivery(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const result: Waiting = { n, isNew, isReady: ready === undefined, deliver: resolve };
+    const result: Waiting = {
+      n,
+      isNew,
+      isReady: ready === undefined,
+      deliver: resolve,
+      delivery: promise,
+    };
     this.waiting.splice(this.order.findPosition(this.waiting, result), 0, result);
     const loaded = (): void => {
       result.isReady = true;
@@ -57,6 +64,17 @@ export class ResultQueue {
     this.wake();
     if (!this.isRunning) void this.deliverAll();
     await promise;
+  }
+
+  /** Resolves when the code has got the recorded results that it can reach by now. */
+  async awaitRecordedResults(): Promise<void> {
+    for (;;) {
+      const recorded = this.waiting.find(({ isNew }) => !isNew);
+      if (recorded === undefined) return;
+      await recorded.delivery;
+      // With that result, the code may reach another recorded call.
+      await new Promise((resolve) => setImmediate(resolve));
+    }
   }
 
   /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */

@@ -3,7 +3,14 @@
  * error's `name`, `code` or `status`. A replay must get an error with the same values, or it would
  * take another path.
  */
-import { errorFromBody, isErrorCode, isJson, type Json, type TaskError } from "@triad/protocol";
+import {
+  errorFromBody,
+  isErrorCode,
+  isJson,
+  type Json,
+  messageOf,
+  type TaskError,
+} from "@triad/protocol";
 import { toStepFailure } from "./step-failure.ts";
 
 /** For the error's own fields as JSON. Further fields are left out. */
@@ -65,6 +72,15 @@ export function rebuildError(record: TaskError, original: unknown): unknown {
   if (error instanceof Error && original instanceof Error && original.stack !== undefined)
     error.stack = original.stack;
   return error;
+}
+
+/** A copy whose message begins with words for the model. Code still finds its class and fields. */
+export function prefixError(words: string, error: unknown): Error {
+  const copy = new Error(words + messageOf(error), { cause: error });
+  if (!(error instanceof Error)) return copy;
+  const { message: _message, stack: _stack, ...fields } = Object.getOwnPropertyDescriptors(error);
+  Object.defineProperties(copy, { ...fields, name: { value: error.name, configurable: true } });
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
 }
 
 function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {

@@ -1,12 +1,12 @@
 /**
  * Decides whether a call that threw may have happened. An error of the network only says that no
- * answer came. So it is in doubt, unless it is known to come before the request was sent. An answer
- * that refuses, and an error of the code itself, prove that the call did not happen.
+ * answer came. So it is in doubt, unless it is known to come before the request was sent. For any other
+ * error, the call's HTTP requests decide (request-watch.ts).
  */
 import type { JournalEntry } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
 import type { EffectCall } from "./effect-call.ts";
-import { recordToError } from "./thrown-error.ts";
+import { prefixError, recordToError } from "./thrown-error.ts";
 
 /**
  * The codes of errors that come before anything is sent: a wrong request, no address, no
@@ -83,7 +83,7 @@ export function neverArrived(thrown: unknown): boolean {
   return classifyError(thrown) === "unsent";
 }
 
-function classifyError(thrown: unknown): ReturnType<typeof classifyNested> {
+export function classifyError(thrown: unknown): "unanswered" | "unsent" | undefined {
   try {
     return classifyNested(thrown, DEPTH_MAX);
   } catch {
@@ -137,3 +137,7 @@ export class OutcomeUnknown extends Error {
     super("The outcome is unknown. The call got no answer, and may have happened", { cause });
   }
 }
+
+/** The tool's own error, for a call whose request got no clear answer. */
+export const addDoubt = (error: unknown): Error =>
+  prefixError("The outcome is unknown. The call may have happened despite this error: ", error);

@@ -7,7 +7,7 @@
  *   it.
  * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again
  *   with its key, which gives the result. With a new key it would happen twice, so a person is
- *   asked.
+ *   asked. So is one if only the watch of its requests has found the doubt.
  * - U3: Each try of an undo has the agent's time limit for itself.
  */
 import { type Dispatch, limits, TriadError } from "@triad/protocol";
@@ -141,6 +141,7 @@ export class UndoWork {
     // Follows U2.
     const isUnanswered =
       call.approveAgain !== undefined ||
+      record.isWatchDoubt === true ||
       (call.isSingleTry === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
@@ -198,6 +199,7 @@ function createUndoEffect(
     id,
     onDoubt: "sameKey",
     certain: () => true,
+    isUnwatched: true,
   };
 }
 

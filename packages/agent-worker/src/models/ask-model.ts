@@ -15,7 +15,7 @@ import {
 import type { OutageWaits } from "../effects/outages.ts";
 import type { PausePorts } from "../effects/pause-step.ts";
 import type { CallEnd, ModelCall } from "../ports.ts";
-import type { ToolPorts } from "../tools/tool-call.ts";
+import type { ToolPorts } from "../tools/tool-use.ts";
 import { CallMeter, estimateTokens } from "./call-meter.ts";
 import type { ModelClock } from "./model-clock.ts";
 import { type ReadableFiles, type ShownFiles, shownFiles } from "./shown-files.ts";

@@ -7,8 +7,8 @@ import type { Json, ToolCall } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isPageTool } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
+import { CallOrder } from "../effects/call-order.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
-import { ToolRefused } from "../tools/approval.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
@@ -18,8 +18,9 @@ import {
   collectChanges,
   describeChanges,
 } from "../tools/result-notes.ts";
-import { callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
+import { callTool } from "../tools/tool-call.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
+import { addToOrder, isForModel, type ToolPorts, type ToolUse } from "../tools/tool-use.ts";
 
 export interface ToolResult {
   /** The call as a step's code gets it, with the tool's own result. */
@@ -31,40 +32,50 @@ export interface ToolResult {
   readonly modelOutput: Json;
 }
 
-interface RunOptions extends Pick<ToolUse, "onDoubt"> {
+interface RunOptions extends Pick<ToolUse, "onDoubt" | "ordered"> {
   readonly tools: Readonly<Record<string, Tool>>;
   getMessages(): ModelMessage[];
   /** Without it, the log finds a call by its input. */
   getEffectId?(toolCallId: string): string;
 }
 
-const ordered = new WeakSet<Tool>();
+const sequentialTools = new WeakSet<Tool>();
 
 /** The calls of such tools build on each other. So each begins when the one before it has ended. */
 export function runInOrder(tool: Tool): void {
-  ordered.add(tool);
+  sequentialTools.add(tool);
 }
 
-/** Runs the calls of one response together. The results have the order of the calls. */
+/**
+ * Runs the calls of one response together, as far as effects/call-order.ts allows. The results have
+ * the order of the calls.
+ */
 export function runTools(
   calls: readonly ToolCall[],
   options: RunOptions,
   ports: ToolPorts,
 ): Promise<ToolResult[]> {
-  let previous: Promise<unknown> = Promise.resolve();
+  const order = ports.toolFacts.order && new CallOrder();
+  const run = (call: ToolCall): Promise<ToolResult> => {
+    const tool = options.tools[call.name];
+    if (order === undefined || tool === undefined || isPageTool(tool))
+      return runTool(call, options, ports);
+    const ordered = addToOrder(order, tool);
+    return runTool(call, { ...options, ordered }, ports).finally(() => ordered.end());
+  };
+  let previous: Promise<ToolResult> | undefined;
   return Promise.all(
     calls.map((call) => {
-      if (!ordered.has(options.tools[call.name] as Tool)) return runTool(call, options, ports);
-      const result = previous.then(() => runTool(call, options, ports));
-      previous = result;
-      return result;
+      if (!sequentialTools.has(options.tools[call.name] as Tool)) return run(call);
+      previous = Promise.resolve(previous).then(() => run(call));
+      return previous;
     }),
   );
 }
 
 async function runTool(
   call: ToolCall,
-  { tools, onDoubt, getMessages, getEffectId }: RunOptions,
+  { tools, onDoubt, getMessages, getEffectId, ordered }: RunOptions,
   ports: ToolPorts,
 ): Promise<ToolResult> {
   const { id: toolCallId, name, input, sent = input, problem } = call;
@@ -84,6 +95,7 @@ async function runTool(
       known: sent,
       onDoubt,
       getMessages,
+      ordered,
       modelOutput: tool.toModelOutput && new ModelOutput(tool, toolCallId),
       ...collectChanges(changes),
       ...(getEffectId && { id: getEffectId(toolCallId) }),
@@ -106,15 +118,15 @@ async function runTool(
       modelOutput: toJsonWithBytes(addNote(modelOutput, note)),
     };
   } catch (error) {
-    const isForModel =
-      error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
-    if (!isForModel) throw error;
+    if (!isForModel(error, tool, ports)) throw error;
     // In the form in which the journal keeps the error, so that a replay tells the model the same.
     const { message } = toStepFailure(error).error;
     // A model that takes the call for failed would make it again.
+    const words = hasRun ? `the tool has run, but its result can't be shown: ${message}` : message;
+    const note = describeChanges(changes);
     return createErrorResult(
-      call,
-      hasRun ? `the tool has run, but its result can't be shown: ${message}` : message,
+      { ...call, input: changes.changedInput ?? input },
+      note === undefined ? words : `${note} ${words}`,
     );
   }
 }

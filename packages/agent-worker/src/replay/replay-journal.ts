@@ -54,7 +54,7 @@ export class ReplayJournal extends EffectJournal {
     let found: RecordedCall | undefined;
     const { facts: own, undo } = call;
     const facts = own && {
-      facts: { keep: own.keep, changes: () => (found === undefined ? own.changes() : found.facts) },
+      facts: { keep: own.keep, takeChanges: () => found ?? own.takeChanges() },
     };
     const answer: Invoke = async (key) => {
       // A call whose failure leaves a doubt is made twice.

@@ -26,6 +26,7 @@ import type { OutageWaits } from "../effects/outages.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isCancelled } from "../effects/step-failure.ts";
 import { isPinned } from "../effects/step-rules.ts";
+import { prefixError } from "../effects/thrown-error.ts";
 import { generate, MORE_ROUNDS } from "../loop/generate.ts";
 import { findLastUserText } from "../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../model.ts";
@@ -50,7 +51,6 @@ import type {
   TranscriptReader,
   TurnAtModel,
 } from "../ports.ts";
-import { ToolRefused } from "../tools/approval.ts";
 import { EqualCalls } from "../tools/equal-calls.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../tools/foreign-tools.ts";
@@ -64,10 +64,11 @@ import {
   collectChanges,
   describeChanges,
 } from "../tools/result-notes.ts";
-import { callTool, endsStep, type ToolUse } from "../tools/tool-call.ts";
+import { callTool } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
 import { shortenToolName } from "../tools/tool-names.ts";
+import { isForModel, type ToolUse } from "../tools/tool-use.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "./live-output.ts";
 import { getContextTokens } from "./turn-view.ts";
@@ -121,6 +122,7 @@ export class TurnModels {
     this.toolFacts = new ToolFacts({
       readFacts: () => ports.stepTurn.facts,
       mergesFacts: getDefaults(ports.definition).mergesFacts,
+      ordersCalls: getDefaults(ports.definition).ordersCalls,
       warn: (message) => ports.log().warn(message),
     });
   }
@@ -283,7 +285,11 @@ export class TurnModels {
       const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.
-      return this.use({ name, tool, input, toolCallId, options, ...collectChanges(call), ...call });
+      const use = { name, tool, input, toolCallId, options, ...collectChanges(call), ...call };
+      return this.use(use).catch((error: unknown) => {
+        const note = describeChanges(call);
+        throw note === undefined ? error : prefixError(`${note} `, error);
+      });
     };
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
@@ -311,9 +317,7 @@ export class TurnModels {
     try {
       return await callTool({ ...use, name: shortenToolName(use.name) }, ports);
     } catch (error) {
-      const isTold =
-        error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
-      if (!isTold) this.ended ??= { error };
+      if (!isForModel(error, use.tool, ports)) this.ended ??= { error };
       throw error;
     }
   }

@@ -9,6 +9,7 @@ import type { StepReply } from "@triad/protocol";
 import { type Dispatch, encodeCanonical } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { callMarks, markPrivate } from "../effects/call-marks.ts";
+import { orderedCall } from "../effects/call-order.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
@@ -43,7 +44,10 @@ export class EqualCalls {
 
   /** Begins the work when all earlier work of this queue has ended. */
   enqueue<T>(queue: string, work: () => Promise<T>): Promise<T> {
-    const running = Promise.allSettled([this.queues.get(queue)]).then(work);
+    const earlier = this.queues.get(queue);
+    // The earlier work may wait for a person.
+    if (earlier !== undefined) orderedCall.getStore()?.stepAside();
+    const running = Promise.allSettled([earlier]).then(work);
     this.queues.set(queue, running);
     return running;
   }

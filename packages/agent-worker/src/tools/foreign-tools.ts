@@ -6,7 +6,7 @@
 import { TriadError } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";
 import { ToolRefused } from "./approval.ts";
-import type { ToolUse } from "./tool-call.ts";
+import type { ToolUse } from "./tool-use.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Approval<Args extends readonly unknown[]> =

@@ -6,60 +6,30 @@
  * model.
  */
 
-import { isErrorCode, messageOf, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import { limits, messageOf, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { RuledTool } from "../authoring/sdk-agent/sdk-tools.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
-import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
+import type { ToolCallOptions } from "../authoring/turn.ts";
 import { callMarks, createMarks } from "../effects/call-marks.ts";
-import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
-import { isServerCall } from "../effects/outages.ts";
+import { orderedCall } from "../effects/call-order.ts";
+import { ALREADY_BEGUN } from "../effects/effect-call.ts";
 import { errorToRecord } from "../effects/thrown-error.ts";
+import { applyApprovalRule, requestApproval } from "./approval.ts";
+import { callAsEffect, createUndo } from "./recorded-call.ts";
+import { storeResultFiles } from "./result-files.ts";
+import type { CallFacts } from "./tool-facts.ts";
+import { runWithin } from "./tool-timeout.ts";
 import {
-  applyApprovalRule,
-  requestAnotherTry,
-  requestApproval,
-  type WantedCall,
-} from "./approval.ts";
-import { createCallLimiter, type LinePorts } from "./call-limits.ts";
-import { digestCall, type EqualCalls } from "./equal-calls.ts";
-import type { ModelOutput } from "./model-output.ts";
-import type { CallObserver } from "./observe-call.ts";
-import { type ResultFilePorts, storeResultFiles } from "./result-files.ts";
-import type { CallFacts, ToolFacts } from "./tool-facts.ts";
-import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
-import { explainUnknownOutcome, judgeError, runWithin } from "./tool-timeout.ts";
+  addToOrder,
+  createSecondApproval,
+  digestUse,
+  endsStep,
+  type ToolPorts,
+  type ToolUse,
+} from "./tool-use.ts";
 import { createToolEnd, runUnrecorded } from "./unrecorded-call.ts";
-
-export interface ToolPorts extends LinePorts, ResultFilePorts {
-  readonly effects: StepJournal;
-  readonly toolFacts: ToolFacts;
-  readonly equalCalls: EqualCalls;
-  /** The team's defaults. */
-  readonly retriesUnansweredTool: boolean;
-  readonly repeatsApprovedCall: boolean;
-  readonly stepTurn: Turn;
-  readonly observeCall: CallObserver;
-  warn(message: string): void;
-  /** @param toolCall the model's id for the call that has yielded this value */
-  progress(toolCall: string, output: unknown): void;
-}
-
-export interface ToolUse extends WantedCall {
-  /** Options that the AI SDK passes to the tool with its input. */
-  readonly options?: Partial<ToolCallOptions>;
-  readonly onDoubt?: OnDoubt | undefined;
-  /** The tool's `messages`, unless `options` has them. Few tools read them. */
-  readonly getMessages?: () => ModelMessage[];
-  readonly modelOutput?: ModelOutput | undefined;
-  /** Called if the result is that of an earlier call, to tell the model. */
-  readonly onReused?: () => void;
-  /** Called if a parallel call has changed these facts too, and one change is lost. */
-  readonly onFactsLost?: (names: readonly string[]) => void;
-  /** A person has approved this call. */
-  readonly isApproved?: true;
-}
 
 /**
  * Returns the tool's result, recorded or new.
@@ -67,12 +37,22 @@ export interface ToolUse extends WantedCall {
  */
 export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const marks = createMarks();
-  const result = await callMarks.run(marks, () => callMarked(wanted, ports));
+  const result = await callMarks.run(marks, () => callInOrder(wanted, ports));
   if (marks.isPrivate) ports.toolFacts.privateCalls.add(wanted.toolCallId);
   return result;
 }
 
-async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+function callInOrder(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
+  const { order } = ports.toolFacts;
+  if (order === undefined) return checkAndCall(wanted, ports);
+  const ordered =
+    wanted.ordered ?? addToOrder(orderedCall.getStore()?.nested ?? order, wanted.tool);
+  return orderedCall
+    .run(ordered, () => checkAndCall({ ...wanted, ordered }, ports))
+    .finally(() => ordered.end());
+}
+
+async function checkAndCall(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { name, tool } = wanted;
   const problem = checkToolOptions(name, tool);
   if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", problem);
@@ -87,25 +67,28 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
       "TRIAD_STEP_INVALID",
       `the tool "${name}" has \`${ofEffects}\`, but with \`effect: false\` its calls are not recorded; remove one of them`,
     );
-  // Taken now, so that the tool gets the same facts after an approval.
-  const facts = ports.toolFacts.next({ name, input: wanted.input, onLost: wanted.onFactsLost });
+  const facts = ports.toolFacts.next({
+    name,
+    input: wanted.input,
+    onRead: () => wanted.ordered?.noteRead(),
+    onLost: wanted.onFactsLost,
+  });
   if (tool.once === true) return callOnce(wanted, facts, ports);
   return makeCall(await approveIfNeeded(wanted, ports), facts, ports);
 }
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   if (!(await needsApproval(wanted, ports))) return wanted;
-  return { ...(await requestApproval(wanted, ports)), isApproved: true };
+  const approved = await requestApproval(wanted, ports);
+  if (approved === wanted) return { ...wanted, isApproved: true };
+  const text = JSON.stringify(approved.known);
+  const edit = {
+    proposedDigest: digestUse(wanted),
+    digest: digestUse(approved),
+    ...(text.length <= limits.ARGUMENTS_LENGTH_MAX && { arguments: text }),
+  };
+  return { ...approved, isApproved: true, edit };
 }
-
-/** One yes allows one try, unless the author has said that a repeat is safe. */
-function createSecondApproval(use: ToolUse, ports: ToolPorts): EffectCall["approveAgain"] {
-  const { tool, onDoubt = tool.onDoubt, isApproved } = use;
-  const mayRepeat = ports.repeatsApprovedCall || onDoubt !== undefined || tool.readOnly === true;
-  return isApproved && !mayRepeat ? (id) => requestAnotherTry(use, id, ports) : undefined;
-}
-
-const digestUse = ({ name, input, known = input }: ToolUse): string => digestCall(name, known);
 
 /**
  * Looks for an earlier result before the approval, so that nobody is asked in vain, and again after
@@ -126,7 +109,8 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
   const call = (use: ToolUse): Promise<unknown> =>
     reuseOr("call", use, async () => {
       const result = await makeCall(use, facts, ports);
-      equalCalls.keep(digestUse(use), result, use.modelOutput?.record);
+      for (const equal of new Set([wanted, use]))
+        equalCalls.keep(digestUse(equal), result, use.modelOutput?.record);
       return result;
     }).catch(async (error: unknown) => {
       if (messageOf(error) !== ALREADY_BEGUN) throw error;
@@ -169,16 +153,21 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
       readFinalResult(execute.call(tool, input as never, given), (output) =>
         ports.progress(toolCallId, output),
       );
-    return ports.effects.aroundTool?.(use, given, run) ?? run();
+    const running = ports.effects.aroundTool?.(use, given, run) ?? run();
+    use.ordered?.noteStart();
+    return running;
   };
   if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
+  if (use.ordered !== undefined) await use.ordered.awaitStart();
   try {
     const result = await runUnrecorded(use, () => call(""), {
       reportsDoubt: !ports.retriesUnansweredTool && tool.readOnly !== true,
       approveAgain: createSecondApproval(use, ports),
       endsStep: (error) => endsStep(error, ports),
     });
-    facts.keep(facts.changes() ?? {});
+    facts.publish();
+    const { facts: changes, overwritten } = facts.takeChanges();
+    if (changes !== undefined) facts.keep(changes, overwritten);
     ports.effects.endTool?.(toolCallId, () => createToolEnd(result));
     return result;
   } catch (error) {
@@ -206,99 +195,6 @@ function createToolOptions<Extra extends object>(
   };
 }
 
-async function callAsEffect(
-  use: ToolUse,
-  call: (key: string) => unknown,
-  facts: CallFacts,
-  ports: ToolPorts,
-): Promise<unknown> {
-  const { name, tool, input, known = input, onDoubt, toolCallId } = use;
-  // Provider tools of the AI SDK have an `id` with another meaning.
-  const ownId = tool.type === "provider" ? undefined : tool.id;
-  const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
-  const given: GivenAnswer[] = [];
-  const policy = tool.onDoubt ?? onDoubt ?? "sameKey";
-  const place = createLimiter(use, ports);
-  // Most tools were written before Triad, and don't pass their key on.
-  const isDefault = !ports.retriesUnansweredTool && !isServerCall(tool.execute);
-  const reportsDoubt =
-    tool.readOnly !== true && (isDefault || tool.timeoutMs !== undefined || tool.once === true);
-  const isSingleTry = reportsDoubt && (tool.onDoubt ?? onDoubt) === undefined;
-  const sharesKey = reportsDoubt && policy === "sameKey";
-  const rule = tool.once === true ? "once" : sharesKey ? "sameKey" : undefined;
-  const equality: EffectCall["equality"] =
-    rule || tool.needsApproval ? { digest: digestUse(use), ...(rule && { rule }) } : undefined;
-  for (let firstKey: string | undefined; ; ) {
-    let isRepeat = false;
-    const effect = {
-      kind: "tool" as const,
-      name: `${TOOL_PREFIX}${name}`,
-      input:
-        given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
-      onDoubt: policy,
-      toolCall: toolCallId,
-      certain: (error: unknown) => judgeError(tool, error),
-      isSingleTry,
-      approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,
-      equality,
-      // For the question whether a call in doubt has happened.
-      ...(tool.answeredBy !== undefined && { answer: { answeredBy: "staff" as const } }),
-      readOnly: tool.readOnly,
-      isServerCall: isServerCall(tool.execute),
-      undo: createUndo(tool, ports.stepTurn),
-      facts,
-      place,
-      modelOutput: use.modelOutput,
-      onRepeat() {
-        isRepeat = true;
-      },
-      ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
-    };
-    const returned = await ports.effects.run(effect, (key) =>
-      runUntilQuestion(given, policy === "repeat" ? key : (firstKey ?? key), call, isRepeat).catch(
-        (error: unknown) => {
-          throw reportsDoubt && !ports.signal().aborted && !endsStep(error, ports)
-            ? explainUnknownOutcome(tool, error)
-            : error;
-        },
-      ),
-    );
-    const asked = findToolQuestion(returned);
-    if (asked === undefined) return returned;
-    firstKey = asked.key;
-    given.push({
-      question: asked.question,
-      value: await askOnce(asked.question, ports.effects),
-    });
-  }
-}
-
-function createLimiter(
-  { name, tool: { limits: given }, input }: ToolUse,
-  ports: ToolPorts,
-): EffectCall["place"] {
-  if (given === undefined) return undefined;
-  const { facts, user } = ports.stepTurn;
-  return createCallLimiter(
-    name,
-    typeof given?.key === "function"
-      ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" }
-      : given,
-    ports,
-  );
-}
-
-/** A call that only asked a person has done nothing. */
-function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
-  const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
-  const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
-  return (
-    undo &&
-    ((result, key) =>
-      findToolQuestion(result) === undefined ? undo(result, key, call) : undefined)
-  );
-}
-
 /**
  * A `needsApproval` function may depend on things that change. So its result is recorded and holds
  * for every start.
@@ -323,32 +219,6 @@ async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
   return (
     (await ports.effects.run(effect, async () => Boolean(await wanted(input as never, given)))) ===
     true
-  );
-}
-
-/** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */
-const OF_THE_STEP: ReadonlySet<string> = new Set([
-  "TRIAD_STEP_INVALID",
-  "TRIAD_CANCELLED",
-  "TRIAD_STEP_TIMEOUT",
-  "TRIAD_DEADLINE",
-  "TRIAD_NOT_AVAILABLE",
-  "TRIAD_CONTEXT_KEY",
-  "TRIAD_BODY_UNAVAILABLE",
-  "TRIAD_EFFECT_MISMATCH",
-  "TRIAD_EFFECTS_TOO_MANY",
-  "TRIAD_EFFECTS_TOO_LARGE",
-]);
-
-/** Whether the error must end the step, whatever the tool's `onError` says. */
-export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
-  if (effects.broken !== undefined) return true;
-  return (
-    typeof error === "object" &&
-    error !== null &&
-    "code" in error &&
-    isErrorCode(error.code) &&
-    OF_THE_STEP.has(error.code)
   );
 }
 

@@ -9,12 +9,13 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { type EnclosingTool, enclosingTool } from "../effects/enclosing-tool.ts";
 import { serializeInput } from "../effects/input-digest.ts";
 import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
-import { ToolRefused, type WantedCall } from "./approval.ts";
+import { ToolRefused } from "./approval.ts";
 import { digestCall } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
+import type { ToolUse } from "./tool-use.ts";
 
 interface InnerRules extends Pick<EffectCall, "approveAgain"> {
-  /** A call without an answer is told as unknown, and its repeat gets the same key. */
+  /** A call without an answer is told as unknown. */
   readonly reportsDoubt: boolean;
   endsStep(error: unknown): boolean;
 }
@@ -23,7 +24,7 @@ interface InnerRules extends Pick<EffectCall, "approveAgain"> {
 const RESULT_LENGTH_MAX = 16_000;
 
 export async function runUnrecorded(
-  { name, tool, input, known = input, toolCallId }: WantedCall,
+  { name, tool, input, known = input, toolCallId, edit }: ToolUse,
   execute: () => Promise<unknown>,
   { reportsDoubt, approveAgain, endsStep }: InnerRules,
 ): Promise<unknown> {
@@ -44,9 +45,15 @@ export async function runUnrecorded(
     isInDoubt: false,
     hasTimeLimit,
     applyRules(call, hasPolicy) {
-      if (!reportsDoubt || call.readOnly === true || call.onDoubt !== "sameKey") return call;
+      if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
+        return { ...call, edit, isUnwatched: tool.readOnly === true };
       const consent = approveAgain && !hasPolicy ? { approveAgain, isSingleTry: true } : {};
-      return { ...call, ...consent, equality: { digest: digestEffect(call), rule: "sameKey" } };
+      return {
+        ...call,
+        ...consent,
+        edit,
+        equality: { digest: digestEffect(call), rule: "sameKey" },
+      };
     },
   };
   try {

@@ -190,6 +190,7 @@ const DEEDS: Readonly<Record<string, string>> = {
   DrainWorker: "drained a worker",
   EffectResolved: "answered",
   EndTask: "cancelled",
+  FreeKey: "freed an idempotency key of",
   RetryTask: "retried",
   AddSchedule: "added a schedule",
   RemoveSchedule: "removed a schedule",

@@ -217,6 +217,15 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
   }
   client(
     tasks
+      .command("free-key")
+      .description("let the repeat of a failed tool call have a new idempotency key")
+      .argument("<id>", "task id")
+      .argument("[key]", "the key to free; without it, the held keys are listed with a warning"),
+  ).action(async (id: string, key: string | undefined, options) =>
+    done(await (await import("../commands/tasks-free-key.ts")).runTasksFreeKey(id, key, options)),
+  );
+  client(
+    tasks
       .command("resolve")
       .description("decide about a call whose outcome is unknown: give its result, or repeat it")
       .argument("<id>", "task id")

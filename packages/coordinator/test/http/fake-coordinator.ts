@@ -125,6 +125,15 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   readonly queries: TaskListQuery[] = [];
   list: TaskListView = { tasks: [] };
 
+  heldKeys(id: string): [] {
+    this.#called("heldKeys", id);
+    return [];
+  }
+
+  async freeKey(command: object): Promise<void> {
+    this.#called("freeKey", command);
+  }
+
   #called(method: string, ...values: readonly unknown[]): void {
     this.calls.push({ method, arguments: values });
     if (!this.failures.has(method)) return;

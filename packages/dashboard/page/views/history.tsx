@@ -19,6 +19,7 @@ const SHOWN = 25;
 
 const ON_TASKS: Readonly<Record<string, string>> = {
   EndTask: "cancelled",
+  FreeKey: "freed an idempotency key of",
   RetryTask: "retried",
   EffectResolved: "answered a question of",
 };

@@ -599,6 +599,22 @@ export interface HealthView {
   readonly lagMs: Readonly<Record<string, number>>;
 }
 
+export interface HeldKeyView {
+  /** The task that has made the call. It may be a subagent's. */
+  readonly task: string;
+  /** Names this try of the call, for DELETE /v1/tasks/:id/held-keys/:key. */
+  readonly id: string;
+  readonly tool: string;
+  /** The beginning of its arguments, as JSON text. */
+  readonly input: string;
+  /** `failed` or `unknown`. */
+  readonly state: string;
+  /** The writing requests that have succeeded with this key. */
+  readonly writes: readonly string[];
+  /** Show this to whoever frees the key. */
+  readonly warning: string;
+}
+
 export interface HistoryEntry {
   /** From 1, without gaps. */
   readonly n: number;
@@ -1915,6 +1931,18 @@ export interface WaitingView {
     /** Its beginning, as JSON text. */
     readonly result?: string;
   })[];
+  /** For an approval: this user's last five calls of the tool in the conversation, whatever their arguments. */
+  readonly recentCalls?: readonly {
+    readonly task: string;
+    /** ISO 8601, by the leader's clock. */
+    readonly at: string;
+    /** Such as `done`, `failed`, `unknown` or `undone`. */
+    readonly state: string;
+    /** The beginning of its arguments, as JSON text. */
+    readonly input: string;
+    /** The approved call gets its idempotency key. */
+    readonly hasSameKey: boolean;
+  }[];
   /** Set if only the task's user or only the staff may answer. */
   readonly answeredBy?: "user" | "staff";
   /** After this time, the step goes on without an answer. */

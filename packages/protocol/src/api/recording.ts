@@ -45,6 +45,8 @@ const call = z.object({
   value: optional(z.string()),
   error: optional(taskErrorSchema),
   facts: optional(factsDeltaSchema),
+  /** See the outcome of an effect. */
+  overwritten: optional(z.array(z.string()).readonly()),
   /** What `toModelOutput` returned, if `value` is not enough to make it again. */
   modelOutput: optional(z.string()),
   endedAt: optional(whole),

@@ -28,7 +28,12 @@ export const resultSchema = z.object({
    * `once`, and an equal call came first. From feature level 5.
    */
   equalCall: optional(
-    z.object({ key: optional(text(64)), isDuplicate: optional(z.literal(true)) }),
+    z.object({
+      key: optional(text(64)),
+      isDuplicate: optional(z.literal(true)),
+      /** An earlier try with this key may have happened. From feature level 7. */
+      isInDoubt: optional(z.literal(true)),
+    }),
   ),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),

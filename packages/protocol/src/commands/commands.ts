@@ -18,6 +18,7 @@ import {
   answerRulesSchema,
   approvesSchema,
   chatAnswer,
+  editSchema,
   effectKindSchema,
   effectName,
   enclosingToolSchema,
@@ -28,6 +29,7 @@ import {
   verdictSchema,
 } from "../tasks/effects.ts";
 import { ALL_WHEN_BUSY, REFUSALS } from "../tasks/enums.ts";
+import { keyUseSchema, WRITE_LENGTH_MAX, WRITES_KEPT } from "../tasks/key-rule.ts";
 import { eachLabel } from "../tasks/labels.ts";
 import { seqSchema } from "../tasks/result-order.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
@@ -68,6 +70,7 @@ import {
   namedFiles,
   pauseRetention,
 } from "./files.ts";
+import { freeKey } from "./free-key.ts";
 import { noteCluster } from "./history.ts";
 import { mcpSessionsSchema } from "./mcp-sessions.ts";
 import { outageSchema, serviceSchema } from "./outages.ts";
@@ -294,6 +297,7 @@ const effectIntended = z.object({
   kind: optional(effectKindSchema),
   approves: optional(approvesSchema),
   equality: optional(equalitySchema),
+  edit: optional(editSchema),
   inTool: optional(enclosingToolSchema),
   signal: optional(signalWaitSchema),
   /** Digest of the canonical input. */
@@ -363,6 +367,12 @@ const effectDone = z.object({
   fallback: optional(text(512)),
   /** The call has failed, but may have happened. From feature level 3. */
   doubt: optional(z.literal(true)),
+  /** Only its HTTP requests show that. From feature level 7, like the next two fields. */
+  isWatchDoubt: optional(z.literal(true)),
+  /** What this try has done with its idempotency key. */
+  keyUse: optional(keyUseSchema),
+  /** Its successful writing requests, such as `POST api.bank.example/refunds`. */
+  writes: optional(list(text(WRITE_LENGTH_MAX), WRITES_KEPT)),
   request: optional(sentRequestSchema),
   /** The sessions that have begun, moved to this worker or ended with the call. */
   sessions: optional(mcpSessionsSchema),
@@ -523,6 +533,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   effectDone,
   callPaid,
   toolEnded,
+  freeKey,
   effectResolved,
   sendSignal,
   removeSignals,

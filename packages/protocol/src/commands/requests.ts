@@ -33,6 +33,8 @@ export const sender = z.object({
   follows: optional(id),
   /** The task is a message of a stored chat. From feature level 4. */
   place: optional(chatPlaceSchema),
+  /** The user asks for another answer than this task's. From feature level 7. */
+  regenerates: optional(id),
   /** Tasks of other versions of the chat. From feature level 5. */
   otherVersions: optional(
     z.object({

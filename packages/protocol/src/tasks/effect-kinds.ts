@@ -213,6 +213,10 @@ const RELEASED_NAMES: ReadonlyMap<string, KindName> = new Map([
   ] as const),
 ]);
 
+/** @param input the arguments as JSON text */
+export const writeApprovalQuestion = (tool: string, input: string): string =>
+  `May the tool "${tool}" be called with ${input}?`;
+
 /**
  * The call that these words of Triad ask about. An agent elsewhere may have asked them. Its
  * arguments may be cut off.

@@ -33,10 +33,21 @@ export const approvesSchema = z.object({
 export const equalitySchema = z.object({
   digest: text(64),
   /**
-   * `sameKey`: the call gets the key of an equal one of its task whose outcome is unknown. `once`:
+   * `sameKey`: the call gets the key of an equal one that has failed (key-rule.ts). `once`:
    * the same, and it is not made if an equal one is done or under way.
    */
   rule: optional(z.enum(["sameKey", "once"])),
+  /** Later approvals of its tool show the call. From feature level 7. */
+  mayNeedApproval: optional(z.literal(true)),
+});
+
+/** A person has set other arguments than the model had proposed. From feature level 7. */
+export const editSchema = z.object({
+  /** As in `equalitySchema`: of the model's arguments, and of the person's. */
+  proposedDigest: text(64),
+  digest: text(64),
+  /** The person's, as JSON text, unless that is too long. */
+  arguments: optional(text(limits.ARGUMENTS_LENGTH_MAX)),
 });
 
 /**
@@ -87,6 +98,11 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     /** The facts that a tool has changed. From feature level 3. */
     facts: optional(factsDeltaSchema),
     /**
+     * Those of them that another call had changed meanwhile. Absent if the changes are to be merged,
+     * as before `defaults: "0.8"`.
+     */
+    overwritten: optional(z.array(z.string()).readonly()),
+    /**
      * The files that the call has made for the answer. They count if its step commits them. From
      * feature level 4, like `isPrivate`.
      */
@@ -121,6 +137,8 @@ const found = {
   undo: optional(z.literal(true)),
   /** One of its tries may have happened, and has no result. From feature level 3, like `round`. */
   doubt: optional(z.literal(true)),
+  /** See EffectDone. */
+  isWatchDoubt: optional(z.literal(true)),
   /** How often the call has got a new key. Absent if never. */
   round: optional(whole),
   /** The idempotency key, if it is that of an earlier call. From feature level 5. */

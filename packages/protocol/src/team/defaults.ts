@@ -83,7 +83,7 @@ const ROWS = {
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown, and its repeat has the same `key`",
+      "a [tool that gets no answer](tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown",
     ],
     without: [true, "it is called again at once"],
   }),
@@ -244,6 +244,26 @@ const ROWS = {
       "[parallel changes of a fact](tools.md#parallel-changes-of-a-fact) are merged, or the model is told that they could not be",
     ],
     without: [false, "the later change wins, and only the log warns"],
+  }),
+  ordersCalls: defineRow({
+    "0.8": [
+      true,
+      "the calls of a round [start in order](tools.md#parallel-changes-of-a-fact), and wait for one that has read `facts`. If changes still collide, the call that ends last wins",
+    ],
+    without: [
+      false,
+      'they all see the facts from before the round. `"0.7"` merges two changes if one only appends to a list or adds fields',
+    ],
+  }),
+  listsRecentCalls: defineRow({
+    "0.8": [
+      true,
+      "an approval's question [lists the recent calls](tools.md#prevent-duplicate-calls) of its tool, and says whether the key is the same",
+    ],
+    without: [
+      false,
+      "it does so only if a call without a result may have happened. `recentCalls` always has them",
+    ],
   }),
   repeatsApprovedCall: defineRow({
     "0.7": [

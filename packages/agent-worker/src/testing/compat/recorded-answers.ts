@@ -139,8 +139,10 @@ function findWithoutNotes(entries: readonly Entry[], sought: Question): Entry | 
   const listWords = (question: Question): Set<string> =>
     new Set(JSON.stringify([plain(question).asked, question.after]).match(/[\p{L}\p{N}]+/gu));
   const [identity, words] = [identify(sought), listWords(sought)];
-  const countOtherWords = (entry: Entry): number =>
-    listWords(entry).symmetricDifference(words).size;
+  const countOtherWords = (entry: Entry): number => {
+    const own = listWords(entry);
+    return [...own, ...words].filter((word) => own.has(word) !== words.has(word)).length;
+  };
   return entries
     .filter((entry) => identify(entry) === identity)
     .sort((a, b) => countOtherWords(a) - countOtherWords(b))[0];

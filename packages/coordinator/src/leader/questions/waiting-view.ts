@@ -5,6 +5,7 @@
  */
 import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import type { RecentCall } from "../../rules/state/records/effect-records.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
 import { describeState } from "../../rules/state/tasks/call-states.ts";
@@ -12,11 +13,33 @@ import { describeState } from "../../rules/state/tasks/call-states.ts";
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
 
-/** For an approval whose call has run before. Whoever approves it must read this. */
-export function warnOfEarlierCalls({
-  earlierCalls,
-  isAskedTwice,
-}: EffectRecord): string | undefined {
+/** For an approval whose tool has run before. Whoever approves it must read this. */
+export function warnOfEarlierCalls(effect: EffectRecord): string | undefined {
+  const { calls = [] } = effect.recent?.isInQuestion ? effect.recent : {};
+  const paragraphs = [
+    effect.edit && "The model asked for other arguments. A person set these for the last try.",
+    describeEqualCalls(effect),
+    describeOtherCalls(calls.filter(({ isEarlierCall }) => !isEarlierCall)),
+    calls.length > 0 && describeKey(calls),
+  ];
+  return paragraphs.filter(Boolean).join("\n\n") || undefined;
+}
+
+function describeOtherCalls(calls: readonly RecentCall[]): string | undefined {
+  if (calls.length === 0) return undefined;
+  const lines = calls.map(
+    ({ at, state, input }) => `- ${iso(at)}: ${describeState(state)}, with ${input}`,
+  );
+  return ["Recent calls of this tool in this conversation:", ...lines].join("\n");
+}
+
+function describeKey(calls: readonly RecentCall[]): string {
+  const holder = calls.find(({ hasSameKey }) => hasSameKey);
+  if (holder === undefined) return "This call has a new idempotency key.";
+  return `This call has the same idempotency key as that of ${iso(holder.at)}. With other arguments it gets a new key, and both calls may take effect.`;
+}
+
+function describeEqualCalls({ earlierCalls, isAskedTwice }: EffectRecord): string | undefined {
   if (earlierCalls === undefined)
     return isAskedTwice && "Another task of this conversation has asked for the same call.";
   const lines = earlierCalls.map(({ at, state, isBeingUndone, result }) => {
@@ -47,6 +70,12 @@ export function buildWaitingView(
     ...(question === null ? {} : { question: addWarning(question, warnOfEarlierCalls(effect)) }),
     ...(effect.earlierCalls && {
       earlierCalls: effect.earlierCalls.map((call) => ({ ...call, at: iso(call.at) })),
+    }),
+    ...(effect.recent && {
+      recentCalls: effect.recent.calls.map(({ isEarlierCall: _, ...call }) => ({
+        ...call,
+        at: iso(call.at),
+      })),
     }),
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),

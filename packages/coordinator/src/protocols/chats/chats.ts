@@ -81,6 +81,8 @@ export class ChatMessage {
   private readonly session: Session;
   private readonly digests: ChatDigests;
   readonly sender: RequestSender;
+  /** The last task of the same message. A new one inherits its idempotency keys. */
+  private regenerates: string | undefined;
   /** The place of the agent's last message, or -1. */
   private readonly lastAnswer: number;
   /** The id of this message as an answer: it names the chat up to here, and then the request. */
@@ -108,7 +110,9 @@ export class ChatMessage {
 
   async take(): Promise<ChatTask> {
     const { state } = this.ports;
-    const { task, notice } = planRegeneration(state, this.earlierTries());
+    const tries = this.earlierTries();
+    const { task, notice } = planRegeneration(state, tries);
+    this.regenerates = tries.at(-1)?.id;
     if (task === undefined) return { ...(await this.takeNew()), notice };
     // A client that lost its connection has not seen the answer yet.
     const isBack =
@@ -335,6 +339,7 @@ export class ChatMessage {
       ...(follows === undefined ? {} : { follows }),
       ...(place === undefined ? {} : { place }),
       ...(otherVersions && { otherVersions }),
+      ...(this.regenerates !== undefined && { regenerates: this.regenerates }),
     };
     const task = await this.session.open(order, sender, {
       history: locateUserMessages(history, observations, attached),

@@ -195,6 +195,19 @@ export const waitingView = z.object({
   ).describe(
     "For an approval: this user's last five equal calls in the conversation. `question` names them too.",
   ),
+  recentCalls: optional(
+    z.array(
+      z.object({
+        task: z.string(),
+        at: time,
+        state: z.string().describe("Such as `done`, `failed`, `unknown` or `undone`."),
+        input: z.string().describe("The beginning of its arguments, as JSON text."),
+        hasSameKey: z.boolean().describe("The approved call gets its idempotency key."),
+      }),
+    ),
+  ).describe(
+    "For an approval: this user's last five calls of the tool in the conversation, whatever their arguments.",
+  ),
   answeredBy: optional(z.enum(["user", "staff"])).describe(
     "Set if only the task's user or only the staff may answer.",
   ),
@@ -202,6 +215,16 @@ export const waitingView = z.object({
   input: optional(z.string()).describe(
     "For a call whose outcome is unknown: the beginning of its input, as JSON text.",
   ),
+});
+
+export const heldKeyView = z.object({
+  task: z.string().describe("The task that has made the call. It may be a subagent's."),
+  id: z.string().describe("Names this try of the call, for DELETE /v1/tasks/:id/held-keys/:key."),
+  tool: z.string(),
+  input: z.string().describe("The beginning of its arguments, as JSON text."),
+  state: z.string().describe("`failed` or `unknown`."),
+  writes: z.array(z.string()).describe("The writing requests that have succeeded with this key."),
+  warning: z.string().describe("Show this to whoever frees the key."),
 });
 
 export const outageView = z.object({

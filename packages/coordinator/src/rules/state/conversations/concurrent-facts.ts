@@ -3,15 +3,21 @@
  * keeps seeing the facts as they were when it first ran. While it waits for a person, another task
  * may change them. For example, both add an item to `cart`.
  *
- * So a three-way merge precedes the step's commit: `base` is what the step saw, `earlier` the other
- * task's value, and `later` its own. On a conflict, the step's value wins, and the loss is
- * reported.
+ * The change that was made last wins, and the loss is reported. Before `defaults: "0.8"`, a three-way
+ * merge comes first: `base` is what the step saw, `earlier` the other task's value, and `later` its
+ * own.
  */
 import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@triad/protocol";
 import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";
 import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
-import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
+import type {
+  ConversationRecord,
+  EffectRecord,
+  Member,
+  OpenStep,
+  TaskRecord,
+} from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
@@ -58,6 +64,30 @@ function findOverlaps(
   return overlaps.filter(({ base, earlier }) => !isSameJson(base, earlier));
 }
 
+/** Whether another task has set the fact after this round's call, while the round still waited. */
+function isOvertaken(tx: StateReader, task: OpenTask, member: number, name: string): boolean {
+  const fact = tx.get(keys.fact(task.conversation, name)) as Fact | undefined;
+  const other = fact && findLastChange(tx.effects(fact.task, fact.step, 0), name);
+  const own = findLastChange(tx.effects(task.id, task.step.n, member), name);
+  return other !== undefined && own !== undefined && compareEnds(own, other) < 0;
+}
+
+/** A later start has a higher fence. */
+const compareEnds = (a: EffectRecord, b: EffectRecord): number =>
+  (a.endedAt ?? 0) - (b.endedAt ?? 0) || a.fence - b.fence;
+
+/** The last call that has changed the fact. Undefined if the records don't say. */
+function findLastChange(effects: readonly EffectRecord[], name: string): EffectRecord | undefined {
+  // The changes of a tool with `effect: false` are not recorded.
+  if (effects.some(({ toolEnd }) => toolEnd !== undefined)) return undefined;
+  return effects
+    .filter(
+      ({ outcome }) => outcome?.kind === "returned" && Object.hasOwn(outcome.facts ?? {}, name),
+    )
+    .sort(compareEnds)
+    .at(-1);
+}
+
 /** Returns the facts to commit, and the conversation with the note of any loss. */
 export function mergeConcurrentFacts(
   app: Application,
@@ -69,13 +99,18 @@ export function mergeConcurrentFacts(
   const { tx } = app;
   const overlaps = findOverlaps(tx, task, member, delta);
   if (overlaps.length === 0) return { facts: delta, conversation };
-  const { mergesFacts } = getDefaults(readTeamSettings(tx, chooseVersion(tx, task)));
+  const { mergesFacts, ordersCalls } = getDefaults(readTeamSettings(tx, chooseVersion(tx, task)));
   // A hand-written step may hand on what a person has approved. Nothing must be added to that.
   const mayMerge = mergesFacts && isInRounds(tx, task, agent ?? "");
   const facts = { ...delta };
   const lost: string[] = [];
   let bytesLeft = limits.INLINE_BODY_BYTES_MAX - countDeltaBytes(delta);
   for (const { name, base, earlier } of overlaps) {
+    if (ordersCalls) {
+      lost.push(name);
+      if (mayMerge && isOvertaken(tx, task, member, name)) delete facts[name];
+      continue;
+    }
     const later = getField(delta, name);
     const merged = mergeFact({ base, earlier, later });
     if (merged !== undefined && isSameJson(merged, later)) continue;

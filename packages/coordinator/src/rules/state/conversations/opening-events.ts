@@ -14,7 +14,7 @@ import { listEarlierTasks } from "./acting-tasks.ts";
 import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
 import { readLinkedFiles } from "./linked-files.ts";
 import { tellChanges } from "./told-calls.ts";
-import { announceToSources, watchTasks } from "./watched-tasks.ts";
+import { announceToOtherBranches, watchTasks } from "./watched-tasks.ts";
 
 export function appendHistory(
   app: Application,
@@ -35,7 +35,7 @@ export function appendHistory(
   if (task.parent === undefined)
     watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
   else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
-  announceToSources(app, task);
+  announceToOtherBranches(app, task);
   return tellChanges(app, conversation, task);
 }
 

@@ -16,6 +16,7 @@ import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { listBranches } from "./chat-store.ts";
 
 /** So many ended tasks are remembered, for a retry or for a new branch of the chat. */
 const SETTLED_KEPT = 256;
@@ -94,18 +95,21 @@ function copyForBranch(watched: WatchedTask, branch: ConversationRecord): Watche
 }
 
 /**
- * Makes the sources of this branch watch the task. A task that still waits there may resume, and
- * must then know of this one's calls.
+ * Makes the chat's other branches watch the task, if a task there may resume. That one must then
+ * know of this one's calls.
  */
-export function announceToSources(app: Application, { id, conversation }: TaskRecord): void {
+export function announceToOtherBranches(app: Application, { id, conversation }: TaskRecord): void {
   if (app.rehearsal) return;
-  for (const { task, origin, settled } of readWatched(app.tx, conversation)) {
-    if (origin !== "source" || settled?.isFinal) continue;
-    const earlier = app.tx.task(task);
-    if (earlier === undefined) continue;
-    const mayResume = earlier.phase !== "ended" || earlier.status === "failed";
-    if (!mayResume) continue;
-    const source = app.tx.conversation(earlier.conversation);
-    if (source !== undefined) watchTasks(app, source, [id], "otherVersion");
+  const { tx } = app;
+  const mayResume = ({ task, origin, settled }: WatchedTask): boolean => {
+    const earlier = origin !== "own" || settled?.isFinal ? undefined : tx.task(task);
+    return earlier !== undefined && (earlier.phase !== "ended" || earlier.status === "failed");
+  };
+  for (const other of listBranches(tx, conversation).filter((one) => one !== conversation)) {
+    const branch = tx.conversation(other);
+    if (branch === undefined) continue;
+    const hasOpenTask = branch.busy !== null || branch.queue.length > 0;
+    if (hasOpenTask || readWatched(tx, other).some(mayResume))
+      watchTasks(app, branch, [id], "otherVersion");
   }
 }

@@ -16,6 +16,7 @@ import type {
   TaskError,
   Usage,
 } from "@triad/protocol";
+import type { CallState, KeyUse } from "@triad/protocol/internal";
 
 /** An external call that a step has made or is about to make. Kept with its task. */
 export interface EffectRecord {
@@ -112,6 +113,19 @@ export interface EffectRecord {
   readonly toolEnd?: EffectOutcome;
   /** The record that has taken over its undo (shared-calls.ts). From level 6 on. */
   readonly undoneBy?: EffectAddress;
+  /**
+   * What all tries with its idempotency key have done, and their successful writing requests. From
+   * level 7 on, like the fields below. See EffectDone.
+   */
+  readonly keyUse?: KeyUse;
+  readonly writes?: readonly string[];
+  readonly isWatchDoubt?: true;
+  /** The staff has decided that its repeat gets a new key. */
+  readonly isKeyFreed?: true;
+  /** For a call: a person has set its arguments. For an approval: it proposes that edit again. */
+  readonly edit?: NonNullable<EffectIntended["edit"]>;
+  /** For an approval: this user's last calls of its tool, and whether its question lists them. */
+  readonly recent?: { readonly calls: readonly RecentCall[]; readonly isInQuestion: boolean };
 }
 
 export type EffectAddress = readonly [task: string, step: number, member: number, n: number];
@@ -126,9 +140,23 @@ export interface EarlierCall {
   readonly result?: string;
 }
 
+export interface RecentCall {
+  readonly task: string;
+  readonly at: number;
+  readonly state: CallState;
+  /** The beginning of its arguments, as JSON text. */
+  readonly input: string;
+  /** The call that waits for the approval will get its idempotency key. */
+  readonly hasSameKey: boolean;
+  /** It is among the approval's `earlierCalls` too. */
+  readonly isEarlierCall: boolean;
+}
+
 /** The latest equal calls of one user in a conversation, the oldest first. From level 5 on. */
 export interface EqualCallsRecord {
   readonly calls: readonly EffectAddress[];
+  /** The conversations that have the chat's earlier versions. From level 7 on. */
+  readonly origins?: readonly string[];
 }
 
 /** Each piece is a text, or the place of one in an event. */

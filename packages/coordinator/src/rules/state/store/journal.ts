@@ -207,6 +207,7 @@ function toEntryFields(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
     ...(after === undefined ? {} : { after }),
     ...(effect.undo === true && effect.undone !== true ? { undo: true } : {}),
     ...(doubt === undefined || effect.undone === true ? {} : { doubt }),
+    ...(effect.isWatchDoubt && effect.undone !== true && { isWatchDoubt: true }),
     ...((effect.undoneBy ?? effect.isSuperseded) !== undefined && { isUndoneElsewhere: true }),
     ...(effect.toolEnd?.kind === "returned" && { hasToolEnd: true }),
     ...(round === 0 ? {} : { round }),

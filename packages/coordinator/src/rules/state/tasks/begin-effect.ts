@@ -18,8 +18,10 @@ import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../store/journal.ts";
 import { ensureIndex, noteAsked, noteCalling } from "../store/journal-index.ts";
 import { announceQuestion } from "./announce-question.ts";
+import { updateOpenApprovals } from "./approval-warnings.ts";
 import { openCall } from "./calls.ts";
-import { compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
+import { compareWithEqualCalls } from "./equal-calls.ts";
+import { readKeyHistory } from "./idempotency-keys.ts";
 import { parkStep } from "./park-step.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import type { OwnedStep } from "./step-owner.ts";
@@ -33,8 +35,12 @@ import { addressRepairQuestion } from "./undo-by-hand.ts";
  * - `undoes`: it is a part of an undo, of one "call" or of a whole "step".
  * - `equality`: the digest of its tool and input, by which equal calls are found.
  * - `key`: the idempotency key that it has taken over from an equal call.
+ * - `keyUse`, `writes` and `isWatchDoubt`: what its tries have done with that key.
  */
-type LastingFields = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
+type LastingFields = Pick<
+  EffectRecord,
+  "round" | "doubt" | "undoes" | "key" | "equality" | "keyUse" | "writes" | "isWatchDoubt"
+>;
 
 /** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
 export function addEffect(
@@ -141,8 +147,9 @@ function createEffectRecord(
   app: Application,
   { fence, attempt }: Member,
   command: EffectIntended,
-  { round, doubt, undoes, key, equality }: LastingFields,
+  lasting: LastingFields,
 ): EffectRecord {
+  const { round, doubt, undoes, key, equality } = lasting;
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   // A person may have to say whether this call has happened, or undo it by hand.
   const mayNeedRepair =
@@ -178,6 +185,8 @@ function createEffectRecord(
     ...(command.signal && { signal: command.signal }),
     ...(command.equality && { equality: command.equality }),
     ...(command.inTool && { inTool: command.inTool }),
+    ...(command.edit && { edit: command.edit }),
+    ...readKeyHistory(lasting),
     // A key that was taken over from an equal call holds only for the same tool and input.
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };

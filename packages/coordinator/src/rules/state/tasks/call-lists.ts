@@ -7,6 +7,7 @@
  * caller, `root`.
  */
 import { toNameKey } from "../accounts/person.ts";
+import { listBranches } from "../conversations/chat-store.ts";
 import type { EffectAddress, EqualCallsRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
@@ -15,6 +16,8 @@ import type { JournalAddress } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 const CALLS_KEPT = 16;
+const ORIGINS = "origins";
+const ORIGINS_KEPT = 16;
 
 export interface PlacedEffect {
   readonly task: TaskRecord;
@@ -30,6 +33,13 @@ export const isSameStep = (a: JournalAddress, b: JournalAddress): boolean =>
 
 export const isSameEffect = (a: PlacedEffect, b: PlacedEffect): boolean =>
   isSameStep(a.place, b.place) && a.effect.n === b.effect.n;
+
+/** Also for two effects inside one call of a tool with `effect: false`. */
+export const isSameToolCall = (a: PlacedEffect, b: PlacedEffect): boolean =>
+  isSameEffect(a, b) ||
+  (isSameStep(a.place, b.place) &&
+    a.effect.inTool !== undefined &&
+    a.effect.inTool.toolCall === b.effect.inTool?.toolCall);
 
 export const getAddress = ({ place, effect }: PlacedEffect): EffectAddress => [
   place.task,
@@ -58,12 +68,48 @@ export function readList(
 }
 
 export function writeList(
-  { tx }: Application,
+  app: Application,
   root: TaskRecord,
   name: string,
   effects: readonly PlacedEffect[],
 ): void {
+  putList(app, root, name, { calls: effects.slice(-CALLS_KEPT).map(getAddress) });
+}
+
+function putList(
+  { tx }: Application,
+  root: TaskRecord,
+  name: string,
+  record: EqualCallsRecord,
+): void {
   const list = getKey(root, name);
-  tx.put(list + root.conversation, { calls: effects.slice(-CALLS_KEPT).map(getAddress) });
+  tx.put(list + root.conversation, record);
   tx.put(keys.listing(root.conversation, list), { list });
+}
+
+/** The conversations of all versions of the task's chat, with its own. */
+export function listRelatedConversations(tx: StateReader, root: TaskRecord): readonly string[] {
+  return [...new Set([...readOrigins(tx, root), ...listBranches(tx, root.conversation)])];
+}
+
+const readOrigins = (tx: StateReader, root: TaskRecord): readonly string[] =>
+  (tx.get(getKey(root, ORIGINS) + root.conversation) as EqualCallsRecord | undefined)?.origins ??
+  [];
+
+/**
+ * A chat that Triad does not store gets a new conversation with each edit or Regenerate. This links
+ * it to the earlier ones.
+ * @param replaced the tasks that the new one replaces, the oldest first
+ */
+export function noteOrigins(app: Application, root: TaskRecord, replaced: readonly string[]): void {
+  if (replaced.length === 0) return;
+  const { tx } = app;
+  const known = listRelatedConversations(tx, root);
+  const added = replaced
+    .flatMap((id) => tx.task(id) ?? [])
+    .flatMap((task) => [...readOrigins(tx, task), task.conversation])
+    .filter((conversation) => !known.includes(conversation));
+  if (added.length === 0) return;
+  const origins = [...new Set([...readOrigins(tx, root), ...added])].slice(-ORIGINS_KEPT);
+  putList(app, root, ORIGINS, { calls: [], origins });
 }

@@ -68,13 +68,18 @@ export function readStepState(
 ): StepState {
   const isOpen = work === "active" && task.step?.n === step;
   const { state = "finished" } = (isOpen ? task.step?.members[member] : undefined) ?? {};
+  let effects: readonly EffectRecord[] | undefined;
   const isOver = state === "finished" || state === "failed";
   return {
     tx,
     work,
     isCommitted: step <= task.steps && hasFinished(tx, task, step, member),
     unfinished: isOver ? "unknown" : state === "assigned" ? "running" : "waiting",
-    effects: tx.effects(task.id, step, member),
+    // Most states follow from one record, and a step may have thousands.
+    get effects() {
+      effects ??= tx.effects(task.id, step, member);
+      return effects;
+    },
   };
 }
 
@@ -201,7 +206,7 @@ function getStateFromInnerEffects(
 /** The state of one call of a tool, a service or an agent, without its approval. */
 export function getEffectState(step: StepState, effect: EffectRecord): CallState {
   const { outcome, doubt, state } = effect;
-  if (outcome?.kind === "threw" && doubt !== true) return "failed";
+  if (outcome?.kind === "threw" && (doubt !== true || effect.readOnly)) return "failed";
   const undoState = getUndoState(step, effect);
   if (undoState !== undefined) return undoState;
   if (outcome?.kind === "threw") return "unknown";
@@ -229,14 +234,21 @@ function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undon
   }
   if (!hasUndo || step.work !== "undoing") return undefined;
   // The step's other undos may wait for a person long after this one has ended.
-  return step.effects.some((other) => hasUndone(other, effect)) ? "undone" : "undoing";
+  return hasUndone(step, effect) ? "undone" : "undoing";
 }
 
+/** The inputs of each step's finished undos. */
+const undoInputs = new WeakMap<StepState, ReadonlySet<string | undefined>>();
+
 /** An undo names its call in its input (undo-work.ts of the worker). */
-function hasUndone(undo: EffectRecord, { n, doubt, onDoubt }: EffectRecord): boolean {
-  if (undo.undoes !== "call" || undo.state !== "done") return false;
-  if (undo.question !== null) return undo.input === String(n);
-  // An earlier try under another idempotency key may have happened too, and this undo misses it.
+function hasUndone(step: StepState, { n, doubt, onDoubt }: EffectRecord): boolean {
+  const isFinishedUndo = ({ undoes, state }: EffectRecord): boolean =>
+    undoes === "call" && state === "done";
+  const inputs =
+    undoInputs.get(step) ?? new Set(step.effects.filter(isFinishedUndo).map(({ input }) => input));
+  undoInputs.set(step, inputs);
+  const isUndoneByHand = inputs.has(String(n));
+  // An earlier try under another idempotency key may have happened too, and an undo misses it.
   const hasLostTry = doubt === true && onDoubt === "repeat";
-  return undo.input === JSON.stringify({ effect: n }) && !hasLostTry;
+  return isUndoneByHand || (inputs.has(JSON.stringify({ effect: n })) && !hasLostTry);
 }

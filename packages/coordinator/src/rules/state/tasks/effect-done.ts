@@ -32,8 +32,10 @@ import {
 import { noteSleepEnded } from "../store/journal-index.ts";
 import { retainRequest } from "../store/sent-texts.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
+import { updateOpenApprovals } from "./approval-warnings.ts";
 import { replaceMember } from "./assignment.ts";
-import { checkEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
+import { checkEqualCalls } from "./equal-calls.ts";
+import { addToKeyHistory } from "./idempotency-keys.ts";
 import { noteCallEnded } from "./outages.ts";
 import { countOutcomeBytes } from "./results.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
@@ -62,12 +64,19 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (!isOpen) return { outcome: "duplicate", task: command.task };
 
   // 2. Store the outcome.
-  const { doubt: _doubt, ...withoutDoubt } = before;
+  const {
+    doubt: _doubt,
+    isWatchDoubt: _watch,
+    keyUse: _use,
+    writes: _writes,
+    ...withoutDoubt
+  } = before;
   const refusal = recordOutcome(app, command, {
     ...withoutDoubt,
     seq: command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(owner.member.start)),
     ...(at === undefined ? {} : { at }),
     ...(isInDoubt(before, command) ? { doubt: true } : {}),
+    ...addToKeyHistory(before, command),
     ...(command.again && { again: true }),
   });
   if (refusal !== undefined) return refusal;

@@ -85,7 +85,7 @@ function handleEarlierRecord(
   before: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  if (before.undone === true) return callWithNewKey(app, owner, before, command);
+  if (before.undone || before.isKeyFreed) return callWithNewKey(app, owner, before, command);
   switch (before.state) {
     case "done":
       // `again` marks a result that must not be used twice, such as one that ended its attempt.
@@ -97,6 +97,10 @@ function handleEarlierRecord(
       );
     case "failed":
       subtractOutcome(app, command, before);
+      if (before.isWatchDoubt && before.onDoubt === "ask") {
+        const { again: _again, seq: _seq, at: _at, endedAt: _ended, ...open } = before;
+        return waitForAnswer(app, owner, { ...open, outcome: null }, command);
+      }
       return beginEffect(app, owner, command, before);
     case "released":
       return handleReleased(app, owner, before, command);
@@ -133,7 +137,11 @@ function handleDoubt(
   app.emit({ kind: "journal", task: owner.task.id, outcome: "doubt" });
   switch (before.onDoubt) {
     case "sameKey":
-      return markIntended(app, owner, { ...before, doubt: true });
+      return markIntended(app, owner, {
+        ...before,
+        doubt: true,
+        ...(before.keyUse && { keyUse: "used" }),
+      });
     case "repeat":
       return markIntended(app, owner, { ...before, doubt: true, round: before.round + 1 });
     case "ask":
@@ -151,7 +159,11 @@ function handleReleased(
   before: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  if (before.question === null) return markIntended(app, owner, before);
+  if (before.question === null) {
+    // It has a new key.
+    const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = before;
+    return markIntended(app, owner, fresh);
+  }
   if (command.question !== undefined) return waitForAnswer(app, owner, before, command);
   const { onDoubt, like } = command;
   return markIntended(app, owner, {

@@ -26,6 +26,7 @@ import {
   type OpenWait,
   writeEffect,
 } from "../store/journal.ts";
+import { applyProposedEdit } from "./approval-warnings.ts";
 import { resumeStep } from "./park-step.ts";
 import { createResult, type EffectResult, writeResult } from "./results.ts";
 import { timeOutSignalWait } from "./signal-waits.ts";
@@ -56,7 +57,7 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   };
   switch (verdict.kind) {
     case "done":
-      writeResult(app, address, effect, createResult(verdict.value));
+      writeResult(app, address, effect, createResult(applyProposedEdit(effect, verdict.value)));
       break;
     case "repeat":
       // A higher `round` gives the call a new idempotency key.

@@ -28,6 +28,7 @@ import { checkRemoval } from "../retention/forget.ts";
 import { type Application, ok } from "../store/application.ts";
 import { hasInputGuardrails } from "../store/guardrail-state.ts";
 import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
+import { noteOrigins } from "./call-lists.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countTask } from "./task-counts.ts";
 import { endTask, getConversation, startOrEnqueue } from "./task-lifecycle.ts";
@@ -104,6 +105,9 @@ export function addTask(
   }
   tx.put(keys.conversationTask(before.id, task.place), { task: task.id });
   countTask(app, task, 1);
+  const { place, regenerates = [], otherVersions } = command.sender ?? {};
+  if (place === undefined)
+    noteOrigins(app, task, [otherVersions?.reported.toReversed() ?? [], regenerates].flat());
   if (task.parent === undefined) noteWriter(app, before.id, task.user);
 
   // 4. Start or queue it, unless it is scheduled for later.

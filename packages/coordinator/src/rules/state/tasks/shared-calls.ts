@@ -24,6 +24,7 @@ import {
   writeList,
 } from "./call-lists.ts";
 import { hasAsked } from "./call-states.ts";
+import { listDigests } from "./listed-calls.ts";
 import { findWorkState } from "./work-states.ts";
 
 /**
@@ -68,8 +69,9 @@ function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffec
   const formerOwners = readList(tx, root, equality.digest).filter(({ effect }) =>
     isLeftToHeir(effect),
   );
+  const reuses = listDigests(owner.effect).flatMap((digest) => listReuses(tx, root, digest));
   // The lists cover a whole conversation, but a result is shared only under one outermost task.
-  return [...formerOwners, ...listReuses(tx, root, equality.digest)].filter(
+  return [...formerOwners, ...reuses].filter(
     (one) => !isSameEffect(one, owner) && findRootTask(tx, one.task).id === root.id,
   );
 }

@@ -14,8 +14,8 @@
 import type { CommandResult } from "@triad/protocol";
 import type { ToolEnded } from "@triad/protocol/internal";
 import { type Application, ok } from "../store/application.ts";
+import { updateOpenApprovals } from "./approval-warnings.ts";
 import { putEffect } from "./call-lists.ts";
-import { updateOpenApprovals } from "./equal-calls.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 
 export function applyToolEnded(app: Application, command: ToolEnded): CommandResult {

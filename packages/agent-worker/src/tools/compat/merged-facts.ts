@@ -1,0 +1,64 @@
+/**
+ * The facts of parallel calls before `defaults: "0.8"`. No call sees another's changes. They are
+ * merged in the order of the calls, whichever ends first. If that fails, the later call wins.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { FactsDelta, Json } from "@triad/protocol";
+import { getField, isMergedElsewhere, mergeFact } from "@triad/protocol/internal";
+
+interface KeptChanges {
+  readonly call: { readonly name: string; readonly input: unknown };
+  readonly changes: FactsDelta;
+  /** The facts as the call got them. */
+  readonly base: Readonly<Record<string, Json>>;
+}
+
+export class MergedFacts {
+  changed: FactsDelta = {};
+  private readonly mergesFacts: boolean;
+  /** In the order of the calls. */
+  private readonly kept: (KeptChanges | undefined)[] = [];
+  /** By the name of a fact: how many of its changes were overwritten. */
+  private readonly losses = new Map<string, number>();
+
+  constructor(mergesFacts: boolean) {
+    this.mergesFacts = mergesFacts;
+  }
+
+  /** Returns a function that merges the call's changes, and names the facts that have lost one. */
+  addCall(
+    call: KeptChanges["call"],
+    readBase: () => KeptChanges["base"],
+  ): (changes: FactsDelta) => readonly string[] {
+    const place = this.kept.push(undefined) - 1;
+    return (changes) => {
+      this.kept[place] = { call, changes, base: readBase() };
+      return Object.keys(changes).filter((name) => !this.merge(name));
+    };
+  }
+
+  /** Computes the fact from the changes of all calls. Returns false if another one is lost. */
+  private merge(name: string): boolean {
+    const all = this.kept.filter((one): one is KeptChanges =>
+      Object.hasOwn(one?.changes ?? {}, name),
+    );
+    let value: Json = null;
+    let losses = 0;
+    for (const [i, { call, changes, base }] of all.entries()) {
+      const later = getField(changes, name);
+      const previous = all[i - 1]?.call;
+      const isRepeat =
+        previous?.name === call.name && isDeepStrictEqual(previous.input, call.input);
+      const merged: Json | undefined =
+        previous === undefined || isMergedElsewhere(name)
+          ? later
+          : mergeFact({ base: getField(base, name), earlier: value, later }, isRepeat);
+      value = merged !== undefined && this.mergesFacts ? merged : later;
+      if (!isDeepStrictEqual(value, merged)) losses++;
+    }
+    this.changed = { ...this.changed, [name]: value };
+    const known = this.losses.get(name) ?? 0;
+    this.losses.set(name, losses);
+    return losses <= known;
+  }
+}

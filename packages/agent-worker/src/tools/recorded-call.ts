@@ -1,0 +1,151 @@
+/** Runs a tool as an effect. A tool that asks a person runs again, as another effect. */
+import { TOOL_PREFIX } from "@triad/protocol";
+import type { Tool, Turn } from "../authoring/turn.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { isServerCall } from "../effects/outages.ts";
+import { addDoubt } from "../effects/uncertain-outcome.ts";
+import { createCallLimiter } from "./call-limits.ts";
+import type { CallFacts } from "./tool-facts.ts";
+import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
+import { explainUnknownOutcome, judgeError } from "./tool-timeout.ts";
+import {
+  createSecondApproval,
+  digestUse,
+  endsStep,
+  type ToolPorts,
+  type ToolUse,
+} from "./tool-use.ts";
+
+export async function callAsEffect(
+  use: ToolUse,
+  call: (key: string) => unknown,
+  facts: CallFacts,
+  ports: ToolPorts,
+): Promise<unknown> {
+  const { tool, input, known = input } = use;
+  // Provider tools of the AI SDK have an `id` with another meaning.
+  const ownId = tool.type === "provider" ? undefined : tool.id;
+  const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
+  const common = { ...describeEffect(use, ports), facts };
+  const explain = (error: unknown): never => {
+    const isForModel =
+      reportsDoubt(tool, ports) && !ports.signal().aborted && !endsStep(error, ports);
+    throw isForModel ? explainUnknownOutcome(tool, error) : error;
+  };
+
+  const given: GivenAnswer[] = [];
+  for (let firstKey: string | undefined; ; ) {
+    let isRepeat = false;
+    const effect: EffectCall = {
+      ...common,
+      input:
+        given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
+      ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
+      onRepeat() {
+        isRepeat = true;
+      },
+    };
+    const returned = await ports.effects.run(effect, (ownKey) => {
+      const key = effect.onDoubt === "repeat" ? ownKey : (firstKey ?? ownKey);
+      const run = (): Promise<unknown> => runUntilQuestion(given, key, call, isRepeat);
+      return runAndPublish(use, facts, run).catch(explain);
+    });
+    const asked = findToolQuestion(returned);
+    if (asked === undefined) return returned;
+    firstKey = asked.key;
+    given.push({ question: asked.question, value: await askOnce(asked.question, ports.effects) });
+  }
+}
+
+/** A `readOnly` tool whose change of a fact collides with another runs again after the others. */
+async function runAndPublish(
+  { tool, ordered }: ToolUse,
+  facts: CallFacts,
+  run: () => Promise<unknown>,
+): Promise<unknown> {
+  let result = await run();
+  const hasEnded = (): boolean => findToolQuestion(result) === undefined;
+  if (tool.readOnly === true && ordered !== undefined && hasEnded() && facts.hasChanges()) {
+    await ordered.awaitOthers();
+    if (facts.findCollisions().length > 0) result = await run();
+  }
+  if (hasEnded()) facts.publish();
+  return result;
+}
+
+/** Whether the model reads that a call without an answer has an unknown outcome. */
+function reportsDoubt(tool: Tool, { retriesUnansweredTool }: ToolPorts): boolean {
+  // Most tools were written before Triad, and don't pass their key on.
+  const isDefault = !retriesUnansweredTool && !isServerCall(tool.execute);
+  return (
+    tool.readOnly !== true && (isDefault || tool.timeoutMs !== undefined || tool.once === true)
+  );
+}
+
+/** What all runs of the tool have in common. */
+function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input"> {
+  const { name, tool, toolCallId } = use;
+  const chosenPolicy = tool.onDoubt ?? use.onDoubt;
+  const isSingleTry = reportsDoubt(tool, ports) && chosenPolicy === undefined;
+  return {
+    kind: "tool",
+    name: `${TOOL_PREFIX}${name}`,
+    onDoubt: chosenPolicy ?? "sameKey",
+    toolCall: toolCallId,
+    certain: (error) => judgeError(tool, error),
+    addDoubt: (error) =>
+      tool.onError === "fail" || endsStep(error, ports) ? error : addDoubt(error),
+    isSingleTry,
+    approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,
+    equality: describeEquality(use),
+    edit: use.edit,
+    // For the question whether a call in doubt has happened.
+    ...(tool.answeredBy !== undefined && { answer: { answeredBy: "staff" } }),
+    readOnly: tool.readOnly,
+    isServerCall: isServerCall(tool.execute),
+    undo: createUndo(tool, ports.stepTurn),
+    place: createLimiter(use, ports),
+    modelOutput: use.modelOutput,
+    ordered: use.ordered,
+  };
+}
+
+function describeEquality(use: ToolUse): EffectCall["equality"] {
+  const { tool } = use;
+  const { onDoubt = use.onDoubt } = tool;
+  // An MCP server gets no key.
+  const sharesKey = tool.readOnly !== true && onDoubt !== "repeat" && !isServerCall(tool.execute);
+  const rule = tool.once === true ? "once" : sharesKey ? "sameKey" : undefined;
+  if (rule === undefined && !tool.needsApproval) return undefined;
+  return {
+    digest: digestUse(use),
+    ...(rule && { rule }),
+    ...(tool.needsApproval && { mayNeedApproval: true }),
+  };
+}
+
+function createLimiter(
+  { name, tool: { limits: given }, input }: ToolUse,
+  ports: ToolPorts,
+): EffectCall["place"] {
+  if (given === undefined) return undefined;
+  const { facts, user } = ports.stepTurn;
+  return createCallLimiter(
+    name,
+    typeof given?.key === "function"
+      ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" }
+      : given,
+    ports,
+  );
+}
+
+/** A call that only asked a person has done nothing. */
+export function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
+  const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
+  const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
+  return (
+    undo &&
+    ((result, key) =>
+      findToolQuestion(result) === undefined ? undo(result, key, call) : undefined)
+  );
+}

@@ -1,0 +1,91 @@
+/** One use of a tool by a step, and what it needs of that step. */
+import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
+import type { CallOrder, OrderedCall } from "../effects/call-order.ts";
+import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
+import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
+import type { LinePorts } from "./call-limits.ts";
+import { digestCall, type EqualCalls } from "./equal-calls.ts";
+import type { ModelOutput } from "./model-output.ts";
+import type { CallObserver } from "./observe-call.ts";
+import type { ResultFilePorts } from "./result-files.ts";
+import type { ToolFacts } from "./tool-facts.ts";
+
+export interface ToolPorts extends LinePorts, ResultFilePorts {
+  readonly effects: StepJournal;
+  readonly toolFacts: ToolFacts;
+  readonly equalCalls: EqualCalls;
+  /** The team's defaults. */
+  readonly retriesUnansweredTool: boolean;
+  readonly repeatsApprovedCall: boolean;
+  readonly stepTurn: Turn;
+  readonly observeCall: CallObserver;
+  warn(message: string): void;
+  /** @param toolCall the model's id for the call that has yielded this value */
+  progress(toolCall: string, output: unknown): void;
+}
+
+export interface ToolUse extends WantedCall {
+  /** Options that the AI SDK passes to the tool with its input. */
+  readonly options?: Partial<ToolCallOptions>;
+  readonly onDoubt?: OnDoubt | undefined;
+  /** The tool's `messages`, unless `options` has them. Few tools read them. */
+  readonly getMessages?: () => ModelMessage[];
+  readonly modelOutput?: ModelOutput | undefined;
+  /** Called if the result is that of an earlier call, to tell the model. */
+  readonly onReused?: () => void;
+  /** Called if a parallel call has changed these facts too, and one change is lost. */
+  readonly onFactsLost?: (names: readonly string[]) => void;
+  /** A person has approved this call. */
+  readonly isApproved?: true;
+  /** They have set other arguments. */
+  readonly edit?: EffectCall["edit"];
+  /** Its place among the calls of its round. */
+  readonly ordered?: OrderedCall | undefined;
+}
+
+export const addToOrder = (order: CallOrder, { readOnly, effect }: Tool): OrderedCall =>
+  order.add({ isReadOnly: readOnly === true, isRecorded: effect !== false });
+
+/** One yes allows one try, unless the author has said that a repeat is safe. */
+export function createSecondApproval(use: ToolUse, ports: ToolPorts): EffectCall["approveAgain"] {
+  const { tool, onDoubt = tool.onDoubt, isApproved } = use;
+  const mayRepeat = ports.repeatsApprovedCall || onDoubt !== undefined || tool.readOnly === true;
+  return isApproved && !mayRepeat ? (id) => requestAnotherTry(use, id, ports) : undefined;
+}
+
+export const digestUse = ({ name, input, known = input }: ToolUse): string =>
+  digestCall(name, known);
+
+/** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */
+const OF_THE_STEP: ReadonlySet<string> = new Set([
+  "TRIAD_STEP_INVALID",
+  "TRIAD_CANCELLED",
+  "TRIAD_STEP_TIMEOUT",
+  "TRIAD_DEADLINE",
+  "TRIAD_NOT_AVAILABLE",
+  "TRIAD_CONTEXT_KEY",
+  "TRIAD_BODY_UNAVAILABLE",
+  "TRIAD_EFFECT_MISMATCH",
+  "TRIAD_EFFECTS_TOO_MANY",
+  "TRIAD_EFFECTS_TOO_LARGE",
+]);
+
+/** Whether the error must end the step, whatever the tool's `onError` says. */
+export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
+  if (effects.broken !== undefined) return true;
+  return (
+    typeof error === "object" &&
+    error !== null &&
+    "code" in error &&
+    isErrorCode(error.code) &&
+    OF_THE_STEP.has(error.code)
+  );
+}
+
+/** Whether the model reads the error. If the tool was not allowed to run, it has not failed. */
+export function isForModel(error: unknown, tool: Tool, ports: ToolPorts): boolean {
+  if (error instanceof ToolRefused || messageOf(error) === ALREADY_BEGUN) return true;
+  return tool.onError !== "fail" && !endsStep(error, ports);
+}

@@ -1,0 +1,158 @@
+/**
+ * Chooses the idempotency key of a tool call that begins. A model that repeats a failed payment
+ * must send the old key, so that the provider pays once.
+ *
+ * - K1: The repeat of a call that holds its key (listed-calls.ts) takes over that key and its undo.
+ *   Of all records with one key, only one is not superseded, and only that one is undone.
+ * - K2: Later messages of the same user inherit a key for a day. That is judged when the model
+ *   calls, because the approval may take much longer.
+ * - K3: A key belongs to its arguments. If a person sets others, the call gets a new one.
+ */
+import { type EffectDone, encodeEffectKey, hasOnlyAsked, kindOf } from "@triad/protocol";
+import { addTry, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
+import type { EffectRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { findRootTask } from "../store/version-choice.ts";
+import { getAddress, isSameStep, type PlacedEffect, putEffect } from "./call-lists.ts";
+import { hasAsked, isInUndo, isStanding } from "./call-states.ts";
+import type { ListedCall } from "./listed-calls.ts";
+
+const INHERITANCE_MS = 24 * 3_600_000;
+
+/** @param others the equal calls in all versions of the chat, the oldest first */
+export function chooseKey(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): EffectRecord {
+  const { place, effect } = begun;
+  const isRefused = effect.keyUse === "refused" && !effect.doubt;
+  const wasTriedBefore = effect.doubt || effect.round > 0 || effect.keyUse !== undefined;
+  if (wasTriedBefore && !isRefused) return keepOwnKey(app, begun, others);
+
+  // After a question, a tool goes on with its first key.
+  const runThatAsked = others.find(
+    (call) =>
+      isSameStep(call.place, place) &&
+      hasAsked(call.effect) &&
+      call.effect.toolCall === effect.toolCall,
+  );
+  if (runThatAsked !== undefined)
+    return { ...effect, ...readKeyHistory(runThatAsked.effect), key: getKey(app, runThatAsked) };
+
+  const fitsEdit = (other: ListedCall): boolean =>
+    effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
+  const holder =
+    effect.round > 0 ? undefined : findKeyHolder(app.tx, begun, others.filter(fitsEdit));
+  return holder === undefined ? effect : takeOverKey(app, effect, holder);
+}
+
+/** K1, K2. @param repeat a call, or its approval */
+export function findKeyHolder(
+  tx: StateReader,
+  repeat: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  return others.findLast((other) => {
+    if (!other.holdsKey) return false;
+    if (hasSameRoot(tx, other, repeat)) return true;
+    const { startedAt = 0, endedAt = startedAt, onDoubt } = other.effect;
+    return onDoubt !== "repeat" && findCallTime(tx, repeat) - endedAt <= INHERITANCE_MS;
+  });
+}
+
+export const hasSameRoot = (tx: StateReader, a: PlacedEffect, b: PlacedEffect): boolean =>
+  findRootTask(tx, a.task).id === findRootTask(tx, b.task).id;
+
+/** When the model made the call: the start of its first record since the model's answer. */
+function findCallTime(tx: StateReader, { place, effect }: PlacedEffect): number {
+  const { toolCall } = effect.inTool ?? effect;
+  let calledAt = effect.startedAt ?? 0;
+  for (let n = effect.n - 1; n > 0; n--) {
+    const earlier = tx.effect(place.task, place.step, place.member, n);
+    if (earlier === undefined) continue;
+    const isOfCall = (earlier.inTool ?? earlier).toolCall === toolCall;
+    const isAnswer = kindOf(earlier) === "model" && earlier.inTool === undefined;
+    if (isAnswer || isOfCall)
+      calledAt = (isAnswer ? earlier.endedAt : earlier.startedAt) ?? calledAt;
+    if (isAnswer) break;
+  }
+  return calledAt;
+}
+
+/** A call that was made before keeps its key. A repeat may have taken that over meanwhile. */
+function keepOwnKey(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): EffectRecord {
+  const { effect } = begun;
+  const repeat = others.findLast(
+    (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
+  );
+  if (repeat === undefined) return effect;
+  if (repeat.holdsKey) return takeOverKey(app, effect, repeat);
+  // The provider would replay a payment that was taken back, or an error.
+  if (isInUndo(repeat.state) || !isStanding(repeat.state) || repeat.effect.isKeyFreed) {
+    const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
+    return { ...fresh, round: effect.round + 1 };
+  }
+  if (hasSameRoot(app.tx, repeat, begun)) return supersede(effect);
+  // `once` shares no result between tasks. So the provider gives it, and the repeat keeps the undo.
+  const { undo: _undo, ...withoutUndo } = effect;
+  return { ...withoutUndo, undoneBy: getAddress(repeat) };
+}
+
+/** Another record now stands for this call, so this one must not be undone too (K1). */
+export const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord => ({
+  ...effect,
+  isSuperseded: true,
+});
+
+function takeOverKey(app: Application, repeat: EffectRecord, holder: ListedCall): EffectRecord {
+  const { effect, state } = holder;
+  putEffect(app, { ...holder, effect: supersede(effect) });
+  const keyUse: KeyUse = effect.outcome?.kind === "threw" ? (effect.keyUse ?? "used") : "used";
+  return {
+    ...(effect.edit && { edit: effect.edit }),
+    ...repeat,
+    ...readKeyHistory(effect),
+    key: getKey(app, holder),
+    keyUse,
+    ...(state !== "failed" && { doubt: true }),
+  };
+}
+
+type KeyHistory = Pick<EffectRecord, "keyUse" | "writes" | "isWatchDoubt">;
+
+/** What the earlier tries with a key have done. It goes with that key. */
+export function readKeyHistory({ keyUse, writes, isWatchDoubt }: KeyHistory): KeyHistory {
+  return {
+    ...(keyUse && { keyUse }),
+    ...(writes && { writes }),
+    ...(isWatchDoubt && { isWatchDoubt }),
+  };
+}
+
+const getKey = (app: Application, { place, effect }: PlacedEffect): string =>
+  getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
+
+/** `round` counts the repeats that asked for a new key. The first of them ends the inheritance. */
+export const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
+  round === 0 ? key : undefined;
+
+/** The history of a call's key, with the try that has just ended. A result makes it needless. */
+export function addToKeyHistory(before: EffectRecord, done: EffectDone): KeyHistory {
+  if (done.outcome.kind === "returned" && !hasOnlyAsked(done.outcome.value)) return {};
+  // A try that nobody has watched may have done anything.
+  const earlier = before.keyUse ?? (before.doubt && "used");
+  const isUnwatchedFailure = done.outcome.kind === "threw" && (earlier ?? done.doubt) !== undefined;
+  const latest = done.keyUse ?? (isUnwatchedFailure ? "used" : earlier);
+  const writes = [...new Set([before.writes ?? [], done.writes ?? []].flat())];
+  return {
+    ...(latest && before.equality?.rule && { keyUse: addTry(earlier, latest) }),
+    ...(writes.length > 0 && { writes: writes.slice(0, WRITES_KEPT) }),
+    ...((before.isWatchDoubt || done.isWatchDoubt) && { isWatchDoubt: true }),
+  };
+}

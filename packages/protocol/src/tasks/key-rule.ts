@@ -1,0 +1,74 @@
+/**
+ * Decides whether the repeat of a failed call keeps its idempotency key. With a new key, a payment
+ * that went through would be made twice. With the old one, a provider replays its stored refusal,
+ * so a declined card could never be tried again.
+ *
+ * So the repeat gets a new key only if every try with the old one could not connect or was refused,
+ * and the last one was refused.
+ */
+import { z } from "zod";
+
+/** The successful requests of a failed call are kept, to warn whoever frees its key. */
+export const WRITES_KEPT = 16;
+export const WRITE_LENGTH_MAX = 160;
+
+export const keyUseSchema = z.enum(["unsent", "refused", "used"]);
+/** What tries have done with a key. `used`: something may have happened under it. */
+export type KeyUse = z.infer<typeof keyUseSchema>;
+
+/** An HTTP request that can change something, such as a POST. */
+export interface WritingRequest {
+  /** A status only if the whole answer has come. */
+  readonly answer: number | "unsent" | "unanswered";
+  /** One of its headers contains the key. */
+  readonly hasKey: boolean;
+}
+
+export interface FailedTry {
+  /** In the order in which they were made. */
+  readonly requests: readonly WritingRequest[];
+  /** What the error itself says: no connection, no answer, or nothing about the network. */
+  readonly error: "unsent" | "unanswered" | undefined;
+  /** What the author's `certain` says of the error. */
+  readonly certain: boolean | undefined;
+}
+
+/** 408 is a time-out, and 409 may mean that an earlier request with this key still runs. */
+const isRefusal = ({ answer }: WritingRequest): boolean =>
+  typeof answer === "number" && answer >= 400 && answer < 500 && answer !== 408 && answer !== 409;
+
+const isUnclear = ({ answer }: WritingRequest): boolean =>
+  answer === "unanswered" || (answer !== "unsent" && answer >= 500);
+
+const wasSent = ({ answer }: WritingRequest): boolean => answer !== "unsent";
+
+/**
+ * Whether the requests leave the outcome unknown. An error is about the last request, and so is
+ * `certain`. The client may have retried by itself before that one.
+ */
+export function hasUnclearRequest({ requests, certain }: FailedTry): boolean {
+  return (certain === true ? requests.slice(0, -1) : requests).some(isUnclear);
+}
+
+/** What one try has done with its key. */
+export function judgeTry(failed: FailedTry): KeyUse {
+  const { requests, error, certain } = failed;
+  if (certain === false || (certain === undefined && error === "unanswered")) return "used";
+
+  // A tool may also sign in or send a mail. If some requests have the key, only those count.
+  const withKey = requests.filter(({ hasKey }) => hasKey);
+  const counted = withKey.length > 0 ? withKey : requests;
+  const sent = counted.filter(wasSent);
+  if (sent.length > 0 && sent.every(isRefusal)) return "refused";
+  if (sent.length === 0 && (counted.length > 0 || error === "unsent")) return "unsent";
+  if (certain !== true) return "used";
+
+  const lacksAnswer = hasUnclearRequest(failed) || requests.at(-1)?.answer === "unanswered";
+  const earlierWithKey = requests.slice(0, -1).filter((one) => one.hasKey && wasSent(one));
+  return !lacksAnswer && earlierWithKey.every(isRefusal) ? "refused" : "used";
+}
+
+/** What all tries have done with a key. The repeat gets a new one only after `refused`. */
+export function addTry(earlier: KeyUse | undefined, latest: KeyUse): KeyUse {
+  return earlier === "used" ? "used" : latest;
+}

@@ -1,0 +1,99 @@
+/** The calls of a round start in order, and wait for one that has read the facts. */
+import { setTimeout as pause } from "node:timers/promises";
+import { defineAgent, defineTool, type ToolCallContext } from "triad";
+import { testConversation } from "triad/testing";
+import { expect, test } from "vitest";
+import { z } from "zod";
+import { defineTestTeam } from "../test-team.ts";
+
+type Run = (call: ToolCallContext, name: string) => unknown;
+
+/** One round calls each tool once. */
+async function playRound(tools: Record<string, readonly [Run, object?]>) {
+  const defined = Object.entries(tools).map(([name, [run, options]]) => {
+    const execute = async (_input: object, call: ToolCallContext) =>
+      (await run(call, name)) ?? "ok";
+    return [
+      name,
+      defineTool({ description: name, inputSchema: z.object({}), execute, ...options }),
+    ];
+  });
+  const agents = [
+    defineAgent({ name: "desk", instructions: "Help.", tools: Object.fromEntries(defined) }),
+    defineAgent({ name: "clerk", step: (turn) => turn.finish({ output: "ok" }) }),
+  ];
+  const calls = Object.keys(tools).map((name) => ({ name, input: {} }));
+  const team = defineTestTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents });
+  const chat = testConversation(team, { model: [{ calls }, "Done."] });
+  await chat.say("Go.");
+  const isTold = (): boolean => JSON.stringify(chat.modelRequests).includes("could not be joined");
+  return { chat, isTold };
+}
+
+/** Reads the fact, does some work, and then appends the tool's name. */
+const appendAfter =
+  (work: Run = () => pause(5)): Run =>
+  async (call, name) => {
+    const before = call.facts["log"] ?? "";
+    await work(call, name);
+    call.facts["log"] = `${before}${name}`;
+  };
+const append = appendAfter();
+
+/** Each caller waits until so many have come. */
+function createBarrier(count: number): () => Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  let arrived = 0;
+  return () => {
+    if (++arrived === count) resolve();
+    return promise;
+  };
+}
+
+test("each call sees the changes of those before it, whatever its options", async () => {
+  const { chat, isTold } = await playRound({
+    a: [append, { needsApproval: () => pause(20, false) }],
+    b: [append, { once: true }],
+    c: [appendAfter(({ turn }) => turn.call("clerk", { input: "Help." })), { effect: false }],
+    d: [append],
+  });
+  expect([chat.facts, isTold()]).toEqual([{ log: "abcd" }, false]);
+});
+
+test("calls that read no facts run together", async () => {
+  const meet = createBarrier(3);
+  const { chat } = await playRound({ a: [meet], b: [meet], c: [appendAfter(meet)] });
+  expect(chat.facts).toEqual({ log: "c" });
+});
+
+test.each<[string, readonly [Run, object?]]>([
+  ["an approval", [append, { needsApproval: true }]],
+  ["an answer", [appendAfter(({ turn }) => turn.ask("Sure?"))]],
+])("a call that waits for %s holds nobody back, and then sees their changes", async (_what, a) => {
+  const { chat, isTold } = await playRound({ a, b: [append], c: [append, { effect: false }] });
+  await chat.answer("yes");
+  expect([chat.facts, isTold()]).toEqual([{ log: "bca" }, false]);
+});
+
+test("`readOnly` calls run together, and again if their changes collide", async () => {
+  const read = [appendAfter(createBarrier(3)), { readOnly: true }] as const;
+  const { chat, isTold } = await playRound({ a: read, b: read, c: [read[0]] });
+  expect([chat.facts, isTold()]).toEqual([{ log: "cab" }, false]);
+});
+
+test("of two calls that read late, the last one wins, and a replay tells the model too", async () => {
+  const [started, read] = [createBarrier(2), createBarrier(2)];
+  const appendLate =
+    (ms: number): Run =>
+    async (call, name) => {
+      await started();
+      await appendAfter(() => read().then(() => (ms > 0 ? pause(ms) : undefined)))(call, name);
+    };
+  const { chat, isTold } = await playRound({
+    a: [appendLate(20)],
+    b: [appendLate(0)],
+    c: [() => "ok", { needsApproval: true }],
+  });
+  await chat.answer("yes");
+  expect([chat.facts, isTold()]).toEqual([{ log: "a" }, true]);
+});
