@@ -105,7 +105,9 @@ const OPERATIONS: Readonly<Record<string, (year: Year) => Promise<string>>> = {
     const { leader } = await client.cluster();
     const id = leader === "c3" ? "c2" : "c3";
     await runTriad(cluster, "coordinators", "replace", id, "--data-dir", cluster.dataDir);
-    return "in place of a follower";
+    const { size } = statSync(locateState(cluster, "c4"));
+    assert(size > statSync(locateState(cluster, "c1")).size / 2, "c4 has got no snapshot");
+    return `in place of a follower, by a snapshot of ${formatMib(size)}`;
   },
 
   async removal({ client, chats, firstUseAt }) {
@@ -144,7 +146,8 @@ export async function* playYear(
     env: {
       BENCH_MODEL_URL: modelUrl,
       TRIAD_DISK_RESERVE_BYTES: String(64 * MIB),
-      TRIAD_LOG_TAIL_ENTRIES: "100",
+      TRIAD_LOG_TAIL_ENTRIES: "10",
+      TRIAD_LOG_TAIL_BYTES: "16384",
       TRIAD_LOG_SEGMENT_BYTES: "65536",
     },
   });

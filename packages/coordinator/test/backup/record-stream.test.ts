@@ -45,6 +45,7 @@ function openStream(roomBytes: number, temporaryFolder: string) {
     ...store.sizes(),
     reserveBytes,
     growthBytesPerDay: 0,
+    reusableBytes: 0,
     freeBytes: diskBytes - store.sizes().stateBytes,
   });
   let due = (): void => undefined;

@@ -4,8 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterView, listStorageWarnings } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { countDaysUntilFull, countSnapshotDays } from "../../src/log/disk/disk-space.ts";
+import { countDaysUntilFull, countSnapshotDays, DiskSpace } from "../../src/log/disk/disk-space.ts";
 import { DiskTrend } from "../../src/log/disk/disk-trend.ts";
+import { StateStore } from "../../src/log/disk/state-store.ts";
+import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
+import { sha256 } from "../../src/sha256.ts";
 
 it("the daily growth is known despite quiet nights, a removal and a restart", async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), "triad-trend-"));
@@ -32,6 +35,7 @@ it.each([
       freeBytes: 20_500 - stateBytes,
       reserveBytes: 500,
       stateFreeBytes: 0,
+      reusableBytes: 0,
     };
     const days = {
       diskFullInDays: countDaysUntilFull(figures),
@@ -43,3 +47,35 @@ it.each([
     );
   },
 );
+
+it("a scattered removal counts as room although it frees few pages, and new records fit into it", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "triad-gaps-"));
+  const store = StateStore.open(join(folder.path, "state"), (error) =>
+    expect.unreachable(error.message),
+  );
+  /** Returns the sizes as a coordinator sees them after a restart. */
+  const write = async (from: number, to: number, record?: { text: string }) => {
+    const names = Array.from(
+      { length: to - from },
+      (_, n) => `sent/${sha256(Buffer.from(`${from + n}`))}`,
+    );
+    store.commit(new Map(names.map((name) => [name, record])), {
+      index: store.applied.index + 1,
+      term: 1,
+    });
+    takeCheckpoint(store, sha256);
+    await store.flush();
+    const disk = new DiskSpace(folder.path, store);
+    await disk.noteUse(0, 0);
+    const { stateBytes, stateFreeBytes, reusableBytes } = disk.figures;
+    return { pages: stateBytes - stateFreeBytes, used: stateBytes - reusableBytes };
+  };
+  const record = { text: "x".repeat(200) };
+  const full = await write(0, 8_000, record);
+  const thinned = await write(0, 2_000);
+  const refilled = await write(8_000, 10_000, record);
+  await store.close();
+  expect(thinned.pages / full.pages).toBeGreaterThan(0.9);
+  expect(thinned.used / full.used).toBeCloseTo(0.75, 1);
+  expect(refilled.pages / full.pages).toBeLessThan(1.1);
+});

@@ -21,7 +21,7 @@ const FIGURES: readonly (readonly [
   ],
   [
     "triad_disk_room_bytes",
-    "What may still be stored before the disk is below its reserve. Free pages of the state's file count. If it is negative on a majority, new tasks and uploads are refused.",
+    "What may still be stored before the disk is below its reserve. The room that removals have left in the state's file counts. If it is negative on a majority, new tasks and uploads are refused.",
     roomOf,
   ],
   [

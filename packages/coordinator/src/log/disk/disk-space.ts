@@ -3,12 +3,13 @@
  * up together, and a full one can't even record a deletion.
  *
  * - S1: A reserve is kept for the tasks that run. Below it, the disk is short of room.
- * - S2: The state's file never shrinks, so its free pages count as room. The log can't use them, so
- *   half of the reserve must really be free.
+ * - S2: The state's file never shrinks, so its free pages and the gaps in the others count as room.
+ *   The log can't use them, so half of the reserve must really be free.
  */
 import { statfsSync } from "node:fs";
 import type { DiskStatus } from "@triad/protocol";
 import { DiskTrend } from "./disk-trend.ts";
+import { PageGaps } from "./page-gaps.ts";
 import type { StateStore } from "./state-store.ts";
 
 const MIB = 1024 * 1024;
@@ -21,12 +22,14 @@ export interface DiskFigures {
   readonly reserveBytes: number;
   readonly stateBytes: number;
   readonly stateFreeBytes: number;
+  /** The free pages, and the estimated gaps in the others. */
+  readonly reusableBytes: number;
   readonly growthBytesPerDay: number;
 }
 
 /** Follows S1 and S2. Negative below the reserve. */
-export const roomOf = ({ freeBytes, reserveBytes, stateFreeBytes }: DiskFigures): number =>
-  freeBytes + Math.min(stateFreeBytes - reserveBytes, -reserveBytes / 2);
+export const roomOf = ({ freeBytes, reserveBytes, reusableBytes }: DiskFigures): number =>
+  freeBytes + Math.min(reusableBytes - reserveBytes, -reserveBytes / 2);
 
 /** Infinity if the disk's use does not grow. */
 export function countDaysUntilFull(figures: DiskFigures): number {
@@ -40,7 +43,7 @@ export function countDaysUntilFull(figures: DiskFigures): number {
  */
 export function countSnapshotDays(figures: DiskFigures): number {
   const room = figures.freeBytes - figures.reserveBytes - figures.stateBytes;
-  return room <= 0 ? 0 : (figures.stateFreeBytes + room / 2) / figures.growthBytesPerDay;
+  return room <= 0 ? 0 : (figures.reusableBytes + room / 2) / figures.growthBytesPerDay;
 }
 
 export class DiskSpace {
@@ -49,9 +52,10 @@ export class DiskSpace {
   private readonly store: Pick<StateStore, "durableIndex" | "sizes">;
   private readonly reserveBytes: number;
   private readonly trend: DiskTrend;
+  private readonly gaps: PageGaps;
   private usedBytes = 0;
   private measuredIndex = -1;
-  private sizes = { stateBytes: 0, stateFreeBytes: 0 };
+  private sizes = { stateBytes: 0, stateFreeBytes: 0, reusableBytes: 0 };
   figures: DiskFigures;
 
   /** @param reserveBytes by default, at most a quarter of the disk */
@@ -63,6 +67,7 @@ export class DiskSpace {
     const { blocks, bsize } = statfsSync(folder);
     this.folder = folder;
     this.store = store;
+    this.gaps = new PageGaps(`${folder}/state-peak.txt`);
     this.trend = new DiskTrend(`${folder}/disk-use.txt`);
     this.totalBytes = blocks * bsize;
     this.reserveBytes =
@@ -72,10 +77,13 @@ export class DiskSpace {
 
   measure(): DiskFigures {
     const { durableIndex } = this.store;
-    if (durableIndex !== this.measuredIndex) this.sizes = this.store.sizes();
+    if (durableIndex !== this.measuredIndex) {
+      const sizes = this.store.sizes();
+      this.sizes = { ...sizes, reusableBytes: sizes.stateFreeBytes + this.gaps.estimate(sizes) };
+    }
     this.measuredIndex = durableIndex;
     const { blocks, bfree, bavail, bsize } = statfsSync(this.folder);
-    this.usedBytes = (blocks - bfree) * bsize - this.sizes.stateFreeBytes;
+    this.usedBytes = (blocks - bfree) * bsize - this.sizes.reusableBytes;
     this.figures = {
       freeBytes: bavail * bsize,
       reserveBytes: this.reserveBytes,
@@ -86,8 +94,9 @@ export class DiskSpace {
   }
 
   /** The log does not count for the trend, because its size has a limit. */
-  noteUse(at: number, logBytes: number): Promise<void> {
-    return this.trend.note(at, Math.max(0, this.usedBytes - logBytes));
+  async noteUse(at: number, logBytes: number): Promise<void> {
+    await this.gaps.save();
+    await this.trend.note(at, Math.max(0, this.usedBytes - logBytes));
   }
 
   /** In whole MiB, because a status is published less often while nothing in it changes. */

@@ -31,13 +31,20 @@ interface TreeStats {
   readonly overflowPages: number;
 }
 
-/** The pages up to the last one that was ever used, and those among them that belong to no tree. */
-export function sizesOf(db: Database): {
+export interface StateSizes {
+  /** The pages up to the last one that was ever used. */
   readonly stateBytes: number;
+  /** Those among them that belong to no tree. */
   readonly stateFreeBytes: number;
-} {
+  /** The pages that several records share. */
+  readonly leafBytes: number;
+  readonly records: number;
+}
+
+export function sizesOf(db: Database): StateSizes {
   const stats = db.getStats() as TreeStats & {
     readonly free: TreeStats;
+    readonly entryCount: number;
     readonly pageSize: number;
     readonly lastPageNumber: number;
   };
@@ -45,6 +52,8 @@ export function sizesOf(db: Database): {
     tree.treeBranchPageCount + tree.treeLeafPageCount + tree.overflowPages;
   const [all, metaPages] = [stats.lastPageNumber + 1, 2];
   return {
+    leafBytes: stats.treeLeafPageCount * stats.pageSize,
+    records: stats.entryCount,
     stateBytes: all * stats.pageSize,
     stateFreeBytes:
       Math.max(0, all - metaPages - pagesOf(stats) - pagesOf(stats.free)) * stats.pageSize,
