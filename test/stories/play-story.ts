@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import { checkAccounts } from "./invariants/accounts.ts";
 import { checkConsent } from "./invariants/consent.ts";
-import { checkOnce } from "./invariants/once.ts";
+import { checkOnce, checkOrders } from "./invariants/once.ts";
 import { checkDeletion, checkPrivacy } from "./invariants/privacy.ts";
 import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
 import { checkFacts, checkTruth } from "./invariants/truth.ts";
@@ -26,6 +26,7 @@ export async function playStory(play: Play, disrupt: () => Promise<void>): Promi
     await checkDeletion(play);
     await checkNothingWaits(play);
     checkUndo(play);
+    checkOrders(play);
   } catch (error) {
     if (error instanceof Stuck) trace.fail(error.rule, error.message);
     else trace.fail("progress/request-fails", inspect(error));

@@ -1,4 +1,7 @@
-/** Once: a call has one key. So has its repeat after a lost response, and an equal `once` call. */
+/**
+ * Once: an order that the script wants once is paid once. A call has one key. So has its repeat after
+ * a lost response, and an equal `once` call.
+ */
 import type { Play } from "../play.ts";
 import { type Payment, stands } from "../world/bank.ts";
 
@@ -6,9 +9,24 @@ export function checkOnce(play: Play): void {
   for (const payment of play.world.bank.ledger) checkPayment(play, payment);
 }
 
+/** Equal orders may swap their keys, so the bank counts for each tool and user. */
+export function checkOrders({ world, trace }: Play): void {
+  const withKey = world.bank.ledger.filter(
+    ({ traits }) => !traits.readOnly && traits.kind !== "mcp" && traits.onDoubt !== "repeat",
+  );
+  for (const [name, payments] of Map.groupBy(
+    withKey,
+    ({ call, user }) => `${call.tool} of ${user}`,
+  )) {
+    const orders = new Set(payments.flatMap(({ tries }) => tries).map(({ call }) => call.order));
+    if (payments.filter((payment) => stands(payment)).length > orders.size)
+      trace.fail("once/order-paid-twice", name);
+  }
+}
+
 function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
   const { call, traits, tries, receipt } = payment;
-  if (tries.some((other) => other.call.tool !== call.tool))
+  if (tries.some((other) => other.call.tool !== call.tool || other.call.user !== call.user))
     trace.fail("once/key-of-another-call", receipt);
   if (traits.readOnly || traits.onDoubt === "repeat") return;
 
@@ -20,7 +38,8 @@ function checkPayment({ world, tasks, trace }: Play, payment: Payment): void {
     trace.fail("once/equal-call-paid", receipt);
 
   if (traits.onDoubt === "ask" || traits.kind === "mcp") {
-    if (tries.length > 1) trace.fail("once/repeated-without-asking", receipt);
+    if (new Set(tries.map((one) => one.call)).size < tries.length)
+      trace.fail("once/repeated-without-asking", receipt);
     return;
   }
   // The key stays until one of the equal calls has a result.

@@ -6,23 +6,15 @@ import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
 
 /** The errors that a story's faults cause. */
-const PLANNED = /filter|BUDGET|bank refuses|outcome is unknown|fetch failed|did not end within/;
+const PLANNED = /filter|BUDGET|The bank|outcome is unknown|fetch failed|did not end within/;
 
 /** @param last the task of the last message, which meets no fault */
-export function checkOutcomes(
-  { story, tasks, trace, cancelled }: Play,
-  last: TaskRow | undefined,
-): void {
+export function checkOutcomes({ tasks, trace, cancelled }: Play, last: TaskRow | undefined): void {
   if (last?.status !== "completed")
     trace.fail("progress/next-message-fails", last?.error?.message ?? "it has no task");
-  // With `once`, a call gets an error while an equal one waits for a person.
-  const failsOnEqualCall = Object.values(story.tools).some(
-    ({ once, failsStep, asks, onDoubt }) => once && failsStep && (asks || onDoubt === "ask"),
-  );
   for (const { task, status, error } of tasks.rows) {
     const text = JSON.stringify(error ?? null);
-    const isPlanned = PLANNED.test(text) || (failsOnEqualCall && text.includes("already begun"));
-    if (status === "failed" && !isPlanned)
+    if (status === "failed" && !PLANNED.test(text))
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))
       trace.fail("progress/cancelled-task-completes", trace.name(task));

@@ -2,6 +2,7 @@
  * Truth: a request is valid, has its task's message, and tells the true state of each payment. The
  * facts agree with the ledger.
  */
+import { isDeepStrictEqual } from "node:util";
 import { refusalOf } from "../../../packages/testkit/src/provider-rules.ts";
 import type { Play } from "../play.ts";
 import { hasVersions } from "../script/story.ts";
@@ -18,8 +19,7 @@ export function checkTruth(play: Play): void {
     const problem = findInvalidPart(request.body);
     if (problem) trace.fail("truth/invalid-request", `line ${request.at}: ${problem}`);
     const row = tasks.known.get(request.task);
-    if (row === undefined || request.move.mayBeReduced || request.move.content.startsWith(SUMMARY))
-      continue;
+    if (row === undefined || request.move.content.startsWith(SUMMARY)) continue;
     if (!request.text.includes(row.input))
       trace.fail("truth/own-message-missing", `line ${request.at}`);
     const steered = [...tasks.known.values()].find(({ steeredBy }) => steeredBy === row.task);
@@ -51,8 +51,7 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   const viewAt = findEarliestView(play, request) + 1;
   const isOwed = isOwedTo(play, request, payment);
   const hasStood = stands(payment, viewAt) && stands(payment, request.at);
-  if (isOwed && hasStood && !isCutShort(play, request) && !request.text.includes(tool))
-    trace.fail("truth/payment-untold", where);
+  if (isOwed && hasStood && !request.text.includes(tool)) trace.fail("truth/payment-untold", where);
 
   // Notes don't tell equal calls apart.
   const calls = world.model.requests
@@ -68,23 +67,6 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   if (claim === "not made" && isOwed && hasStood) trace.fail("truth/told-as-not-made", detail);
   if (claim === "done" && isOwed && payment.undos.some(({ at }) => at < viewAt))
     trace.fail("truth/told-as-done", detail);
-}
-
-/**
- * Whether the request gets no summary, and says that old messages are missing. A member of an
- * ensemble gets none. Nor does a user who came after it was made, if it covers another's secrets.
- */
-function isCutShort(play: Play, { task, text, user }: ModelRequest): boolean {
-  if (!text.includes("Earlier messages are not shown")) return false;
-  const { requests } = play.world.model;
-  const beforeUser = requests.slice(
-    0,
-    requests.findIndex((one) => one.user === user),
-  );
-  const hasPrivateSummary = beforeUser.some(
-    ({ move }) => move.content.startsWith(SUMMARY) && move.content.includes("secret-of-"),
-  );
-  return hasPrivateSummary || play.isInEnsemble(task);
 }
 
 /** A moment before the first start of the request's step. */
@@ -107,9 +89,7 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
     return false;
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
-  // A task in an old version of a chat learns only of the versions that begin after its message.
-  const isEarlierInChat = hasVersions(story.channel) && payer.openedAt < reader.openedAt;
-  return isEarlierInChat || payer.conversation === reader.conversation;
+  return hasVersions(story.channel) || payer.conversation === reader.conversation;
 }
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {
@@ -121,8 +101,9 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
   const cart = (facts["cart"] ?? []) as readonly string[];
   // The hand-written step shows its model no history, so the note can only be in the transcript.
   const told = [...world.model.requests, ...(play.story.isHandWritten ? events : [])];
-  const mayLackItems =
-    !play.defaults.mergesFacts || told.some((one) => tellsOfLostChange(one, "cart"));
+  const isTold = (fact: string): boolean => told.some((one) => tellsOfLostChange(one, fact));
+  const mayLackItems = !play.defaults.mergesFacts || isTold("cart");
+  if (play.defaults.ordersCalls) checkOrderOfChanges(play, facts, isTold);
   const results = world.model.requests.flatMap((request) => listResults(world.model, request));
   for (const payment of world.bank.ledger.filter(({ traits }) => traits.setsFacts)) {
     const { call, receipt } = payment;
@@ -139,4 +120,30 @@ export async function checkFacts(play: Play, conversation: string): Promise<void
     else if (!cart.includes(receipt) && !mayLackItems)
       trace.fail("truth/change-of-fact-lost", receipt);
   }
+}
+
+/** The facts must be what the cart's payments give one after the other. */
+function checkOrderOfChanges(
+  { story, trace }: Play,
+  facts: Readonly<Record<string, unknown>>,
+  isTold: (fact: string) => boolean,
+): void {
+  const cart = (facts["cart"] ?? []) as readonly string[];
+  const inOrder = {
+    count: cart.length || undefined,
+    newest: cart.length === 0 ? undefined : cart.slice(-1),
+    // A round of two calls leaves this fact as it was, so it keeps what another message has set.
+    ...(!isTold("cart") && { isOdd: cart.length % 2 === 1 || undefined }),
+  };
+  for (const [name, value] of Object.entries(inOrder))
+    if (!isDeepStrictEqual(facts[name], value))
+      trace.fail("truth/fact-out-of-order", `${name} in ${JSON.stringify(facts)}`);
+
+  // Only a wait lets another message, or another call, pass a call that has read the facts.
+  const isOneMessage = story.actions.filter((action) => "job" in action).length === 1;
+  const waitsInTool = Object.values(story.tools).some(({ kind }) => kind === "workflow");
+  const isRunAgain = story.actions.some((action) => ["regenerate", "type"].includes(action.do));
+  const isUndone = Object.values(story.tools).some(({ undo }) => undo);
+  if (isTold("cart") && isOneMessage && !waitsInTool && !isRunAgain && !isUndone)
+    trace.fail("truth/needless-loss", "cart");
 }

@@ -1,4 +1,5 @@
 /** Answers questions through the API. The staff looks into the ledger, and tells the truth. */
+import { isDeepStrictEqual } from "node:util";
 import type { EffectView, EffectWord } from "triad/client";
 import type { Play } from "../play.ts";
 import type { ActionOptions } from "../script/story.ts";
@@ -29,7 +30,12 @@ async function decideApproval(
   { saysNo, answersTwice }: ActionOptions,
 ): Promise<void> {
   const at = play.trace.now;
-  if (!(await send(play, question, { answer: saysNo ? "no" : "yes" }))) return;
+  const edited = { order: "edited" };
+  const needsEdit =
+    play.story.tools[findTool(question)!]?.isEdited &&
+    !isDeepStrictEqual(question.tool?.arguments, edited);
+  const yes = needsEdit ? { done: { arguments: edited } } : { answer: "yes" };
+  if (!(await send(play, question, saysNo ? { answer: "no" } : yes))) return;
   if (!saysNo) play.consents.push({ tool: findTool(question)!, at });
   if (answersTwice && (await send(play, question, { answer: saysNo ? "yes" : "no" })))
     play.trace.fail("consent/answered-twice", question.question ?? "");

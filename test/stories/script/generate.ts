@@ -35,7 +35,9 @@ const FEATURES = {
   undo: [0.7, 0.7],
   failingUndo: [0.2, 0.4],
   onDoubt: [0.4, 0.5],
-  bankFault: [0.4, 0.4],
+  bankFault: [0.5, 0.5],
+  wrappedError: [0.5, 0.7],
+  edit: [0.5, 0.7],
   failsStep: [0.2, 0.4],
   limits: [0.15, 0.6],
   facts: [0.4, 0.7],
@@ -104,7 +106,8 @@ class Generator {
       actions.splice(random.integer(1, actions.length), 0, action);
     }
     if (this.flip(0.12)) actions.push({ do: "delete", at: this.drawMoment(0.5) });
-    return tidy({ channel, isGuarded, isHandWritten, tools, actions });
+    const repeats = this.flip(0.7) && random.pick(["atOnce", "later"] as const);
+    return tidy({ channel, isGuarded, isHandWritten, repeats, tools, actions });
   }
 
   private addAction(): void {
@@ -207,7 +210,14 @@ class Generator {
     const waits = { approval, asks, awaitsSignal: asks ? undefined : this.uses("signal") };
     if (this.uses("readOnly")) return { ...waits, readOnly: true };
     const isWorkflow = this.uses("workflow");
-    const faultWeights = { refuses: 2, drops: 2, dropsTwice: 2, hangs: isWorkflow ? 0 : 1 };
+    const faultWeights = {
+      refuses: 1,
+      declines: 1,
+      gatewayFails: 2,
+      drops: 2,
+      dropsTwice: 2,
+      hangs: isWorkflow ? 0 : 1,
+    };
     return {
       ...(isWorkflow
         ? { kind: "workflow", sleeps: this.uses("sleep") }
@@ -216,6 +226,8 @@ class Generator {
       undo: this.uses("undo") && (this.uses("failingUndo") ? "fails" : "works"),
       onDoubt: this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 }),
       bank: this.uses("bankFault") && this.pickByWeight(faultWeights),
+      wrapsErrors: this.uses("wrappedError"),
+      isEdited: approval === "staff" ? this.uses("edit") : undefined,
       failsStep: this.uses("failsStep"),
       isLimited: this.uses("limits"),
       setsFacts: this.uses("facts"),

@@ -20,11 +20,15 @@ export type Traits = Options<{
   once: true;
   undo: "works" | "fails";
   onDoubt: "sameKey" | "ask" | "repeat";
-  /** All but `refuses` take the money, and then lose the first response or two. */
-  bank: "refuses" | "drops" | "dropsTwice" | "hangs" | "gatewayFails";
+  /** `declines` refuses only the first key. The last four take the money, and then lose the first response or two. */
+  bank: "refuses" | "declines" | "drops" | "dropsTwice" | "hangs" | "gatewayFails";
+  /** Its errors don't show their cause. */
+  wrapsErrors: true;
+  /** The staff approves it only with other arguments. */
+  isEdited: true;
   failsStep: true;
   isLimited: true;
-  /** Stores its receipt in a fact of its own, and adds it to the fact `cart`. */
+  /** Stores its receipt in a fact of its own, and appends, counts, replaces and removes others. */
   setsFacts: true;
   /** A few such results fill the model's context. */
   isLong: true;
@@ -118,6 +122,8 @@ export interface Story
     isGuarded: true;
     /** Messages go to an agent with a hand-written step. */
     isHandWritten: true;
+    /** The model repeats a call after any error: at once, or when the user writes again. */
+    repeats: "atOnce" | "later";
   }> {
   readonly channel: ChannelName;
   readonly tools: Readonly<Record<string, Traits>>;

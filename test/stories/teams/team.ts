@@ -34,7 +34,13 @@ async function post(
   signal: AbortSignal | null = null,
 ): Promise<string> {
   const body = JSON.stringify(order ?? {});
-  const response = await fetch(`${WORLD_URL}/${space}/${route}`, { method: "POST", body, signal });
+  const headers = { "idempotency-key": order?.key ?? "" };
+  const response = await fetch(`${WORLD_URL}/${space}/${route}`, {
+    method: "POST",
+    headers,
+    body,
+    signal,
+  });
   const text = await response.text();
   if (!response.ok) throw new Error(text);
   return text;
@@ -81,7 +87,10 @@ function createPayingTool(space: string, name: string, traits: Traits): Tool {
     ...(traits.failsStep && { onError: "fail" }),
     ...(traits.bank === "hangs" && { timeoutMs: 3_000 }),
     async execute(input, { key, turn, facts, user, toolCallId, abortSignal }) {
-      const pay = (key: string) => post(space, "pay", { call: toolCallId, key, user }, abortSignal);
+      const pay = (key: string) =>
+        post(space, "pay", { call: toolCallId, key, user }, abortSignal).catch((error: unknown) => {
+          throw traits.wrapsErrors ? new Error("The bank is in trouble.") : error;
+        });
       let receipt = isWorkflow
         ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)
         : undefined;
@@ -90,6 +99,10 @@ function createPayingTool(space: string, name: string, traits: Traits): Tool {
       if (traits.setsFacts) {
         facts[name] = receipt;
         facts["cart"] = [...((facts["cart"] ?? []) as string[]), receipt];
+        facts["count"] = Number(facts["count"] ?? 0) + 1;
+        facts["newest"] = [receipt];
+        if (facts["isOdd"]) delete facts["isOdd"];
+        else facts["isOdd"] = true;
       }
       if (traits.isPrivate && GUARDED) {
         receipt += ` secret-of-${user}`;

@@ -1,6 +1,7 @@
 /**
  * The simulated bank of one story. Its ledger is the truth. The money moves when a request arrives,
- * whatever happens to the response. A known key moves none.
+ * whatever happens to the response. A known key moves none. As at Stripe, it gets 409 while its first
+ * request runs, and the stored answer afterwards.
  */
 import type { ServerResponse } from "node:http";
 import type { Story, Traits } from "../script/story.ts";
@@ -36,6 +37,9 @@ export const stands = (payment: Payment, at: Moment = Number.POSITIVE_INFINITY):
 
 export class Bank {
   readonly ledger: Payment[] = [];
+  private readonly keysInUse = new Set<string>();
+  /** By the tool. */
+  private readonly declinedKeys = new Map<string, string>();
   private readonly tools: Story["tools"];
   private readonly trace: Trace;
   private readonly gate: Gate;
@@ -57,7 +61,9 @@ export class Bank {
     response: ServerResponse,
   ): Promise<string | undefined> {
     const fault = this.tools[call.tool]?.bank;
-    if (fault === "refuses") {
+    if (fault === "declines" && !this.declinedKeys.has(call.tool))
+      this.declinedKeys.set(call.tool, order.key);
+    if (fault === "refuses" || this.declinedKeys.get(call.tool) === order.key) {
       this.trace.note(`bank: refuses ${call.tool}#${call.id}`);
       await this.gate.pass();
       return REFUSAL;
@@ -65,12 +71,19 @@ export class Bank {
     const payment = this.book(call, order);
     const attempt = payment.tries.at(-1)!;
     const count = this.listPayments(call.tool).flatMap(({ tries }) => tries).length;
+    if (this.keysInUse.has(order.key)) {
+      this.trace.note(`bank: the key of ${payment.receipt} is in use`);
+      response.writeHead(409).end("The bank has this key in use.");
+      return undefined;
+    }
+    this.keysInUse.add(order.key);
     await this.gate.pass();
-    if (fault === undefined || count > (fault === "dropsTwice" ? 2 : 1)) {
+    this.keysInUse.delete(order.key);
+    if (fault === undefined || fault === "declines" || count > (fault === "dropsTwice" ? 2 : 1)) {
       if (!response.destroyed) attempt.isAnswered = true;
       return payment.receipt;
     }
-    if (fault === "gatewayFails") response.writeHead(503).end();
+    if (fault === "gatewayFails") response.writeHead(503).end("The bank is away.");
     else if (fault !== "hangs") response.destroy();
     return undefined;
   }

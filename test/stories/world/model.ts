@@ -17,7 +17,10 @@ import { type Sender, TOKENS_PER_RESPONSE } from "./contract.ts";
 import type { Gate } from "./gate.ts";
 
 export const SUMMARY = "SUMMARY";
-const KEPT_IN_SUMMARY = /\[job[^\]]+\]|receipt\d+|pay\d+|secret-of-\w+/g;
+/** A summary forgets all payments. */
+const KEPT_IN_SUMMARY = /\[job[^\]]+\]|secret-of-\w+/g;
+const FAILED_CALL = /The bank|outcome is unknown|fetch failed/;
+const CALLS_PER_ORDER_MAX = 3;
 const FAULT_STATUS = { overloaded: 529, rateLimited: 429, unavailable: 503 };
 const FILTERED = { content: "", tokens: 1, finishReason: "content_filter" };
 /** More than the attempts of a step. */
@@ -26,8 +29,6 @@ const UNAVAILABLE_REQUESTS = 4;
 interface Move {
   readonly content: string;
   readonly calls?: readonly WireCall[];
-  /** The request follows a fatal fault. */
-  readonly mayBeReduced?: true;
   readonly fault?: ModelFault | undefined;
 }
 
@@ -44,6 +45,8 @@ export interface ModelRequest extends Sender {
 export interface ToolCall extends Sender {
   readonly id: string;
   readonly tool: string;
+  /** The id of the call that the script has wanted. Its repeats have the same. */
+  readonly order: string;
 }
 
 export class SimulatedModel {
@@ -92,11 +95,8 @@ export class SimulatedModel {
     const last = this.requests.findLast(
       ({ task, agent }) => task === sender.task && agent === sender.agent,
     );
-    if (last?.move.fault !== "fatal") return this.chooseMove(sender, body, text);
-    if (!this.isMended) return { ...last.move, mayBeReduced: true };
-    // The retry of another task may mend the model between two tries of this one.
-    const move = this.chooseMove(sender, body, text);
-    return text.length < last.text.length ? { ...move, mayBeReduced: true } : move;
+    const isStillRefused = last?.move.fault === "fatal" && !this.isMended;
+    return isStillRefused ? last.move : this.chooseMove(sender, body, text);
   }
 
   private chooseMove(sender: Sender, body: WireRequest, text: string): Move {
@@ -108,6 +108,10 @@ export class SimulatedModel {
     if (job === undefined || sender.agent === "writer") return { content: "Finished." };
     const tools = body.tool_choice === "none" ? [] : (body.tools ?? []);
     const offered = tools.map((tool) => tool.function.name);
+    const repeats = this.listFailedCalls(sender, body).flatMap(
+      ({ tool, order }) => this.createCall(sender, tool, offered, order) ?? [],
+    );
+    if (repeats.length > 0) return { content: "I try again.", calls: repeats };
     const pass = this.startedOver.filter((task) => task === sender.task).length;
     for (const [n, round] of job.rounds.entries()) {
       const mark = `[${job.id} ${this.trace.name(sender.task)} round ${pass}.${n}]`;
@@ -119,6 +123,19 @@ export class SimulatedModel {
     return this.addFault({ content: `Finished ${job.id}.` }, job.fault);
   }
 
+  /** The user's calls whose last try has an error in this request. */
+  private listFailedCalls({ task, user }: Sender, { messages }: WireRequest): readonly ToolCall[] {
+    const { repeats, tools } = this.story;
+    return messages.flatMap((message) => {
+      const call = this.calls.get(message.tool_call_id ?? "");
+      if (repeats === undefined || call === undefined || !(call.tool in tools)) return [];
+      const tries = [...this.calls.values()].filter(({ order }) => order === call.order);
+      const isOpen = tries.at(-1) === call && tries.length < CALLS_PER_ORDER_MAX;
+      const isDue = call.user === user && (repeats === "atOnce" || call.task !== task);
+      return isOpen && isDue && FAILED_CALL.test(readText(message)) ? [call] : [];
+    });
+  }
+
   private addFault(move: Move, fault: ModelFault | undefined): Move {
     const tries = this.requests.filter((request) => request.move.content === move.content).length;
     const failingTries = fault === "unavailable" ? UNAVAILABLE_REQUESTS : 1;
@@ -127,11 +144,16 @@ export class SimulatedModel {
   }
 
   /** Undefined if the agent lacks such a tool. */
-  private createCall(sender: Sender, call: Call, offered: readonly string[]): WireCall | undefined {
+  private createCall(
+    sender: Sender,
+    call: Call,
+    offered: readonly string[],
+    order?: string,
+  ): WireCall | undefined {
     const tool = offered.find((name) => name.startsWith(typeof call === "string" ? call : "ask_"));
     if (tool === undefined) return undefined;
     const id = `call${this.calls.size + 1}`;
-    this.calls.set(id, { ...sender, id, tool });
+    this.calls.set(id, { ...sender, id, tool, order: order ?? id });
     const input = this.createInput(call, id, sender.space);
     return { id, function: { name: tool, arguments: JSON.stringify(input) } };
   }
