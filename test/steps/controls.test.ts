@@ -106,7 +106,7 @@ describe("prepareStep", () => {
   });
 
   test.each([
-    [{ model: "openai:other" }, "not in the agent's list"],
+    [{ model: "openai:other", keyOwner: 7 }, "keyOwner"],
     [{ activeTools: ["holdSeats"] }, 'there is no tool "holdSeats"'],
     [
       { activeTools: ["pay"], toolChoice: { type: "tool", toolName: "holdSeat" } },

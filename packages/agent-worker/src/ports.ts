@@ -289,7 +289,7 @@ export interface CallEnd {
 export type CallParty = readonly [space: number, user: number];
 
 export interface PlaceWish {
-  /** For a line that is no model's. */
+  /** For a line that is no listed model's. */
   readonly limits?: ModelLimits;
   /** Called only if the model has `tokensPerMinute`. */
   estimateTokens?(): number;

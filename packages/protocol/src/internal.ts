@@ -30,6 +30,6 @@ export {
 } from "./tasks/key-rule.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
-export { nameService } from "./tasks/service-name.ts";
+export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";

@@ -2,6 +2,7 @@
  * The options of `defineAgent`. These types grow in place: what a program could pass, it can always
  * pass.
  */
+
 import type { AgentName, ModelLimits, Show } from "@triad/protocol";
 import type {
   AnswerGuardrail,
@@ -11,7 +12,8 @@ import type {
   Models,
   ToolTable,
 } from "./instructed-agent.ts";
-import type { Handoff, PrepareStep, StopCondition } from "./loop-controls.ts";
+import type { Handoff, PrepareStepFunction, StopCondition } from "./loop-controls.ts";
+import type { ModelFunction } from "./model-pick.ts";
 import type { Price } from "./price.ts";
 import type { SdkOutput, SdkSettings, SystemMessage } from "./sdk-agent/sdk-types.ts";
 import type { AnswerSchema, StepResult, Tool, Turn } from "./turn.ts";
@@ -107,9 +109,10 @@ export interface AgentOptions<Tools = ToolTable>
   readonly instructions?: Instructions | SystemMessage | readonly SystemMessage[];
   /**
    * A model of the AI SDK, or a name such as `"openai:gpt-4.1-mini"`. In a list, the later models
-   * are fallbacks. Default: the team's.
+   * are fallbacks. A function picks the model for each request. Default: the team's.
+   * @example model: ({ facts }) => registry.languageModel(facts.model)
    */
-  readonly model?: Models;
+  readonly model?: Models | ModelFunction;
   /**
    * The tools that the model may call, by name. A function runs in each round, for tools that
    * depend on the user or come from `turn.mcp`. Default: none.
@@ -158,7 +161,7 @@ export interface AgentOptions<Tools = ToolTable>
    * no changes.
    * @example prepareStep: ({ stepNumber }) => (stepNumber === 0 ? { toolChoice: "required" } : {})
    */
-  readonly prepareStep?: PrepareStep;
+  readonly prepareStep?: PrepareStepFunction;
   /**
    * Ends the task after a round. If a call has met the condition, its result is the task's output.
    * Otherwise, as with `isStepCount(3)`, the model gives a last answer. Default: the task ends when
@@ -192,7 +195,7 @@ export interface StepAgentOptions<M extends Models = Models> extends CommonAgent
    * The model of `turn.generate`: one of the AI SDK, a name, or a list with fallbacks. Default: the
    * team's.
    */
-  readonly model?: M;
+  readonly model?: M | ModelFunction;
   /** The tools of `turn.generate`, unless the call names others. Default: none. */
   readonly tools?: Readonly<Record<string, Tool>>;
   /**

@@ -491,8 +491,8 @@ function problemsOf(team: ParsedTeam, skills: readonly string[]): string[] {
 
 /** Models for which two agents declare different limits. */
 function modelsOfTwoLimits(team: TeamDefinition): readonly string[] {
-  const all = declaredModels(team).flatMap(({ model, limits: own }) =>
-    model === undefined || own === undefined
+  const all = declaredModels(team).flatMap(({ model, limits: own, pickModel }) =>
+    model === undefined || pickModel !== undefined || own === undefined
       ? []
       : [`${getModelLabel(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
   );

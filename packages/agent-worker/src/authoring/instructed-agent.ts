@@ -2,9 +2,13 @@
  * Types of the authoring API for agents that have instructions, and for what a team says about its
  * models and guardrails. define.ts checks them.
  */
-import type { DeclaredFacts, Json, ModelLimits } from "@triad/protocol";
+
+import type { Json, ModelLimits } from "@triad/protocol";
+import type { Situation } from "./model-pick.ts";
 import type { Price } from "./price.ts";
 import type { AnyModel, Tool, Turn } from "./turn.ts";
+
+export type { Situation };
 
 export interface ModelSettings {
   /** How random the answer is. 0 is the least random. Default: the provider's. */
@@ -80,12 +84,6 @@ export interface ModelChoice {
 
 /** A model, or a list. If one of a list is overloaded or gone, the next one is asked. */
 export type Models = AnyModel | readonly (AnyModel | ModelChoice)[];
-
-/** What instructions may depend on. */
-export interface Situation {
-  readonly facts: Readonly<DeclaredFacts>;
-  readonly user: string | undefined;
-}
 
 /**
  * The system message. A text stays in the provider's cache; a function leaves it whenever its

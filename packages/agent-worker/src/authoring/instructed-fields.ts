@@ -30,6 +30,7 @@ import type {
 import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-controls.ts";
 import type { LoopTurn } from "./loop-turn.ts";
 import { getModelLabel } from "./model-label.ts";
+import type { ModelFunction } from "./model-pick.ts";
 import { FREE, type Price } from "./price.ts";
 import type { AfterRound } from "./sdk-agent/sdk-hooks.ts";
 import { translateAgent } from "./sdk-agent/translate-agent.ts";
@@ -44,6 +45,8 @@ export interface DeclaredModel {
   readonly modelObject?: Exclude<AnyModel, string>;
   readonly limits?: ModelLimits;
   readonly price: Price;
+  /** Set if `model` is a function. `fallbacks` then has the team's models, only for their prices. */
+  readonly pickModel?: ModelFunction;
   /** See ModelChoice. */
   readonly withinMs?: number;
 }
@@ -128,6 +131,7 @@ const SHARED_FIELDS = {
 };
 
 interface AgentFields extends LoopFields {
+  readonly pickModel?: ModelFunction;
   readonly outageWaitMs?: number;
   readonly handoffs?: readonly string[];
   readonly calls?: readonly string[];
@@ -161,6 +165,7 @@ export const AGENT_FIELDS: Schemas<AgentFields> = {
       calls: z.exactOptional(z.boolean()),
     }),
   ),
+  pickModel: z.exactOptional(aFunction<ModelFunction>()),
   afterRound: z.exactOptional(aFunction<AfterRound>()),
   ignoresTelemetry: z.exactOptional(z.boolean()),
   prepareStep: z.exactOptional(aFunction<PrepareStep>()),
@@ -230,8 +235,9 @@ export function withDefaults(config: unknown, problems: string[]): unknown {
     if (!isObject(declared)) return declared;
     const { agent: given, problems: own } = translateAgent(inFullForm(declared));
     problems.push(...own.map((problem) => `agent ${JSON.stringify(given["name"])}: ${problem}`));
-    const agent =
-      given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
+    const agent = moveModelFunction(
+      given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given,
+    );
     if (agent["instructions"] === undefined) return agent;
     return {
       prompt: { template: PROMPT },
@@ -240,7 +246,18 @@ export function withDefaults(config: unknown, problems: string[]): unknown {
       step: agent["step"] ?? oneRound,
     };
   });
-  return { ...config, agents };
+  // Scores, titles and the router have no user to pick a model for.
+  return { ...config, agents, ...(typeof model === "function" && { model: undefined }) };
+}
+
+/** Stands for the model in the manifest, and in the records of calls. */
+const PICKED_MODEL = "picked for each request";
+
+function moveModelFunction(
+  agent: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  const { model } = agent;
+  return typeof model === "function" ? { ...agent, model: PICKED_MODEL, pickModel: model } : agent;
 }
 
 /** What `turn.prompt()` gives an agent without a template. */
@@ -283,7 +300,10 @@ type Defined<A> = Omit<A, keyof Checked> &
   InstructedDefinition & { readonly tools?: Readonly<Record<string, Tool>> };
 
 /** After the check: the agent in the form that steps and the manifest use. */
-export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<A> {
+export function defined<A extends Checked>(
+  agent: A,
+  team: TeamFields & Partial<Pick<Checked, "model" | "price" | "limits">>,
+): Defined<A> {
   const {
     instructions,
     handoffs = [],
@@ -297,6 +317,8 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     ...rest
   } = agent;
   const [first, ...fallbacks] = modelsOf(agent);
+  if (agent.pickModel !== undefined && team.model !== undefined)
+    fallbacks.push(...modelsOf({ price: FREE, ...team }));
   const template =
     typeof instructions === "string"
       ? instructions.slice(0, limits.TEMPLATE_BYTES_MAX / 4).toWellFormed()

@@ -1,7 +1,9 @@
 /** Types of the hooks with which an author steers the loop. They have the names of the AI SDK. */
+
 import type { AgentName } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ModelSettings, Situation, ToolChoice } from "./instructed-agent.ts";
+import type { PickOptions, RequestSituation } from "./model-pick.ts";
 import type { AnswerSchema, AnyModel } from "./turn.ts";
 
 export interface StepCall {
@@ -44,8 +46,10 @@ export interface StepSituation extends Situation {
 type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
 /** It holds for one request. */
-export interface StepChanges extends Optional<ModelSettings> {
-  /** One of the agent's list. It is asked first. Default: the agent's. */
+export interface StepChanges extends Optional<ModelSettings>, PickOptions {
+  /**
+   * The model to ask. It may be any, and it falls back only to `fallbacks`. Default: the agent's.
+   */
   readonly model?: AnyModel | undefined;
   /** Whether the model must call a tool, and which one. Default: `"auto"`. */
   readonly toolChoice?: ToolChoice | undefined;
@@ -64,6 +68,12 @@ export interface StepChanges extends Optional<ModelSettings> {
   readonly messages?: readonly ModelMessage[] | undefined;
 }
 
+/** Changes the request of one round. */
+export type PrepareStepFunction = (
+  situation: StepSituation & RequestSituation,
+) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
+
+/** @deprecated Use `PrepareStepFunction`, which gets `runtimeContext`. */
 export type PrepareStep = (
   situation: StepSituation,
 ) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;

@@ -1,8 +1,10 @@
 /** Checks the fields that name a model. Teams, agents, variants and scores have them. */
-import { limits, type ModelLimits } from "@triad/protocol";
+
+import { limits, type ModelLimits, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { ModelSettings, Models } from "./instructed-agent.ts";
 import { AGENT_FIELDS, type DeclaredModel, modelsOf } from "./instructed-fields.ts";
+import type { PickedModel } from "./model-pick.ts";
 import { FREE, type Price } from "./price.ts";
 import type { AnyModel } from "./turn.ts";
 
@@ -53,6 +55,35 @@ export const models: z.ZodType<Models> = z.union(
   `must be a model of the AI SDK or a name, or a list of at most ${MODELS_MAX}, each also as \`{ model, price, limits, withinMs }\``,
 );
 
+const pickedModel = z.strictObject({
+  model: oneModel,
+  price: price.optional(),
+  limits: modelLimits.optional(),
+  keyOwner: z.string().min(1).nullish(),
+  withinMs: choice.shape.withinMs.unwrap().optional(),
+  fallbacks: z.array(z.unknown()).max(MODELS_MAX).optional(),
+});
+
+/**
+ * Returns the models of a `ModelPick`, in the order in which they are asked.
+ * @throws TriadError TRIAD_STEP_INVALID
+ */
+export function parseModelPick(pick: unknown, agent: string): readonly PickedModel[] {
+  if (Array.isArray(pick) && pick.length > 0)
+    return pick.flatMap((one) => parseModelPick(one, agent));
+  const hasOptions = "model" in Object(pick) && !("specificationVersion" in Object(pick));
+  const parsed = pickedModel.safeParse(hasOptions ? pick : { model: pick });
+  if (!parsed.success) {
+    const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(": "));
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `the model that agent "${agent}" has picked: ${problems.join("; ")}`,
+    );
+  }
+  const { fallbacks = [], ...first } = parsed.data;
+  return [first, ...fallbacks.flatMap((one) => parseModelPick(one, agent))];
+}
+
 export interface ModelFields {
   readonly model?: Models | undefined;
   readonly price?: Price | undefined;
@@ -78,6 +109,7 @@ export interface ModelChange extends DeclaredModel {
 /** Nothing of the agent's own models may stay. */
 const NO_MODEL = {
   modelObject: undefined,
+  pickModel: undefined,
   limits: undefined,
   withinMs: undefined,
   fallbacks: undefined,

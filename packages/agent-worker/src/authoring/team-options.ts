@@ -1,4 +1,5 @@
 /** The options of `defineTeam`. They grow in place, like those of an agent. */
+
 import type {
   ClientProtocol,
   DefaultsVersion,
@@ -13,6 +14,7 @@ import type {
   ModelSettings,
   Models,
 } from "./instructed-agent.ts";
+import type { ModelFunction } from "./model-pick.ts";
 import type { Price } from "./price.ts";
 import type { RoutingConfig } from "./routing-agent.ts";
 import type { ScoreConfig } from "./score-fields.ts";
@@ -37,7 +39,7 @@ export interface TeamOptions {
    * Default: none.
    * @example model: "openai:gpt-4.1-mini"
    */
-  readonly model?: Models;
+  readonly model?: Models | ModelFunction;
   /**
    * What the team's model costs, for budgets and reports. Default: 0.
    * @example price: { inputUsdPerMillion: 0.4, outputUsdPerMillion: 1.6 }

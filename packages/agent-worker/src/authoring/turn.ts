@@ -2,12 +2,11 @@
  * Types of the authoring API: what a step is given and what it may return. Types only, so that a
  * team file is cheap to type-check. steps/turn.ts implements them.
  */
+
 import type {
   EmbeddingModelV2,
   EmbeddingModelV3,
   EmbeddingModelV4,
-  LanguageModelV2,
-  LanguageModelV3,
   LanguageModelV4,
 } from "@ai-sdk/provider";
 import type {
@@ -25,9 +24,10 @@ import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
 import type { McpServer } from "./mcp-server.ts";
+import type { AnyModel, PickOptions } from "./model-pick.ts";
 import type { PageWriter, ShowOptions } from "./show-options.ts";
 
-export type { Recalled };
+export type { AnyModel, Recalled };
 
 /** The result of a step. Made only by `turn.handoff` and `turn.finish`. */
 export type StepResult = HandoffResult | FinishResult;
@@ -80,12 +80,6 @@ export interface PromptOptions {
   /** Token budget for the whole prompt, with tool results. Default: the agent's `contextTokens`. */
   readonly promptTokens?: number;
 }
-
-/**
- * A model object of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`,
- * `local:FILE.gguf`, `replay:FILE`.
- */
-export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageModelV2;
 
 /**
  * An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`,
@@ -583,8 +577,9 @@ export interface Turn extends TurnFiles {
    * A model for the functions of the AI SDK (`generateText`, `streamText`, agents). Each call is
    * recorded as an effect, and its cost counts towards the step and the task's budget, as with
    * `generate`. Default: the agent's model.
+   * @example turn.model(createOpenAI({ apiKey })("gpt-4.1"), { keyOwner: turn.user })
    */
-  model(model?: AnyModel): LanguageModelV4;
+  model(model?: AnyModel, options?: PickOptions): LanguageModelV4;
   /**
    * Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an
    * effect, and a tool with `needsApproval` waits for a person.

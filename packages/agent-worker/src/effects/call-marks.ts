@@ -27,6 +27,12 @@ export interface CallMarks {
 /** Those of the call that is running here. */
 export const callMarks: AsyncLocalStorage<CallMarks> = new AsyncLocalStorage();
 
+/** What is recorded with the error of a picked model. */
+export const pickedModelErrors: WeakMap<
+  object,
+  Pick<EffectDone, "fallback" | "isCustomersFault">
+> = new WeakMap();
+
 export const createMarks = (): CallMarks => ({ files: [], isPrivate: false });
 
 export function markPrivate(): void {

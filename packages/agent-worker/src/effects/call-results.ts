@@ -3,6 +3,7 @@
  * read from its record, so that the code gets the same value as in a replay. The labels are those
  * of effect-journal.ts.
  */
+
 import {
   type EffectOutcome,
   hasOnlyAsked,
@@ -13,7 +14,7 @@ import {
 import { textToValue } from "../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { AttachedFiles } from "./attached-files.ts";
-import { markPrivate } from "./call-marks.ts";
+import { markPrivate, pickedModelErrors } from "./call-marks.ts";
 import { canWaitForService, decideFailure } from "./decide-call.ts";
 import type { Delivery } from "./delivered-results.ts";
 import { type EffectCall, getCallKind, never } from "./effect-call.ts";
@@ -125,6 +126,7 @@ export class CallResults {
       case "record": {
         const fields = {
           ...this.numberDelivery(call),
+          ...pickedModelErrors.get(error as object),
           ...(isInDoubt && { doubt: true as const }),
           ...(isWatchDoubt && { isWatchDoubt }),
           ...keyReport,
@@ -145,7 +147,12 @@ export class CallResults {
     const { log, delivered, activity } = this.start;
     // Only a record in doubt is found again if the next start's prompt has another time in it.
     const doubt = isInDoubt || getCallKind(call).work === "model" ? { doubt: true as const } : {};
-    const fields = { ...delivered.next(), ...doubt, again: true as const };
+    const fields = {
+      ...delivered.next(),
+      ...pickedModelErrors.get(error as object),
+      ...doubt,
+      again: true as const,
+    };
     log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
     await activity.untilIdle("outage");
     return this.start.suspend(outage);

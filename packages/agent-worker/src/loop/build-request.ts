@@ -6,6 +6,7 @@ import { hash } from "node:crypto";
 import {
   findLeftOutParts,
   findParts,
+  getDefaults,
   isShared,
   type Json,
   joinTextParts,
@@ -30,6 +31,7 @@ import type { History } from "./history.ts";
 import { type Changes, runPrepareStep } from "./hooks.ts";
 import { findLastUserText } from "./last-user-text.ts";
 import { findOwnRounds } from "./own-rounds.ts";
+import { omitFactsInHistory } from "./remembered.ts";
 import { findLastRepeats, isStuck } from "./repeats.ts";
 import type { RequestInput } from "./round-context.ts";
 
@@ -62,6 +64,7 @@ export interface BuiltRequest {
   readonly sent: SentRequest;
   /** The place in the agent's list of the model that is to be asked first. */
   readonly first: number;
+  readonly picked: Changes["picked"];
   /** The author has written its messages. */
   readonly isAuthors: boolean;
   readonly activeTools: Changes["activeTools"];
@@ -139,6 +142,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   const getHistoryRoom = (tokens: number, changes: Changes = {}): number =>
     Math.max(tokens - systemTokens - countToolTokens(changes), Math.floor(tokens * ROOM_SHARE_MIN));
 
+  const userFacts = getDefaults(agent).rememberKeepsCache
+    ? omitFactsInHistory(dispatch.userFacts ?? {}, history)
+    : undefined;
+
   let hookResult: Changes | undefined;
   const getChanges = async (messages: readonly object[]): Promise<Changes> => {
     // The hook is asked again only if it returns messages, because each model and each try has
@@ -157,7 +164,9 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     omitted: Omissions | undefined,
   ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
     const omittedCalls = await input.loadOmittedCalls(history, model, omitted?.events);
-    const reader = omittedCalls === undefined ? dispatch : { ...dispatch, omittedCalls };
+    // A smaller request may lack the calls of `remember`, and so may the messages of a hook.
+    const hasAllCalls = omitted === undefined && hookResult?.messages === undefined;
+    const reader = { ...dispatch, omittedCalls, ...(hasAllCalls && userFacts && { userFacts }) };
     const fitBeside = (changes: Changes, omissions = omitted): FittedHistory =>
       fitHistory(history, reader, model, getHistoryRoom(tokens, changes), omissions);
     const besideAll = fitBeside({});
@@ -171,6 +180,9 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     return { ...fitBeside({ activeTools }), activeTools };
   };
 
+  const fitWhole = (model = ""): readonly object[] =>
+    fitHistory(history, dispatch, model, contextTokens, { events: [], summary: "none" }).messages;
+
   const buildReleasedRequest = (model: string | undefined, changes: Changes): ModelRequest => {
     const reader = createReader(dispatch, model, input.tools, getHistoryRoom(contextTokens));
     const [messages, isSummary] = buildReleasedMessages(history, reader);
@@ -179,7 +191,8 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     return dispatch.ensemble ? { ...request, ...buildReleasedMemberFields(input) } : request;
   };
 
-  return async (model, omitted) => {
+  return async function build(model, omitted) {
+    const isHookKnown = hookResult !== undefined;
     const modelLimit =
       omitted?.tokens ?? findLearnedLimits(history).get(model ?? "") ?? contextTokens;
     const { messages, selection, known, keptFrom, activeTools } = await fitBesideTools(
@@ -190,6 +203,10 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     const { summaryUpTo } = selection;
     const isSummary = summaryUpTo !== undefined;
     const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
+    if (userFacts && changes.messages && !isHookKnown) return build(model, omitted);
+    // A summary must not go to another model, or with another key.
+    const { picked } =
+      isSummary && getDefaults(agent).asksPickedModel ? await getChanges(fitWhole(model)) : changes;
     // The limit for answers would cut a summary off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;
@@ -207,6 +224,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       keptFrom,
       activeTools: changes.activeTools,
       first: changes.model ?? 0,
+      picked,
       isAuthors: changes.messages !== undefined,
       plan: {
         request: request.key,

@@ -154,10 +154,10 @@ async function requestResponse(
     hashSetup(toToolSpecs(options.tools ?? {}), ports.settings);
   const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> =>
     setup === (await hashTools());
-  let { models } = ports;
+  let skipped = 0;
   // A stream that breaks after its first text ends the attempt.
   const onRepeat = (): void => {
-    if (stream) models = rotateModels(ports.models, ports.attempt - 1);
+    if (stream) skipped = ports.attempt - 1;
   };
   const record = (await ports.effects.run(
     { ...call, isAnsweredBy, onRepeat },
@@ -177,6 +177,7 @@ async function requestResponse(
         isLast,
         recorded: { setup },
       });
+      const models = rotateModels(await ports.listModels(), skipped);
       return callModel({ models, tools: options.tools ?? {}, mayRepeat, buildOrder }, ports);
     },
   )) as ReadableFileList;

@@ -1,11 +1,19 @@
 /** Calls the author's `prepareStep` and `stopWhen`, and checks what they return. */
-import { type ConversationMessage, type Json, TriadError } from "@triad/protocol";
+
+import { type ConversationMessage, getDefaults, type Json, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { settingsSchema } from "../authoring/instructed-fields.ts";
-import type { LoopHooks, LoopStep, StepChanges } from "../authoring/loop-controls.ts";
+import type {
+  LoopHooks,
+  LoopStep,
+  PrepareStepFunction,
+  StepChanges,
+} from "../authoring/loop-controls.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
+import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
+import type { AnyModel } from "../authoring/turn.ts";
 import type { ToolResult } from "../models/run-tools.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { shortenToolName } from "../tools/tool-names.ts";
@@ -16,6 +24,8 @@ import type { RequestInput } from "./round-context.ts";
 export interface Changes extends Pick<StepChanges, "toolChoice" | "activeTools" | "instructions"> {
   /** Its place in the agent's list. */
   readonly model?: number;
+  /** A `ModelPick` that is not checked yet. It is asked in place of the agent's list. */
+  readonly picked?: object;
   readonly messages?: readonly Json[];
   readonly settings?: object;
 }
@@ -24,7 +34,9 @@ const changesSchema = z.looseObject({
   model: z
     .union([
       z.string(),
-      z.custom<Exclude<StepChanges["model"], string | undefined>>((one) => typeof one === "object"),
+      z.custom<Exclude<StepChanges["model"], string | undefined>>(
+        (one) => typeof one === "object" && one !== null,
+      ),
     ])
     .optional(),
   toolChoice: z
@@ -48,8 +60,10 @@ export async function runPrepareStep(
   if (agent.prepareStep === undefined) return {};
   const rounds = findOwnRounds(history, dispatch);
   const copies: { steps?: readonly LoopStep[]; messages?: ModelMessage[] } = {};
-  const returned = await agent.prepareStep({
+  const prepareStep: PrepareStepFunction = agent.prepareStep;
+  const returned = await prepareStep({
     ...situation,
+    runtimeContext: situation[TURN].runtimeContext,
     instructions,
     stepNumber: rounds.covered + rounds.entries.length,
     get steps() {
@@ -74,6 +88,11 @@ export async function runPrepareStep(
   };
   const {
     model,
+    price,
+    limits,
+    keyOwner,
+    withinMs,
+    fallbacks,
     toolChoice,
     activeTools,
     system,
@@ -93,17 +112,16 @@ export async function runPrepareStep(
     !(activeTools ?? Object.keys(tools)).includes(toolChoice.toolName)
   )
     throw createError(`toolChoice: "${toolChoice.toolName}" is not one of the active tools`);
-  const modelIndex = model === undefined ? undefined : findModelIndex(model, agent);
-  if (modelIndex === -1)
-    throw createError(
-      `model: ${getModelLabel(model ?? "")} is not in the agent's list of models, which has its price and limits`,
-    );
+  const options = { price, limits, keyOwner, withinMs, fallbacks };
+  const hasOptions = Object.values(options).some((value) => value !== undefined);
+  if (model === undefined && hasOptions)
+    throw createError("`price`, `limits`, `keyOwner`, `withinMs` and `fallbacks` need a `model`");
   return {
     toolChoice,
     activeTools,
     instructions: newInstructions,
     settings,
-    ...(modelIndex === undefined ? {} : { model: modelIndex }),
+    ...(model === undefined ? {} : chooseModel(model, hasOptions ? options : undefined, input)),
     ...(newMessages === undefined
       ? {}
       : {
@@ -114,12 +132,33 @@ export async function runPrepareStep(
   };
 }
 
-function findModelIndex(wanted: NonNullable<StepChanges["model"]>, agent: AgentDefinition): number {
+/** The agents of whose replaced model this thread has warned. */
+const warned = new WeakSet<object>();
+
+function chooseModel(
+  wanted: AnyModel,
+  options: object | undefined,
+  { agent, situation }: RequestInput,
+): Pick<Changes, "model" | "picked"> {
   const list = [agent, ...(agent.fallbacks ?? [])];
-  const same = list.findIndex(({ modelObject, model }) => (modelObject ?? model) === wanted);
-  return same === -1
-    ? list.findIndex(({ model = "" }) => getModelLabel(model) === getModelLabel(wanted))
-    : same;
+  const label = getModelLabel(wanted);
+  const same = list.findIndex(
+    ({ modelObject, model }) => modelObject === wanted || model === wanted,
+  );
+  const place =
+    same === -1 ? list.findIndex(({ model = "" }) => getModelLabel(model) === label) : same;
+  const picked = options === undefined ? [wanted] : { ...options, model: wanted };
+  if (place === -1) return { picked };
+  if (getDefaults(agent).asksPickedModel || options || agent.pickModel)
+    return { model: place, picked };
+
+  if (same === -1 && !warned.has(agent)) {
+    warned.add(agent);
+    situation[TURN].log.warn(
+      `\`prepareStep\` has returned its own ${label}, but the listed model of that name is asked, with its key. To ask yours, set \`defaults: "0.8"\``,
+    );
+  }
+  return { model: place };
 }
 
 export const hasHooks = ({ prepareStep, stopWhen }: LoopHooks): boolean =>

@@ -18,7 +18,7 @@ import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../mo
 import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
 import { rotateModels } from "../models/model-list.ts";
-import type { ModelTry } from "../models/model-tries.ts";
+import type { ListedModel, ModelTry } from "../models/model-tries.ts";
 import { isToolSearch } from "../tools/tool-search.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
@@ -80,7 +80,8 @@ export async function callRoundModel(
     async isAnsweredBy({ model, request, less }: Partial<CallRecord>) {
       preparing ??= prepareRequest();
       const buildRequest = await preparing;
-      if (!generation.models.some(({ declared = "" }) => declared === model)) return false;
+      const models = await chooseModels((first) => buildRequest(first, less), generation);
+      if (!models.some(({ declared = "" }) => declared === model)) return false;
       const { plan, released } = await buildRequest(model || undefined, less);
       return plan.request === request || released().key === request;
     },
@@ -112,8 +113,8 @@ export async function callRoundModel(
         },
       };
     };
-    const { first } = await requests.buildWhole(generation.declared);
-    const models = rotateModels(generation.models, first + skipped);
+    const chosen = await chooseModels((first) => requests.buildWhole(first), generation);
+    const models = rotateModels(chosen, skipped);
     return callModel(
       { models, tools, buildOrder, createCutter: (model) => requests.createCutter(model) },
       generation,
@@ -124,6 +125,16 @@ export async function callRoundModel(
   if (sent === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
     generation.emit(response.text);
   return { response, record };
+}
+
+/** `prepareStep` sees the request for the agent's first model, and may pick others. */
+async function chooseModels(
+  build: (model: string | undefined) => Promise<BuiltRequest>,
+  { listModels }: GenerationPorts,
+): Promise<readonly ListedModel[]> {
+  const models = await listModels();
+  const { first, picked } = await build(models[0]?.declared);
+  return picked === undefined ? rotateModels(models, first) : listModels(picked);
 }
 
 /** A typed answer is no text for people. */

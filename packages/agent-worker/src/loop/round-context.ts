@@ -1,7 +1,9 @@
 /** What a round needs of its step. */
+
 import type { Dispatch } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { Situation } from "../authoring/instructed-agent.ts";
+import type { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import type { ServerNews } from "../ports.ts";
@@ -42,5 +44,5 @@ export interface RequestInput {
   readonly history: History;
   readonly loadOmittedCalls: LoadOmittedCalls;
   readonly contextTokens: number;
-  readonly situation: Situation;
+  readonly situation: Situation & { readonly [TURN]: Turn };
 }

@@ -3,7 +3,8 @@
  * Runs inside an effect, so a recorded answer is never paid again. generate.ts and
  * recorded-model.ts decide what to ask.
  */
-import { type CallPaid, TriadError } from "@triad/protocol";
+
+import { type CallPaid, type ModelLimits, TriadError } from "@triad/protocol";
 import {
   computeTokenCost,
   computeToolFees,
@@ -12,12 +13,14 @@ import {
   type Price,
   type TokenCounts,
 } from "../authoring/price.ts";
+import { classifyFailure } from "../core/failures/classify.ts";
 import type { OutageWaits } from "../effects/outages.ts";
 import type { PausePorts } from "../effects/pause-step.ts";
 import type { CallEnd, ModelCall } from "../ports.ts";
 import type { ToolPorts } from "../tools/tool-use.ts";
 import { CallMeter, estimateTokens } from "./call-meter.ts";
 import type { ModelClock } from "./model-clock.ts";
+import { isCustomersFailure, type ModelKey } from "./model-keys.ts";
 import { type ReadableFiles, type ShownFiles, shownFiles } from "./shown-files.ts";
 
 export interface Spent {
@@ -30,6 +33,10 @@ export interface ModelPorts extends PausePorts, ToolPorts {
   readonly clock: ModelClock;
   readonly outages: OutageWaits;
   readonly waitsForAccess: boolean;
+  readonly asksPickedModel: boolean;
+  /** Of a picked model. */
+  readonly key?: ModelKey | undefined;
+  readonly limits?: ModelLimits | undefined;
   /** See SilenceLimits. */
   readonly limitsPausesInText: boolean;
   /** The pause that all calls of the model make after this error. Default: none. */
@@ -156,7 +163,7 @@ export async function askCounted<T>(
         ? NOTHING
         : { ...counts, costUsd: computeTokenCost(counts, ports.price) };
     if (counts !== undefined) ports.paidApart(line, spent);
-    called(false, spent);
+    if (!isCustomersFailure(ports.key, classifyFailure(error))) called(false, spent);
     freePlace?.({ pauseMs: ports.sharePause?.(error) ?? 0 });
     throw error;
   } finally {
@@ -174,7 +181,9 @@ async function waitForPlace<T>(
   if (ports.turn === undefined) return undefined;
   const resumeClock = ports.pause();
   try {
-    return await ports.turn(line, ports.signal(), { estimateTokens: estimate });
+    const { key, limits } = ports;
+    const wish = { estimateTokens: estimate, ...(limits && { limits }) };
+    return await ports.turn(key?.line ?? line, ports.signal(), wish);
   } finally {
     resumeClock();
   }

@@ -21,7 +21,7 @@ import {
   type Spent,
 } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { createTextRoute } from "./controls.ts";
+import { createTextRoute } from "./control-route.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
 import {
   addFileReader,
@@ -36,8 +36,9 @@ import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-tries.t
 import type { ShownFiles } from "./shown-files.ts";
 
 export interface GenerationPorts extends ModelPorts {
-  readonly models: readonly ListedModel[];
-  /** The first of `models`. */
+  /** @param picked what a hook has returned in place of the agent's models */
+  listModels(picked?: object): Promise<readonly ListedModel[]>;
+  /** The agent's first model. */
   readonly declared: string | undefined;
   readonly settings: ModelSettings | undefined;
   /** For the whole request. */
@@ -114,7 +115,9 @@ async function requestResponse(
   const { request, isReduced = false } = order;
   const isStreamed =
     (order.stream || current.isTimed) && (request.stream ?? generation.settings?.stream) !== false;
-  current.setRoute(createTextRoute(model, isStreamed));
+  current.setRoute(
+    createTextRoute(model, isStreamed, { ...request, maxOutputTokens: request.outputTokensMax }),
+  );
   const line = declared ?? model.label;
   const counted: CountedRequest<ModelResponse> = {
     label: model.label,

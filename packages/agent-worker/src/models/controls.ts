@@ -1,18 +1,22 @@
 /**
  * Finds out whether a model answers other requests than one that has failed.
  *
- * - C1: Another request of this thread serves as the control. It has the same key, which that of
- *   another worker may not have.
- * - C2: Without one, a tiny request is sent. It has no text, tool or setting of the failed one.
+ * - C1: Another request of this thread serves as the control. It has the same settings, and the
+ *   same key, which that of another worker may not have.
+ * - C2: Without one, a tiny request is sent. It has the settings of the failed one, and no content.
  * - C3: The leader limits these for the whole cluster, and the usage lists them apart.
+ * - C4: If tiny requests keep failing while real ones are answered, only the real ones count.
+ * - C5: A setting that is refused and has never worked may be mistyped. A control without it tells.
  */
+
+import { BoundedMap } from "@triad/protocol";
 import type { TokenCounts } from "../authoring/price.ts";
-import { classifyFailure } from "../core/failures/classify.ts";
+import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import type { ControlResult } from "../core/failures/fault.ts";
-import type { CallOptions, Model } from "../model.ts";
+import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
 import { askCounted, type CountedRequest, type ModelPorts, NOTHING } from "./ask-model.ts";
-import { OWN_PROVIDER } from "./compat/answering-model.ts";
+import type { ControlRoute } from "./control-route.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 const CONTROLS_PER_MINUTE = 120;
@@ -20,42 +24,35 @@ const CONTROL_LIMITS = { withinMs: 30_000, limitsPausesInText: false, mayWait: t
 /** A failed control counts for this long, so that an outage causes few of them. */
 const FAILURE_HOLDS_MS = 20_000;
 
-/** The way that a request takes to its model. Its control takes the same one. */
-export interface ControlRoute {
-  readonly model: Model;
-  send(text: string, signal: AbortSignal): Promise<TokenCounts>;
-}
+/** C4 */
+const CONTRADICTIONS_MAX = 3;
+const ANSWER_HOLDS_MS = 60_000;
+const ROUTES_KEPT = 4_096;
 
-/** Undefined for a script, recorded answers or a local model, which are no services. */
-export function createTextRoute(
-  model: Model,
-  isStreamed: boolean,
-  headers: CallOptions["headers"] = {},
-): ControlRoute | undefined {
-  if (model.sdk.provider === OWN_PROVIDER) return undefined;
-  const send: ControlRoute["send"] = async (text, abortSignal) => {
-    const onText = isStreamed ? () => undefined : undefined;
-    const options: CallOptions = {
-      prompt: [{ role: "user", content: [{ type: "text", text }] }],
-      headers,
-      abortSignal,
-      asked: () => ({ request: { prompt: text, key: "" }, onText }),
-    };
-    const { inputTokens, outputTokens } = (await model.sdk.doGenerate(options)).usage;
-    return { tokensIn: inputTokens.total ?? 0, tokensOut: outputTokens.total ?? 0 };
-  };
-  return { model, send };
+/** C5: the models and settings with which this thread has got an answer. */
+const provenRoutes = new BoundedMap<true>(ROUTES_KEPT);
+const nameRoute = ({ model, settingsDigest = "" }: ControlRoute): string =>
+  `${model.label} ${settingsDigest}`;
+
+export function noteRouteWorks(route: ControlRoute): void {
+  if (route.sendPlain !== undefined) provenRoutes.set(nameRoute(route), true, 1);
 }
 
 export class Controls {
-  private static readonly byModel = new WeakMap<Model, Controls>();
+  private static readonly byModel = new WeakMap<Model, BoundedMap<Controls>>();
   private latest: { readonly result: ControlResult; readonly beganAtMs: number } | undefined;
   private failsUntilMs = Number.NEGATIVE_INFINITY;
   private sending: Promise<ControlResult> | undefined;
 
-  static of(model: Model): Controls {
-    const controls = Controls.byModel.get(model) ?? new Controls();
-    Controls.byModel.set(model, controls);
+  /** C4: how often a real request was answered right after a tiny one had failed. */
+  private contradictions = 0;
+  private answeredAtMs = Number.NEGATIVE_INFINITY;
+
+  static of({ model, settingsDigest = "" }: ControlRoute): Controls {
+    const bySettings = Controls.byModel.get(model) ?? new BoundedMap<Controls>(ROUTES_KEPT);
+    const controls = bySettings.get(settingsDigest) ?? new Controls();
+    bySettings.set(settingsDigest, controls, 1);
+    Controls.byModel.set(model, bySettings);
     return controls;
   }
 
@@ -67,7 +64,13 @@ export class Controls {
   /** C1. A request has ended that was under no suspicion. */
   note(result: ControlResult, beganAtMs: number): void {
     this.latest = { result, beganAtMs };
-    if (result === "answered") this.failsUntilMs = Number.NEGATIVE_INFINITY;
+    if (result === "failed") {
+      this.contradictions = 0;
+      return;
+    }
+    if (Number.isFinite(this.failsUntilMs)) this.contradictions++;
+    this.answeredAtMs = beganAtMs;
+    this.failsUntilMs = Number.NEGATIVE_INFINITY;
   }
 
   /** @param sinceMs only a request that has begun after this time counts */
@@ -95,16 +98,31 @@ export class Controls {
 
   private async send(route: ControlRoute, line: string, ports: ModelPorts): Promise<ControlResult> {
     const limits = {
-      key: `controls of ${route.model.label.slice(-128)}`,
+      key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: CONTROLS_PER_MINUTE,
     };
     const freePlace = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3
     const beganAtMs = ports.nowMs();
-    const result = await sendTinyRequest(route, line, ports).finally(freePlace);
-    this.note(result, beganAtMs);
-    if (result === "failed") this.failsUntilMs = ports.nowMs() + FAILURE_HOLDS_MS;
+    const isAnswered = await probe(route, line, ports).finally(freePlace);
+    if (isAnswered) this.contradictions = 0;
+    const isOverruled =
+      this.contradictions >= CONTRADICTIONS_MAX && beganAtMs - this.answeredAtMs < ANSWER_HOLDS_MS;
+    const result = isAnswered || isOverruled ? "answered" : "failed";
+    this.latest = { result, beganAtMs };
+    this.failsUntilMs =
+      result === "failed" ? ports.nowMs() + FAILURE_HOLDS_MS : Number.NEGATIVE_INFINITY;
     return result;
   }
+}
+
+/** Whether the service answers. */
+async function probe(route: ControlRoute, line: string, ports: ModelPorts): Promise<boolean> {
+  const failure = await sendTinyRequest(route, line, ports);
+  if (failure === undefined) return true;
+  const { model, sendPlain } = route;
+  // C5
+  if (failure.kind !== "refused" || !sendPlain || provenRoutes.get(nameRoute(route))) return false;
+  return (await sendTinyRequest({ model, send: sendPlain }, line, ports)) === undefined;
 }
 
 /** C2 */
@@ -112,7 +130,7 @@ async function sendTinyRequest(
   { model, send }: ControlRoute,
   line: string,
   ports: ModelPorts,
-): Promise<ControlResult> {
+): Promise<Failure | undefined> {
   // The number keeps a gateway from answering out of its cache.
   const text = `Reply with OK. (${Math.floor(ports.random() * 1e9)})`;
   const silence = new SilenceWatch(model.label, CONTROL_LIMITS, ports.clock, ports.signal());
@@ -132,10 +150,11 @@ async function sendTinyRequest(
   try {
     const { result: _, ...spent } = await askCounted(request, { ...ports, paidApart });
     ports.paidApart(`${line} (control)`, spent, "control");
-    return "answered";
+    return undefined;
   } catch (error) {
-    if (classifyFailure(error) === undefined || ports.signal().aborted) throw error;
+    const failure = classifyFailure(error);
+    if (failure === undefined || ports.signal().aborted) throw error;
     ports.paidApart(`${line} (control)`, billed);
-    return "failed";
+    return failure;
   }
 }

@@ -2,12 +2,14 @@
  * Asks the models of a list until an answer counts. Every kind of request goes through this loop.
  * It only carries out what core/failures/policy.ts decides.
  */
+
 import { limits, TriadError } from "@triad/protocol";
 import { decideNext, getLastFailure, lacksAccess } from "../core/failures/policy.ts";
-import { callMarks } from "../effects/call-marks.ts";
+import { callMarks, pickedModelErrors } from "../effects/call-marks.ts";
 import { markOutage } from "../effects/outages.ts";
 import { pauseStep } from "../effects/pause-step.ts";
 import type { ModelPorts } from "./ask-model.ts";
+import { isCustomersFailure } from "./model-keys.ts";
 import { type ListCall, ModelTries } from "./model-tries.ts";
 
 /**
@@ -69,18 +71,31 @@ export async function askModels<T, Cut = never>(
         }
         case "accept":
           ports.outages.endSuspicions();
-          markFailedModels(models.filter((other) => other !== model));
+          markFailedModels(models.filter((other) => other !== model && !isCustomersFault(other)));
           return await model.accept(decision.form);
         case "suspend":
-          throw createOutageError(model, decision.awaited, models);
+          throw attributeError(createOutageError(model, decision.awaited, models), model);
         case "fail":
           ports.outages.endSuspicions();
-          throw setRetryable(model.error as TriadError, decision.retryable);
+          throw attributeError(setRetryable(model.error as TriadError, decision.retryable), model);
       }
     }
   } finally {
     for (const model of models) model.discardAnswers();
   }
+}
+
+const isCustomersFault = <T, Cut>(tries: ModelTries<T, Cut>): boolean =>
+  isCustomersFailure(tries.model.key, getLastFailure(tries));
+
+/** The call's record names only the agent's first model. */
+function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): TriadError {
+  if (tries.model.isPicked)
+    pickedModelErrors.set(error, {
+      fallback: tries.service,
+      ...(isCustomersFault(tries) && { isCustomersFault: true }),
+    });
+  return error;
 }
 
 /** A spare model must not hide from the operator that the others fail. */
@@ -115,7 +130,7 @@ function createOutageError<T, Cut>(
     kind: "model",
     suspicions,
     ...(lacksAccess(model) && { needsOperator: true }),
-    services: awaited.map(({ service }) => service),
+    services: awaited.map(({ awaitedService }) => awaitedService),
     reached: reached.map(({ service }) => service),
     retryAfterMs: Math.ceil(Math.min(...askedPausesMs)),
     ...(model.tries.at(-1)?.isShown === true && { brokenModel: model.service }),

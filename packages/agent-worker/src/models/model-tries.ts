@@ -1,6 +1,6 @@
 /** Sends the requests of one call to one model of its list, and keeps what came of them. */
 
-import { messageOf, type TriadError } from "@triad/protocol";
+import { type ModelLimits, messageOf, type TriadError } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
 import type { Price } from "../authoring/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
@@ -16,7 +16,9 @@ import {
 import { markReached } from "../effects/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
-import type { ControlRoute } from "./controls.ts";
+import type { ControlRoute } from "./control-route.ts";
+import { noteRouteWorks } from "./controls.ts";
+import { type ModelKey, sharesPauses } from "./model-keys.ts";
 import { type AdapterTry, adapterTry } from "./reductions.ts";
 import { type HistoryCutter, RequestForms } from "./request-forms.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -27,6 +29,10 @@ export interface ListedModel {
   readonly declared: string | undefined;
   readonly price: Price;
   readonly withinMs?: number | undefined;
+  /** The author's code has picked it. Only such a model has `limits` and `key` here. */
+  readonly isPicked?: true;
+  readonly limits?: ModelLimits | undefined;
+  readonly key?: ModelKey | undefined;
   load(): Promise<Model>;
 }
 
@@ -81,7 +87,7 @@ export class ModelTries<T, Cut> implements ModelState {
   error: TriadError | undefined;
   /** The cost of a failed try was reported, so the usage has counted that try. */
   isBilled = false;
-  private readonly model: ListedModel;
+  readonly model: ListedModel;
   private readonly call: ListCall<T, Cut>;
   private readonly ports: ModelPorts;
   private readonly controlPorts: ModelPorts;
@@ -99,13 +105,16 @@ export class ModelTries<T, Cut> implements ModelState {
   constructor(model: ListedModel, call: ListCall<T, Cut>, ports: ModelPorts) {
     this.model = model;
     this.call = call;
+    const { price, key, limits } = model;
     // Other calls would wait in this model's line, although its spare is free.
     const sharePause = (error: unknown): number =>
-      model === call.models.at(-1) ? computePauseAfter(error, 0) : 0;
-    this.controlPorts = { ...ports, price: model.price, sharePause };
+      model === call.models.at(-1) && sharesPauses(key) ? computePauseAfter(error, 0) : 0;
+    this.controlPorts = { ...ports, price, key, limits, sharePause };
     this.ports = {
       ...ports,
-      price: model.price,
+      price,
+      key,
+      limits,
       paidApart: (line, usage) => {
         this.isBilled = true;
         ports.paidApart(line, usage);
@@ -124,9 +133,21 @@ export class ModelTries<T, Cut> implements ModelState {
     this.waiting = this.service.startsWith("local:")
       ? "declined"
       : ports.outages.judge(this.service);
-    this.waitsForAccess = ports.waitsForAccess && this.waiting === "allowed";
+    if (key !== undefined && this.waiting === "allowed")
+      this.waiting = ports.outages.judge(key.service);
+    // No operator can mend a customer's key.
+    const isOperators = key === undefined || (key.owner !== "customer" && !ports.asksPickedModel);
+    this.waitsForAccess = isOperators && ports.waitsForAccess && this.waiting === "allowed";
     this.suspect = new SuspectRequest(this.service, ports);
     this.forms = new RequestForms(call.createCutter?.(model.declared));
+  }
+
+  /** What the step waits for after its last failure. */
+  get awaitedService(): string {
+    const { key } = this.model;
+    const isOwn =
+      key?.owner === "customer" || (key?.owner === "unknown" && this.ports.asksPickedModel);
+    return isOwn && this.tries.at(-1)?.failure?.isOfAccount ? key.service : this.service;
   }
 
   get reductionCount(): number {
@@ -167,7 +188,13 @@ export class ModelTries<T, Cut> implements ModelState {
     const { model, ports, why, suspect } = this;
     checkBudget(ports);
     const { cut, reduction } = this.forms.get(form);
-    const adapters: AdapterTry = { reduction, why, offered: [], onAccepted: [] };
+    const adapters: AdapterTry = {
+      reduction,
+      why,
+      offered: [],
+      onAccepted: [],
+      ...(model.isPicked && { secrets: ports.stepTurn.runtimeContext }),
+    };
     const wasLate = this.tries.some(({ failure }) => failure?.kind === "late");
     const withinMs = hasSpare && !wasLate ? model.withinMs : undefined;
     const limits = {
@@ -179,6 +206,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const { signal } = silence;
     const isFirstTry = !isProbe && this.error === undefined;
     const sharePause = (error: unknown): number => {
+      if (!sharesPauses(model.key)) return 0;
       // A request that fails again may be at fault. It pauses the others only if controls fail too.
       const isSuspect = !isFirstTry && this.hasControls && this.waiting !== "declined";
       return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computePauseAfter(error, pauses);
@@ -260,6 +288,7 @@ export class ModelTries<T, Cut> implements ModelState {
     if (candidate === undefined) throw new Error(`the request ${form} has no answer`);
     this.candidates.delete(form);
     markReached(this.service);
+    if (this.suspect.route !== undefined) noteRouteWorks(this.suspect.route);
     for (const run of candidate.onAccepted) run();
     return candidate.accept();
   }

@@ -17,7 +17,6 @@ import type {
 import type { TokenCounts } from "../authoring/price.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import type { Model } from "../model.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
 import {
@@ -28,7 +27,7 @@ import {
   type Spent,
 } from "./ask-model.ts";
 import { withinBudget } from "./compat/prompt-results.ts";
-import { createTextRoute } from "./controls.ts";
+import { createTextRoute } from "./control-route.ts";
 import { askModels } from "./model-list.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
@@ -43,9 +42,7 @@ export interface RecordedModelPorts extends ModelPorts {
   /** Token budget of the whole request. */
   readonly promptTokens: number;
   readonly prompts: SdkPrompts;
-  readonly models: readonly ListedModel[];
-  /** Loads a model on first use. @throws TriadError */
-  load(model: ListedModel): Promise<Model>;
+  listModels(): Promise<readonly ListedModel[]>;
   /** Called with each answer, also with those of earlier starts. */
   answered(answer: LanguageModelV4GenerateResult): void;
   /** @throws the error of a tool that must end the step */
@@ -135,9 +132,9 @@ async function callRecorded(
   const send = async (current: ModelTry, key: string): Promise<Candidate<RecordedResult>> => {
     const { model, ports, keySuffix } = current;
     const label = model.declared ?? given.label;
-    const loaded = await given.load(model);
+    const loaded = await model.load();
     const { sdk, findsByResults } = loaded;
-    current.setRoute(createTextRoute(loaded, mode === "stream", options.headers));
+    current.setRoute(createTextRoute(loaded, mode === "stream", options));
     const prompt = findsByResults
       ? withinBudget(options, given.promptTokens).prompt
       : read.fitted();
@@ -167,8 +164,8 @@ async function callRecorded(
     const fallback = label === given.label ? {} : { fallback: label };
     return { spent, accept: () => ({ ...result, ...spent, ...hashSetup(), ...fallback }) };
   };
-  const answer = (await given.effects.run(call, (key) =>
-    askModels({ models: given.models, send: (current) => send(current, key) }, given),
+  const answer = (await given.effects.run(call, async (key) =>
+    askModels({ models: await given.listModels(), send: (current) => send(current, key) }, given),
   )) as RecordedResult;
   given.spend(answer);
   given.answered(answer);

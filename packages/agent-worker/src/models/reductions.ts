@@ -23,6 +23,8 @@ export interface AdapterTry {
   offered: readonly Reduction[];
   /** Set if new documents may be what makes the request too long. */
   shortened?: Reduction;
+  /** The `runtimeContext` from which a picked model may have its key. Errors must not quote it. */
+  readonly secrets?: object;
   /** These run if the answer counts. Nothing may be remembered before. */
   readonly onAccepted: (() => void)[];
 }

@@ -1,9 +1,11 @@
 /** Collects the evidence against one request to one model, over all starts of its step. */
+
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
 import { addControl, type ControlResult } from "../core/failures/fault.ts";
 import { type ModelPorts, NOTHING } from "./ask-model.ts";
-import { type ControlRoute, Controls } from "./controls.ts";
+import type { ControlRoute } from "./control-route.ts";
+import { Controls } from "./controls.ts";
 
 /** The least time between two starts. So no request is the control of both. */
 const BETWEEN_STARTS_MS = 1_000;
@@ -36,19 +38,19 @@ export class SuspectRequest {
    * a 429, the next control may wait for minutes behind other calls.
    */
   get isCleared(): boolean {
-    return this.route !== undefined && Controls.of(this.route.model).hasFailed(this.firstTryAtMs);
+    return this.route !== undefined && Controls.of(this.route).hasFailed(this.firstTryAtMs);
   }
 
   /** A first try is the control of other requests. */
   noteFirstTry(result: ControlResult, beganAtMs: number): void {
-    if (this.route !== undefined) Controls.of(this.route.model).note(result, beganAtMs);
+    if (this.route !== undefined) Controls.of(this.route).note(result, beganAtMs);
     this.controlledAtMs = beganAtMs;
     this.firstTryAtMs = beganAtMs;
   }
 
   async control(failure: Failure, line: string, ports: ModelPorts): Promise<ControlResult> {
     const route = this.route as ControlRoute;
-    const result = await Controls.of(route.model).check(route, line, this.controlledAtMs, ports);
+    const result = await Controls.of(route).check(route, line, this.controlledAtMs, ports);
     this.controlledAtMs = ports.nowMs();
     this.suspicion = addControl(this.suspicion, result, failure);
     return result;

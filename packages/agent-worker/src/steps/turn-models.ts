@@ -10,6 +10,7 @@ import { type Dispatch, getDefaults, spaceOf, TriadError } from "@triad/protocol
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
+import type { PickOptions } from "../authoring/model-pick.ts";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
 import type {
   AnyEmbeddingModel,
@@ -37,7 +38,6 @@ import { describeCutShort, explainEarlyEnd } from "../models/early-end.ts";
 import { embed } from "../models/embed.ts";
 import { serializeMessages } from "../models/given-messages.ts";
 import { ModelClock } from "../models/model-clock.ts";
-import type { ListedModel } from "../models/model-tries.ts";
 import { createRecordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
@@ -71,12 +71,14 @@ import { shortenToolName } from "../tools/tool-names.ts";
 import { isForModel, type ToolUse } from "../tools/tool-use.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "./live-output.ts";
+import { ModelPicker } from "./model-picker.ts";
 import { getContextTokens } from "./turn-view.ts";
 
 /** What TurnModels needs from the turn and its thread. */
 export interface TurnModelsPorts {
   readonly dispatch: Dispatch;
   readonly definition: AgentDefinition;
+  readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly stepTurn: Turn;
   readonly outages: OutageWaits;
   readonly recorder: EffectRecorder;
@@ -105,6 +107,7 @@ export class TurnModels {
   /** Whether the step has asked a model for an answer. */
   hasAsked = false;
   private readonly ports: TurnModelsPorts;
+  private readonly picker: ModelPicker;
   private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
   private readonly unrecorded = new UnrecordedTools();
   private readonly prompts = new SdkPrompts();
@@ -117,6 +120,7 @@ export class TurnModels {
 
   constructor(ports: TurnModelsPorts) {
     this.ports = ports;
+    this.picker = new ModelPicker(ports);
     this.clock = new ModelClock(() => ports.nowMs());
     this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
     this.toolFacts = new ToolFacts({
@@ -149,11 +153,10 @@ export class TurnModels {
 
   get generationPorts(): GenerationPorts {
     const { definition, dispatch, live } = this.ports;
-    const models = this.listed;
     return {
       ...this.modelPorts,
-      models,
-      declared: models[0]?.declared,
+      listModels: (picked) => this.picker.listModels(picked),
+      declared: definition.model && getModelLabel(definition.model),
       settings: definition.settings,
       contextTokens: getContextTokens(definition),
       holdsText: holdsText(definition, dispatch),
@@ -161,21 +164,6 @@ export class TurnModels {
       ask: this.ports.sdk.ask,
       emit: (text, event) => live.emit(text, event),
     };
-  }
-
-  /** The agent's models, in the order in which they are asked. */
-  private get listed(): readonly ListedModel[] {
-    const { definition, model: load } = this.ports;
-    const { modelObject: _, ...agent } = definition;
-    return [definition, ...(definition.fallbacks ?? [])].map((one) => {
-      const { model, price, withinMs } = one;
-      return {
-        declared: model && getModelLabel(model),
-        price,
-        withinMs,
-        load: () => load(one === definition ? definition : { ...agent, ...one }),
-      };
-    });
   }
 
   embed(text: string): Promise<Float32Array> {
@@ -214,7 +202,7 @@ export class TurnModels {
   }
 
   /** A model for the AI SDK whose calls are recorded as effects. */
-  recorded(other?: AnyModel): LanguageModelV4 {
+  recorded(other?: AnyModel, options?: PickOptions): LanguageModelV4 {
     const { ports } = this;
     const chosen = other ?? ports.definition.modelObject ?? ports.definition.model;
     if (chosen === undefined)
@@ -223,20 +211,11 @@ export class TurnModels {
         `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`,
       );
     const isNamed = typeof chosen === "string";
-    const { price } = ports.definition;
-    const models =
-      other === undefined
-        ? this.listed
-        : [
-            {
-              declared: getModelLabel(other),
-              price,
-              load: () => ports.model(ports.definition, other),
-            },
-          ];
-    const loaders = new Map(models.map((model) => [model, memoize(() => model.load())]));
-    const load = (model: ListedModel): Promise<Model> =>
-      (loaders.get(model) as () => Promise<Model>)();
+    if (other === undefined && options !== undefined)
+      throw new TriadError("TRIAD_STEP_INVALID", "turn.model takes options only with a model");
+    const { definition } = ports;
+    const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
+    const picked = other === undefined ? undefined : { model: other, price, ...options };
     const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
     return createRecordedModel(
       { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
@@ -245,8 +224,7 @@ export class TurnModels {
         label: getModelLabel(chosen),
         promptTokens: getContextTokens(ports.definition),
         prompts: this.prompts,
-        models,
-        load,
+        listModels: () => this.picker.listModels(picked),
         answered: (answer) => {
           this.hasAsked = true;
           for (const warning of this.unrecorded.warnings(this.last?.answer))
@@ -359,6 +337,7 @@ export class TurnModels {
       clock,
       outages: ports.outages,
       waitsForAccess: getDefaults(definition).waitsForAccess,
+      asksPickedModel: getDefaults(definition).asksPickedModel,
       limitsPausesInText: getDefaults(definition).limitsPausesInText,
       pause: () => clock.pause(),
       turn:
@@ -417,13 +396,5 @@ function buildRequest(options: GenerateOptions, renderPrompt: () => string): Mod
     ...(options.system === undefined ? {} : { system: options.system }),
     ...(options.temperature === undefined ? {} : { temperature: options.temperature }),
     ...(options.outputTokensMax === undefined ? {} : { outputTokensMax: options.outputTokensMax }),
-  };
-}
-
-function memoize<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | undefined;
-  return () => {
-    made ??= make();
-    return made;
   };
 }

@@ -21,6 +21,7 @@ import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
 import { checkTypedText } from "../authoring/guardrails.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
+import type { PickOptions } from "../authoring/model-pick.ts";
 import { createFinishResult, createHandoffResult } from "../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../authoring/scores/scoring-step.ts";
@@ -48,7 +49,6 @@ import type {
 } from "../authoring/turn.ts";
 import { getCountLimits } from "../effects/effect-count.ts";
 import { isPinned } from "../effects/step-rules.ts";
-import { type Asked } from "../model.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
 import type { LinePorts } from "../tools/call-limits.ts";
@@ -431,8 +431,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return { ...options, schema: createChoiceSchema(schema, joins.agents, () => this.answers()) };
   }
 
-  model(model?: AnyModel): LanguageModelV4 {
-    return this.models.recorded(model);
+  model(model?: AnyModel, options?: PickOptions): LanguageModelV4 {
+    return this.models.recorded(model, options);
   }
 
   tools<T extends ToolGroup>(tools: T): T {

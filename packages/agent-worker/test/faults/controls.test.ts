@@ -54,3 +54,15 @@ test("a failed control is not repeated for a while", async () => {
   nowMs.mockReturnValue(60_000);
   expect(await check(100)).toBe("answered");
 });
+
+test("controls that keep failing don't count while real requests are answered", async () => {
+  const { controls, check, send, nowMs } = createControls();
+  send.mockRejectedValue(new TriadError("TRIAD_MODEL_FAILED", "Too short.", { status: 400 }));
+  for (const _ of [1, 2, 3]) {
+    expect(await check(100)).toBe("failed");
+    controls.note("answered", 100);
+  }
+  expect(await check(100)).toBe("answered");
+  nowMs.mockReturnValue(120_000);
+  expect(await check(100)).toBe("failed");
+});

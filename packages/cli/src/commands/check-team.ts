@@ -95,11 +95,11 @@ async function warnOfModels(
       : undefined;
   if (missing !== undefined)
     note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
-  for (const { name, model, modelObject } of users) {
+  for (const { name, model, modelObject, pickModel } of users) {
     // A model object made by the author brings its own provider and key, so there is nothing to
     // check.
     const lacks =
-      model === undefined || modelObject !== undefined
+      model === undefined || (modelObject ?? pickModel) !== undefined
         ? undefined
         : modelLacks(model, { teamUrl, env: process.env });
     if (lacks !== undefined)

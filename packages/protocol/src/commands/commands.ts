@@ -365,6 +365,8 @@ const effectDone = z.object({
   at: optional(whole),
   /** The model that answered, if it was not the first of its list. From feature level 3. */
   fallback: optional(text(512)),
+  /** A customer's own key has failed, which is no fault of the model. From feature level 7. */
+  isCustomersFault: optional(z.literal(true)),
   /** The call has failed, but may have happened. From feature level 3. */
   doubt: optional(z.literal(true)),
   /** Only its HTTP requests show that. From feature level 7, like the next two fields. */

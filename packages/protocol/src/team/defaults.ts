@@ -146,6 +146,20 @@ const ROWS = {
     ],
     without: ["step", "it lasts for a step"],
   }),
+  asksPickedModel: defineRow({
+    "0.8": [
+      true,
+      "a [picked model](models.md#pick-a-model-for-each-request) is asked as it is, with its own price and only its own `fallbacks`. If the key of an unlisted object is refused, the task fails",
+    ],
+    without: [
+      false,
+      "the model of a hook is replaced by the listed one of that name, and the rest of the list are its fallbacks. `turn.model(other)` has the agent's price, and waits for the operator",
+    ],
+  }),
+  rememberKeepsCache: defineRow({
+    "0.8": [true, "a new fact of [`remember`](memory.md) keeps the provider's cache"],
+    without: [false, "it changes the beginning of the next request"],
+  }),
   usersEditCalls: defineRow({
     "0.7": [
       false,

@@ -2,11 +2,13 @@
  * Converts errors of a model's endpoint to the error that fails the step. It says what to do,
  * whether another attempt may help, and when the endpoint may be asked again.
  */
+
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, UnsupportedFunctionalityError } from "ai";
 import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
 import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
 import type { CutShort } from "../../model.ts";
+import { adapterTry } from "../../models/reductions.ts";
 import { setKey } from "./declared-model.ts";
 import { EndpointRefusal } from "./endpoint-fetch.ts";
 import { findProblem, findResponseError, readWholeError } from "./error-in-answer.ts";
@@ -46,7 +48,8 @@ export function asModelError(
   const words = APICallError.isInstance(error)
     ? readErrorText(error, endpoint)
     : describeError(innerError(error));
-  const message = `${label}: ${listKeys(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
+  const keys = [...listKeys(endpoint), ...listSecrets(adapterTry.getStore()?.secrets)];
+  const message = `${label}: ${keys.reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {
@@ -115,6 +118,11 @@ function listKeys({ apiKey, keyVariable }: Endpoint): readonly string[] {
   return Object.entries(process.env).flatMap(([name, value = ""]) =>
     /_(KEY|TOKEN|SECRET)$/.test(name) && value.length >= KEY_LENGTH_MIN ? [value] : [],
   );
+}
+
+function listSecrets(value: unknown): readonly string[] {
+  if (typeof value === "string") return value.length >= KEY_LENGTH_MIN ? [value] : [];
+  return Object.values(value ?? {}).flatMap(listSecrets);
 }
 
 /** The error if a required key is missing. */

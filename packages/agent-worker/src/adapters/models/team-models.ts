@@ -1,5 +1,5 @@
 /** The models of a thread. Each is loaded on first use and kept. */
-import { getDefaults, TriadError } from "@triad/protocol";
+import { BoundedMap, getDefaults, TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { getModelLabel } from "../../authoring/model-label.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../../authoring/turn.ts";
@@ -7,9 +7,13 @@ import type { Model } from "../../model.ts";
 import { createModel } from "./create-model.ts";
 import type { ModelSurroundings } from "./declared-model.ts";
 
+const NAMES_KEPT = 1_024;
+
 export class TeamModels {
   private readonly surroundings: ModelSurroundings;
-  private readonly loaded = new Map<AnyModel | AnyEmbeddingModel, Promise<Model>>();
+  private readonly loaded = new BoundedMap<Promise<Model>>(NAMES_KEPT);
+  /** A step may create a new object for each call. */
+  private readonly objects = new WeakMap<object, Promise<Model>>();
 
   constructor(surroundings: ModelSurroundings) {
     this.surroundings = surroundings;
@@ -24,11 +28,13 @@ export class TeamModels {
         `agent "${agent.name}" declares no model; give it \`model: "openai-compatible:URL#NAME"\``,
       );
     }
-    // A step may create a new object for each call, so caching it is useless.
-    if (typeof wanted !== "string" && wanted !== agent.modelObject)
-      return load(wanted, this.surroundings, agent);
+    if (typeof wanted !== "string") {
+      const wrapped = this.objects.get(wanted) ?? load(wanted, this.surroundings, agent);
+      this.objects.set(wanted, wrapped);
+      return wrapped;
+    }
     const known = this.loaded.get(wanted) ?? load(wanted, this.surroundings, agent);
-    this.loaded.set(wanted, known);
+    this.loaded.set(wanted, known, 1);
     // Not cached if loading failed: by the next step, the problem may be solved.
     known.catch(() => this.loaded.delete(wanted));
     return known;

@@ -20,7 +20,7 @@ import type {
   ModelSettings,
   Models,
 } from "../instructed-agent.ts";
-import type { Handoff, LoopHooks } from "../loop-controls.ts";
+import type { Handoff, PrepareStep, StopCondition } from "../loop-controls.ts";
 import type { Price } from "../price.ts";
 import type { RoutingConfig } from "../routing-agent.ts";
 import type { ScoreConfig } from "../score-fields.ts";
@@ -62,8 +62,9 @@ export interface DefinedAgent<M extends Models = string> extends AgentConfig<M> 
 
 /** @deprecated Use `AgentOptions`. */
 export interface InstructedAgentConfig
-  extends Omit<AgentConfig<Models>, "prompt" | "step" | "tools" | "view">,
-    LoopHooks {
+  extends Omit<AgentConfig<Models>, "prompt" | "step" | "tools" | "view"> {
+  readonly prepareStep?: PrepareStep;
+  readonly stopWhen?: StopCondition | readonly StopCondition[];
   readonly instructions: Instructions;
   readonly tools?: AgentTools | ((turn: Turn) => AgentTools | Promise<AgentTools>);
   readonly calls?: readonly AgentName[];

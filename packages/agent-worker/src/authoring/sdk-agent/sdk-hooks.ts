@@ -1,6 +1,6 @@
 /** Runs the hooks and callbacks of an agent of the AI SDK in the rounds of Triad's loop. */
 import { messageOf, TriadError } from "@triad/protocol";
-import type { LoopStep, PrepareStep, StepChanges } from "../loop-controls.ts";
+import type { LoopStep, PrepareStepFunction, StepChanges } from "../loop-controls.ts";
 import type { Turn } from "../turn.ts";
 import { applyToolSettings, checkSetting, listApprovalProblems, type Tools } from "./sdk-tools.ts";
 import type { OfSdk, RoundEvent, SdkSettings, SystemMessage } from "./sdk-types.ts";
@@ -9,7 +9,7 @@ import type { OfSdk, RoundEvent, SdkSettings, SystemMessage } from "./sdk-types.
 export type SdkAgent = SdkSettings &
   Readonly<Record<string, unknown>> & {
     readonly tools?: Tools | ((turn: Turn) => Tools | Promise<Tools>);
-    readonly prepareStep?: PrepareStep;
+    readonly prepareStep?: PrepareStepFunction;
   };
 
 export interface RoundReport {
@@ -36,7 +36,15 @@ export const MODEL_KEYS: readonly string[] = [
   "providerOptions",
 ];
 /** What `prepareCall` may change. */
-const OF_REQUEST = [...MODEL_KEYS, "model", "instructions"];
+const OF_REQUEST = [
+  ...MODEL_KEYS,
+  "model",
+  "instructions",
+  "price",
+  "limits",
+  "keyOwner",
+  "fallbacks",
+];
 const CHANGEABLE = [
   ...OF_REQUEST,
   "tools",
@@ -74,7 +82,7 @@ export class SdkHooks {
     return applyToolSettings(typeof tools === "function" ? await tools(turn) : tools, settings);
   };
 
-  readonly prepareStep: PrepareStep = async (situation): Promise<StepChanges> => {
+  readonly prepareStep: PrepareStepFunction = async (situation): Promise<StepChanges> => {
     const turn: Turn = (situation as OfSdk)[TURN];
     const settings = await this.getSettings(turn);
     const { toolChoice, activeTools, runtimeContext, toolsContext = {} } = settings;

@@ -7,6 +7,7 @@
  * - L2: Each answer of the service lets a few more go on, as in the slow start of TCP. So a service
  *   that is only half back gets little, and a request that always fails holds up no others.
  */
+import { isKeyService } from "@triad/protocol/internal";
 import type { OutageWait } from "../../rules/state/records/outage-records.ts";
 
 const PROBES_PER_SECOND = 1;
@@ -49,9 +50,15 @@ export class OutageLines {
     return this.summaries.reduce((sum, line) => sum + (line.needsOperator ? line.tasks : 0), 0);
   }
 
-  /** The longest line first. */
+  /** The tasks that wait for a service to come back. */
+  get sizeForService(): number {
+    return this.summaries.reduce((sum, line) => sum + (line.needsOperator ? 0 : line.tasks), 0);
+  }
+
+  /** The longest line first. The rate limit of a customer's key is no outage. */
   get summaries(): readonly LineSummary[] {
     return [...this.lines.values()]
+      .filter(({ latest }) => !latest.services.every(isKeyService))
       .map(({ latest: { kind, services, reason, needsOperator }, since, tasks }) => ({
         kind,
         services,

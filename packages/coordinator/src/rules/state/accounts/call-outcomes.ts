@@ -36,7 +36,8 @@ export function noteCallOutcome(
   if (target === undefined || (outcome.kind === "returned" && hasOnlyAsked(outcome.value))) return;
   const agent = member.agent ?? "";
   const note = (called: CallTarget, error: string | undefined): void => {
-    app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
+    if (command.isCustomersFault !== true)
+      app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
     if (error !== undefined) keepFailure(app, task, { ...called, agent, step, error });
   };
 

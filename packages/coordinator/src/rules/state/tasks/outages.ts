@@ -7,6 +7,7 @@
  * over, or if its time is up. Unless that agent takes over at once, the step then runs again, and
  * its code gets the failure.
  */
+
 import {
   type EffectDone,
   type EndedWait,
@@ -14,7 +15,7 @@ import {
   type Outage,
   type StepWaits,
 } from "@triad/protocol";
-import { STRIKES_TO_BLAME } from "@triad/protocol/internal";
+import { isKeyService, STRIKES_TO_BLAME } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
@@ -43,7 +44,9 @@ export function waitForService(
   const { kind, reason, waitMs, retryAfterMs = 0, brokenModel, suspicions, needsOperator } = outage;
   for (const service of outage.reached ?? []) rememberService(app, service);
   const reached = readReachedServices(app);
-  const awaitedServices = outage.services.filter((service) => reached.includes(service));
+  const awaitedServices = outage.services.filter(
+    (service) => reached.includes(service) || isKeyService(service),
+  );
   const { since = app.at, tries = 0 } = member.outage ?? {};
   const until = since + waitMs;
   // As after a lost worker, the step waits for a new assignment, and uses up no attempt.
@@ -126,7 +129,7 @@ function readReachedServices({ tx }: Application): readonly string[] {
 
 function rememberService(app: Application, service: string): void {
   const reached = readReachedServices(app);
-  if (!reached.includes(service))
+  if (!reached.includes(service) && !isKeyService(service))
     app.tx.put(keys.services, { reached: [...reached, service].slice(-limits.SERVICES_MAX) });
 }
 

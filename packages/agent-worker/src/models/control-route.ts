@@ -1,0 +1,72 @@
+/**
+ * Makes the tiny request that tests a model. Settings may choose the provider behind a gateway, the
+ * tier, or even the key. So a control differs from its request only in its content.
+ */
+import { hash } from "node:crypto";
+import type { TokenCounts } from "../authoring/price.ts";
+import { MODEL_KEYS } from "../authoring/sdk-agent/sdk-hooks.ts";
+import type { CallOptions, Model } from "../model.ts";
+import { OWN_PROVIDER } from "./compat/answering-model.ts";
+
+export type SendControl = (text: string, signal: AbortSignal) => Promise<TokenCounts>;
+
+/** The way that a request takes to its model. Its control takes the same one. */
+export interface ControlRoute {
+  readonly model: Model;
+  readonly settingsDigest?: string;
+  readonly send: SendControl;
+  /** Sends it without the settings. Absent if the request has none. */
+  readonly sendPlain?: SendControl;
+}
+
+/** Options of providers that name a stored item, hold a text, or need the request's tools. */
+const OF_CONTENT =
+  /^(?:conversation(?:_?id)?|previous\w+id|cached_?content|container|prompt|instructions|prediction|documents|mcp_?servers|\w*tool\w*)$/i;
+
+function omitContent(providerOptions: object): NonNullable<CallOptions["providerOptions"]> {
+  const entries = Object.entries(providerOptions).map(([provider, options]) => [
+    provider,
+    Object.fromEntries(Object.entries(options ?? {}).filter(([name]) => !OF_CONTENT.test(name))),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+/**
+ * Undefined for a script, recorded answers or a local model, which are no services.
+ * @param request has its settings under the names of the AI SDK
+ */
+export function createTextRoute(
+  model: Model,
+  isStreamed: boolean,
+  request: object,
+): ControlRoute | undefined {
+  if (model.sdk.provider === OWN_PROVIDER) return undefined;
+  const { headers = {} } = request as Partial<CallOptions>;
+  const settings: Partial<CallOptions> = Object.fromEntries(
+    Object.entries(request).filter(
+      ([name, value]) => MODEL_KEYS.includes(name) && value !== undefined,
+    ),
+  );
+  if (settings.providerOptions) settings.providerOptions = omitContent(settings.providerOptions);
+  const createSender =
+    (own: Partial<CallOptions>): SendControl =>
+    async (text, abortSignal) => {
+      const onText = isStreamed ? () => undefined : undefined;
+      const options: CallOptions = {
+        ...own,
+        prompt: [{ role: "user", content: [{ type: "text", text }] }],
+        headers,
+        abortSignal,
+        asked: () => ({ request: { prompt: text, key: "" }, onText }),
+      };
+      const { inputTokens, outputTokens } = (await model.sdk.doGenerate(options)).usage;
+      return { tokensIn: inputTokens.total ?? 0, tokensOut: outputTokens.total ?? 0 };
+    };
+  const { "user-agent": _, ...ownHeaders } = headers;
+  return {
+    model,
+    settingsDigest: hash("sha256", JSON.stringify([settings, ownHeaders]), "base64"),
+    send: createSender(settings),
+    ...(Object.keys(settings).length > 0 && { sendPlain: createSender({}) }),
+  };
+}

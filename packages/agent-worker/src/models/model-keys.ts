@@ -1,0 +1,62 @@
+/**
+ * Keeps the API keys of customers apart. Triad can't see the key in a model object. So unless the
+ * author names its owner, an object that the team does not list belongs to whoever used it first.
+ */
+import { hash } from "node:crypto";
+import type { ModelLimits } from "@triad/protocol";
+import { nameKeyService } from "@triad/protocol/internal";
+import { getModelLabel } from "../authoring/model-label.ts";
+import type { PickedModel } from "../authoring/model-pick.ts";
+import type { Failure } from "../core/failures/classify.ts";
+
+/** A key that may not be the operator's. */
+export interface ModelKey {
+  /** It holds neither the key nor its owner's name. */
+  readonly service: string;
+  /** The queue of its calls. */
+  readonly line: string;
+  /** `shared`: no owner is named, and several users have used the same object. */
+  readonly owner: "customer" | "shared" | "unknown";
+}
+
+const objectUsers = new WeakMap<object, { readonly first: string; isShared: boolean }>();
+
+/**
+ * Undefined for the operator's key.
+ * @param party the task's space, and its user or else its conversation
+ */
+export function identifyKey(
+  { model, keyOwner }: PickedModel,
+  limits: ModelLimits | undefined,
+  party: readonly [space: string, user: string],
+): ModelKey | undefined {
+  const label = getModelLabel(model);
+  const nameKey = (owner: string): string =>
+    nameKeyService(hash("sha256", JSON.stringify([party[0], owner])).slice(0, 12), label);
+  if (typeof keyOwner === "string") {
+    const service = nameKey(keyOwner);
+    return { service, line: service, owner: "customer" };
+  }
+  if (keyOwner === null || typeof model === "string") return undefined;
+
+  const own = nameKey(party[1]);
+  const users = objectUsers.get(model) ?? { first: own, isShared: false };
+  users.isShared ||= users.first !== own;
+  objectUsers.set(model, users);
+  return {
+    service: users.first,
+    // The key may be the operator's after all, so its limits hold for all users together.
+    line: limits === undefined ? users.first : label,
+    owner: users.isShared ? "shared" : "unknown",
+  };
+}
+
+/** A paused call keeps its worker. So one customer's calls could take the places of all others. */
+export const sharesPauses = (key: ModelKey | undefined): boolean =>
+  key === undefined || (key.owner === "shared" && key.line === key.service);
+
+export const isCustomersFailure = (
+  key: ModelKey | undefined,
+  failure: Failure | undefined,
+): boolean =>
+  key?.owner === "customer" && (failure?.kind === "denied" || failure?.isOfAccount === true);
