@@ -45,13 +45,13 @@ export function filesIn(folder: string): readonly NamedFile[] {
 }
 
 export const filesOfBackup = (file: string): Promise<readonly NamedFile[]> =>
-  readStateOfBackup(file, keys.files, filesIn);
+  readStateOfBackup(file, filesIn, keys.files);
 
 /** Unpacks at least the records under `prefix` beside the backup, for a moment. */
 export async function readStateOfBackup<T>(
   file: string,
-  prefix: string,
   read: (folder: string) => T,
+  prefix: string = "",
 ): Promise<T> {
   const work = `${file}.work`;
   rmSync(work, { recursive: true, force: true });
@@ -64,7 +64,7 @@ export async function readStateOfBackup<T>(
           typeof part === "string" ? state.write(part, piece) : undefined,
       });
     }
-    return read(work);
+    return await read(work);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }

@@ -9,11 +9,12 @@ export {
   type FileSource,
   filesIn,
   filesOfBackup,
+  readStateOfBackup,
   sourceOf,
   storeOf,
 } from "./backup-files.ts";
 export type { BackupContents } from "./backup-format.ts";
-export { readBackup } from "./backup-reader.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
+export { readBackup } from "./released-reader.ts";
 export { failedRestore, restoreMembers } from "./restore.ts";
 export { countLockedInBackup, countLockedTasks } from "./sealed-contexts.ts";

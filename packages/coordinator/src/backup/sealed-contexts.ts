@@ -15,7 +15,7 @@ export function countLockedTasks(stateFolder: string, secret: string | undefined
 }
 
 export const countLockedInBackup = (file: string, secret: string): Promise<number> =>
-  readStateOfBackup(file, keys.runtimeContext(""), (state) => countLockedTasks(state, secret));
+  readStateOfBackup(file, (state) => countLockedTasks(state, secret), keys.runtimeContext(""));
 
 function canOpen(sealed: string, secret: string): boolean {
   const { name, nonceBytes, tagBytes } = CONTEXT_CIPHER;

@@ -30,7 +30,7 @@ class FakeBackup {
         await pause(0);
       },
     });
-    return Promise.resolve({ bytes, close: () => void this.closed++ });
+    return Promise.resolve({ bytes, close: async () => void this.closed++ });
   }
 }
 

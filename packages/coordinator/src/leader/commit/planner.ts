@@ -16,8 +16,8 @@ import {
   type CommandResult,
   getPool,
   limits,
-  TriadError,
 } from "@triad/protocol";
+import { DISK_FULL_MESSAGE } from "../../disk-full.ts";
 import type { Sha256 } from "../../ports.ts";
 import { tooEarly } from "../../rules/released/older-levels.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
@@ -125,7 +125,7 @@ export class Planner {
         result: {
           outcome: "refused",
           code: "TRIAD_DISK_FULL",
-          message: new TriadError("TRIAD_DISK_FULL").message,
+          message: DISK_FULL_MESSAGE,
         },
       };
     const refusal =
