@@ -13,7 +13,7 @@ const size = (bytes: number): string =>
 const seconds = (ms: number): string => `${whole(ms / 1000)} s`;
 
 const ROWS: Readonly<Record<string, string>> = {
-  "input and facts of a request or a step": `${size(limits.INLINE_BODY_BYTES_MAX)} each`,
+  "an input, a history, a question or an answer ([Sizes](sizes.md))": `${size(limits.VALUE_BYTES_MAX)} each`,
   "output of a step": size(limits.BODY_BYTES_MAX),
   "a file": size(limits.FILE_BYTES_MAX),
   "files of a message, and of an answer": `${limits.FILES_MAX} each`,
@@ -25,7 +25,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "hand-offs of a task (`maxTransitions`)": `${limits.MAX_TRANSITIONS_DEFAULT} by default, at most ${whole(limits.MAX_TRANSITIONS_MAX)}`,
   "effects and calls of agents in a step": `${whole(limits.EFFECTS_MAX)} together`,
   "result of an effect": size(limits.BODY_BYTES_MAX),
-  "a [signal](signals.md#limits-and-edge-cases)": `${size(limits.SIGNAL_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
+  "a [signal](signals.md#limits-and-edge-cases)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),

@@ -90,14 +90,14 @@ describe("a bad request", () => {
       "facts above the limit",
       "POST",
       "/v1/tasks",
-      { body: { input: "x", facts: { all: text(limits.INLINE_BODY_BYTES_MAX) } } },
+      { body: { input: "x", facts: { all: text(limits.FACTS_BYTES_MAX) } } },
       "TRIAD_BODY_TOO_LARGE",
     ],
     [
       "a body above the limit for reading",
       "POST",
       "/v1/tasks",
-      { body: { input: text(2_000_000) } },
+      { body: { input: text(5_000_000) } },
       "TRIAD_BODY_TOO_LARGE",
     ],
     [

@@ -161,7 +161,7 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
       "TRIAD_CONVERSATION_NOT_FOUND",
     );
     expect((await errorOf(client.submit({ input: "x", budgetUsd: -1 }))).retryable).toBe(false);
-    expect((await errorOf(client.submit({ input: "x".repeat(2_000_000) }))).code).toBe(
+    expect((await errorOf(client.submit({ input: "x".repeat(5_000_000) }))).code).toBe(
       "TRIAD_BODY_TOO_LARGE",
     );
   });

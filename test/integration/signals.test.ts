@@ -87,7 +87,7 @@ it("needs its own right, which allows nothing else, and stays in its space", asy
 });
 
 it("takes the largest data, and refuses more and bad names", async () => {
-  const room = limits.SIGNAL_BYTES_MAX - JSON.stringify({ euros: 3, note: "" }).length;
+  const room = limits.VALUE_BYTES_MAX - JSON.stringify({ euros: 3, note: "" }).length;
   const sendNote = (length: number) =>
     client.signal("large", { euros: 3, note: "x".repeat(length) });
   await expect(sendNote(room + 1)).rejects.toMatchObject({ code: "TRIAD_BODY_TOO_LARGE" });

@@ -10,6 +10,7 @@ import {
   DEFAULT_POOL,
   DRAIN_MS,
   errorFromBody,
+  getDefaults,
   getPool,
   limits,
   listPools,
@@ -193,6 +194,7 @@ async function start(
     log,
     soon: endOfTurn,
     cluster: directory.cluster,
+    storesFacts: () => getDefaults(loaded.manifest).allowsLargeValues,
     settled: (fence) => pool.settled(fence),
   });
   const pool = poolOf(options, threads, loaded.manifest, sink, metrics, log, () =>

@@ -59,12 +59,12 @@ describe("turn.call", () => {
 
   test("refuses a text above the limit by naming the call, the size and the limit", async () => {
     const calling = team(async (turn) =>
-      turn.finish({ output: (await turn.call("reader", { input: "x".repeat(140_000) })).output }),
+      turn.finish({ output: (await turn.call("reader", { input: "x".repeat(4_200_000) })).output }),
     );
     const run = await runStep(calling, "lead", { input: "x", calls: { "*": (input) => input } });
     expect([run.outcome, run.error?.code]).toEqual(["failed", "TRIAD_BODY_TOO_LARGE"]);
     expect(run.error?.message).toMatch(
-      /call to "reader" have 140000 bytes; at most 131072 are allowed/,
+      /call to "reader" has 4200000 bytes; at most 4194304 are allowed/,
     );
   });
 });

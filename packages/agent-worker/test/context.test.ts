@@ -133,8 +133,8 @@ describe("a text that was handed on", () => {
     expect(prompt).toMatch(
       /^So far:\nwriter: Bees live[^[]*… \[\d+ more characters of this text are not shown; turn.read gives the whole]\n\nTask: /,
     );
-    expect(countTokens(prompt)).toBeGreaterThan(900);
-    expect(countTokens(prompt)).toBeLessThan(1_100);
+    expect(countTokens(prompt)).toBeGreaterThan(1_400);
+    expect(countTokens(prompt)).toBeLessThan(1_600);
   });
 
   test("is shown in part even if the text budget is too small for it, unless the budget is 0", async () => {
@@ -174,8 +174,8 @@ test("the prompt contains the newest messages without gaps, and says how many ea
 });
 
 test.for([
-  { what: "too many tokens", from: 200, contextTokens: 10_000, shownMin: 70 },
-  { what: "too many messages", from: 730, contextTokens: 65_536, shownMin: 240 },
+  { what: "too many tokens", from: 200, contextTokens: 3_360, shownMin: 70 },
+  { what: "hundreds of messages", from: 730, contextTokens: 11_000, shownMin: 240 },
 ])(
   "prompts of a conversation with $what only grow, except for a rare cut",
   async ({ from, contextTokens, shownMin }) => {

@@ -170,7 +170,7 @@ export function mcpSuite(house: House): void {
       { agent: "nobody" },
       { message: 7 },
       { conversation: "a b" },
-      { message: "x".repeat(200_000) },
+      { message: "x".repeat(5_000_000) },
     ])
       expect(await use(client, "ask", { message: "x", ...input })).toMatchObject({
         isError: true,

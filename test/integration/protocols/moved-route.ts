@@ -82,7 +82,7 @@ export function testMovedRoute(house: House): void {
       );
     });
 
-    it("cuts a large result, and keeps the other messages", async () => {
+    it("keeps large results, and the other messages", async () => {
       const old = ["a", "b", "c"].flatMap((text) => makeExchange(text, "ü".repeat(300_000)));
       const site = new Site(house, "ida", { history: "stored", importChat: () => old });
       expect(await new StoredPage(site, "large").type("red")).toContain("a, b, c, red");

@@ -86,7 +86,7 @@ export function windowSuite(house: House): void {
   });
 
   it("tells the agent that a history was too long", async () => {
-    const messages = [user("x".repeat(200_000)), agent("Fine."), user("Hi")];
+    const messages = [user("x".repeat(5_000_000)), agent("Fine."), user("Hi")];
     const { id } = await clientOf(house).chat.completions.create({
       model: "triad/clerk",
       messages,

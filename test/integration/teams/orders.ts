@@ -165,7 +165,7 @@ const offender: AgentConfig = defineAgent({
       case "hugeOutput":
         return turn.finish({ output: "y".repeat(20_000_000) });
       case "hugeFact":
-        return turn.finish({ facts: { all: "y".repeat(200_000) } });
+        return turn.finish({ facts: { all: "y".repeat(300_000) } });
       case "function":
         return turn.finish({ output: { run: () => undefined } });
       default:

@@ -1,5 +1,7 @@
 /** The `scores` of a team: checks them, and makes the agent that computes them. */
 import {
+  type DefaultsVersion,
+  getDefaults,
   isFactName,
   isToken,
   limits,
@@ -11,6 +13,7 @@ import {
 } from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate } from "../core/index.ts";
+import { PROMPT_TOKENS_DEFAULT } from "../core/view/render-prompt.ts";
 import type { AgentDefinition, ScoreDefinition } from "./definition.ts";
 import type { ModelSettings, Models } from "./instructed-agent.ts";
 import { aFunction } from "./instructed-fields.ts";
@@ -24,6 +27,8 @@ import type { Turn } from "./turn.ts";
 export interface ScoreOptions {
   /** The share of the conversations whose tasks get this score. Default: 1. */
   readonly share?: number;
+  /** The most tokens that a judge reads of a task. It is told what is left out. Default: 65,536. */
+  readonly contextTokens?: number;
   /** For a judge, and for `generate`. Default: the team's, with its price. */
   readonly model?: Models;
   /** What `model` costs. Default: 0. */
@@ -43,11 +48,13 @@ interface CheckedScore extends ModelFields {
   readonly share: number;
   readonly score?: ScoreFunction;
   readonly judge?: string;
+  readonly contextTokens?: number;
 }
 
 interface CheckedTeam extends ModelFields {
   readonly scores?: Readonly<Record<string, CheckedScore>>;
   readonly learnFrom?: string;
+  readonly defaults?: DefaultsVersion;
   readonly agents: readonly { readonly name: string }[];
 }
 
@@ -65,6 +72,7 @@ const score = z.preprocess(
         share: z.number().min(0).max(1).default(1),
         score: z.exactOptional(aFunction<ScoreFunction>()),
         judge: z.exactOptional(z.string().min(1)),
+        contextTokens: z.exactOptional(z.number().int().min(1_000).max(limits.CONTEXT_TOKENS_MAX)),
       },
       {
         error: ({ code }) =>
@@ -89,13 +97,21 @@ const RETRY = { attempts: 3, backoffMs: 1_000 };
 
 export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
   return Object.entries(team.scores ?? {}).map(
-    ([name, { share, score: own, judge = "", ...given }]) => {
+    ([name, { share, score: own, judge = "", contextTokens, ...given }]) => {
       const fields =
         given.model === undefined
           ? { model: team.model, price: team.price, limits: team.limits, ...given }
           : given;
       const settings = { ...team.settings, ...given.settings };
-      return { name, share, score: own ?? judgeOf(judge), ...modelChange(fields), settings };
+      const tokens =
+        contextTokens ?? (getDefaults(team).fillsContext ? PROMPT_TOKENS_DEFAULT : undefined);
+      return {
+        name,
+        share,
+        score: own ?? judgeOf(judge, tokens),
+        ...modelChange(fields),
+        settings,
+      };
     },
   );
 }

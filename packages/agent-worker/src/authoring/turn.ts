@@ -68,13 +68,12 @@ export interface HandoffOptions extends ResultOptions {
 
 export interface PromptOptions {
   /**
-   * Token budget for the text of earlier events. Default: the agent's own, else a quarter of
-   * `promptTokens`, at most 8,192.
+   * Token budget for the text of earlier events. Default: the agent's own, else three quarters
+   * of what the input and the template leave of `promptTokens`, less the facts.
    */
   readonly textTokens?: number;
   /**
-   * Token budget for the facts. Default: the agent's own, else an eighth of `promptTokens`, at most
-   * 2,048.
+   * Token budget for the facts. Default: the agent's own, else half of these three quarters.
    */
   readonly factTokens?: number;
   /** Token budget for the whole prompt, with tool results. Default: the agent's `contextTokens`. */

@@ -7,6 +7,8 @@
 import {
   type EffectOutcome,
   hasOnlyAsked,
+  listOutcomeBodies,
+  loadOutcome,
   type Outage,
   type StoredBody,
   TriadError,
@@ -47,8 +49,8 @@ export class CallResults {
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undeliveredFailures.add(n);
     const loading =
-      outcome.kind === "returned" && outcome.body !== undefined
-        ? this.loadBody(outcome.body)
+      outcome.kind === "returned" && listOutcomeBodies(outcome).length > 0
+        ? loadOutcome(outcome, (body) => this.loadBody(body), call.order !== undefined)
         : undefined;
     await queue.awaitDelivery(n, false, loading);
     if (phase.isOver) return never();
@@ -63,9 +65,9 @@ export class CallResults {
         this.failedAgentCalls.add(n);
       return this.deliverError(error);
     }
-    const body = await loading;
+    const whole = (await loading) ?? outcome;
     matcher.isGiven(undefined);
-    return this.deliverResult(n, record.seq ?? 0, call, outcome, body);
+    return this.deliverResult(n, record.seq ?? 0, call, whole);
   }
 
   /** Records the result of a call that has just ended, and returns it. */
@@ -75,7 +77,7 @@ export class CallResults {
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
-    const outcome = createOutcome(call, value, marks);
+    const outcome = createOutcome(call, value, marks, ports.allowsLargeValues);
     const delivery = this.numberDelivery(call);
     const { reached, failedModels, invalidCalls } = marks ?? {};
     const fields = {
@@ -172,7 +174,6 @@ export class CallResults {
     seq: number,
     call: EffectCall,
     { value, facts, overwritten, files, isPrivate, modelOutput }: ReturnedOutcome,
-    body?: string,
   ): unknown {
     this.start.attemptEnd.noteDeliveredResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts, overwritten);
@@ -181,8 +182,8 @@ export class CallResults {
     if (isPrivate === true) markPrivate();
     const result =
       call.order === undefined
-        ? textToValue(body ?? value)
-        : { output: body, ...(JSON.parse(value) as object) };
+        ? textToValue(value)
+        : { output: undefined, ...(JSON.parse(value) as object) };
     this.start.undoing?.noteResult(n, seq, result);
     return result;
   }

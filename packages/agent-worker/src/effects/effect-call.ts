@@ -1,12 +1,13 @@
 /** A call of a step that is journaled, and the interface of the journal. */
 
-import type { EffectOutcome } from "@triad/protocol";
 import {
   type AnswerRules,
   type CallOrder,
+  checkValueSize,
   type Dispatch,
   type EffectIntended,
   type EffectKind,
+  type EffectOutcome,
   effectKind,
   encodeEffectKey,
   type FactsDelta,
@@ -18,6 +19,7 @@ import {
   type SentRequest,
   type StoredBody,
   TriadError,
+  utf8Length,
 } from "@triad/protocol";
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
 import type { EffectRecorder, QuestionSharing } from "../ports.ts";
@@ -164,6 +166,8 @@ export interface StepJournal {
   endTool?(toolCall: string, readOutcome: () => EffectOutcome): void;
   /** Set if the step's result can no longer be trusted or recorded. */
   readonly broken: TriadError | undefined;
+  /** The team's default. */
+  readonly allowsLargeValues?: boolean;
   readonly log?: { readonly isBudgetSpent: boolean };
 }
 
@@ -174,6 +178,7 @@ export interface JournalPorts {
   readBody(body: StoredBody): Promise<string>;
   /** The team's default. */
   readonly throwsRecordedErrors?: boolean;
+  readonly allowsLargeValues?: boolean;
   /** Absent if the step waits for no service. */
   readonly outages?: OutageWaits;
   /** @param asks see StepWaits, like `outage` */
@@ -209,7 +214,9 @@ export function checkCall(journal: StepJournal, { name, onDoubt, id, question }:
       `effect "${name}": \`id\` must be a text of 1 to ${limits.KEY_LENGTH_MAX} characters`,
     );
   }
-  if (
+  if (journal.allowsLargeValues && typeof question === "string" && question !== "")
+    checkValueSize("The question has", utf8Length(question));
+  else if (
     question !== undefined &&
     (typeof question !== "string" ||
       question === "" ||

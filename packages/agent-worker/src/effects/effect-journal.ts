@@ -23,7 +23,6 @@
 
 import type { Dispatch, EffectOutcome, TriadError } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
-import { type Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
@@ -201,6 +200,10 @@ export class EffectJournal implements StepJournal {
     await undoing?.awaitReplay(code, timeoutMs);
     await activity.untilIdle("question");
     await undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
+  }
+
+  get allowsLargeValues(): boolean {
+    return this.start.ports.allowsLargeValues === true;
   }
 
   get broken(): TriadError | undefined {

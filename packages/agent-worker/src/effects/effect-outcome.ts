@@ -3,6 +3,7 @@ import {
   type CommandResult,
   type EffectOutcome,
   errorFromBody,
+  FACTS_ADVICE,
   FEATURE_LEVEL,
   type JournalEntry,
   limits,
@@ -13,6 +14,7 @@ import {
   type Usage,
   utf8Length,
 } from "@triad/protocol";
+import { countFactBytes } from "../authoring/results/step-result.ts";
 import { UnstorableValue, valueToText } from "../authoring/results/stored-value.ts";
 import type { CallMarks } from "./call-marks.ts";
 import type { EffectCall } from "./effect-call.ts";
@@ -35,6 +37,7 @@ export function createOutcome(
   { name, facts: own }: Pick<EffectCall, "name" | "facts">,
   returned: unknown,
   marks?: CallMarks,
+  allowsLargeValues = false,
 ): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
@@ -42,11 +45,15 @@ export function createOutcome(
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
     const facts = marks?.facts === undefined ? changes : { ...changes, ...marks.facts };
-    if (countJsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
-      throw new TriadError(
-        "TRIAD_BODY_TOO_LARGE",
-        `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`,
-      );
+    const factBytesMax = allowsLargeValues ? limits.FACTS_BYTES_MAX : limits.TOOL_FACT_BYTES_MAX;
+    const factBytes = facts && allowsLargeValues ? countFactBytes(facts, 0) : countJsonBytes(facts);
+    if (factBytes > factBytesMax) {
+      const message = `${happened}: it changed more than ${factBytesMax} bytes of facts. ${FACTS_ADVICE}`;
+      return {
+        kind: "threw",
+        error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } },
+      };
+    }
     if (bytes <= limits.BODY_BYTES_MAX)
       return {
         kind: "returned",

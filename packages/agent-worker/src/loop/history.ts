@@ -110,7 +110,9 @@ export class Histories {
       summary ??= findNewestSummary([entry]);
       if (entry.type === "opened" && entry.task === task) needsOwnMessage = false;
       id = entry.prev;
-      tokens += entry.tokens;
+      // A model gets only the beginning of a huge message, so that must not hide all before it.
+      const isHuge = entry.type === "opened" && entry.text.length > limits.INLINE_BODY_BYTES_MAX;
+      tokens += isHuge ? Math.min(entry.tokens, tokensMax / 2) : entry.tokens;
       bytes += entry.bytes;
     }
     entries.reverse();

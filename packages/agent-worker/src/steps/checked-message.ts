@@ -12,12 +12,14 @@ export function withCheckedMessage(dispatch: Dispatch): Dispatch {
   if (check === undefined) return dispatch;
   const said = [
     ...check.observations.map(
-      ({ by, text }) => ({ type: "observed", by, text, facts: {} }) as const,
+      ({ by, text, body }) =>
+        ({ type: "observed", by, text, ...(body && { body }), facts: {} }) as const,
     ),
     {
       type: "opened",
       by: "user",
       text: input,
+      ...(dispatch.inputBody && { body: dispatch.inputBody }),
       facts: check.facts,
       ...(files === undefined ? {} : { files }),
     } as const,

@@ -48,7 +48,7 @@ export class ConversationMemory {
   readonly reader: TranscriptReader;
   readonly files: StepFiles;
   private readonly sha256: Sha256Hex;
-  /** Small stored texts by their hashes. Each replay of a fan-out needs all answers so far. */
+  /** Stored texts by their hashes. Each step needs its input, and each replay all results so far. */
   private readonly results: BoundedMap<string>;
   private total = 0;
 
@@ -188,7 +188,7 @@ export class ConversationMemory {
   /** Loads a text that is stored in chunks. @throws TriadError if it can't be loaded in time */
   async readBody(body: StoredBody): Promise<string> {
     const text = this.results.get(body.ref) ?? (await this.reader.readBody(body));
-    if (body.bytes <= limits.INLINE_BODY_BYTES_MAX) this.results.set(body.ref, text, body.bytes);
+    if (body.bytes <= limits.VALUE_BYTES_MAX) this.results.set(body.ref, text, body.bytes);
     return text;
   }
 

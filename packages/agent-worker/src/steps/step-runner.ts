@@ -315,10 +315,15 @@ export class StepRunner {
         next,
         extras,
         bytes,
-      } = checkResult(result, dispatch.ensemble, {
-        ...turn.modelsSoFar?.toolFacts.changed,
-        ...turn.workspaceFacts,
-      });
+      } = checkResult(
+        result,
+        dispatch.ensemble,
+        {
+          ...turn.modelsSoFar?.toolFacts.changed,
+          ...turn.workspaceFacts,
+        },
+        turn.defaults.allowsLargeValues,
+      );
       if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
       const output = normalizeChoice(said, dispatch);
       checkChoice(output, dispatch);

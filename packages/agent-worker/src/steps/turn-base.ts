@@ -240,6 +240,7 @@ export abstract class TurnBase {
       halt,
       outages: this.outages,
       throwsRecordedErrors: getDefaults(this.definition).throwsRecordedErrors,
+      allowsLargeValues: getDefaults(this.definition).allowsLargeValues,
       nowMs: () => surroundings.nowMs(),
       readBody: (body) => surroundings.memory.readBody(body),
       warn: (message) => this.log.warn(message),

@@ -20,7 +20,7 @@ import type { GenerationPorts } from "../models/call-model.ts";
 import { withWorkspaceWords } from "../workspace/workspace-tools.ts";
 import { createChoiceSchema } from "./judge-choice.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
-import { getContextTokens } from "./turn-view.ts";
+import { checkMessageFits, getContextTokens } from "./turn-view.ts";
 
 export interface TurnLoopPorts {
   readonly turn: Turn;
@@ -73,6 +73,7 @@ export class TurnLoop {
   ): ModelMessage[] | undefined {
     const { dispatch, definition, answered } = this.ports;
     if (this.gathered === undefined) return undefined;
+    checkMessageFits(dispatch, definition);
     const { instructions, history } = this.gathered;
     const entries = [
       ...history.entries,
@@ -129,7 +130,8 @@ export class TurnLoop {
       getServers: this.ports.servers,
       loadInstructions: () => this.readInstructions(),
       loadOmittedCalls: createOmittedCallsLoader(dispatch, surroundings.memory.reader),
-      loadHistory() {
+      async loadHistory() {
+        if (history === undefined) checkMessageFits(dispatch, definition);
         history ??= surroundings.memory.histories.load(dispatch, tokensMax);
         return history;
       },

@@ -12,9 +12,11 @@
 import {
   CLUSTER_VOICE,
   type Dispatch,
+  getDefaults,
   type Json,
   spoken,
   type TranscriptEvent,
+  TriadError,
   utf8Length,
   type ViewReport,
   withFileLines,
@@ -38,6 +40,7 @@ import {
   type ViewFact,
   withoutName,
 } from "../core/index.ts";
+import { type Budget, fillBudget } from "../core/view/budget.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 import { isJoined } from "./joined-answers.ts";
@@ -57,6 +60,26 @@ export function getContextTokens({ contextTokens, model }: AgentDefinition): num
   );
 }
 
+/**
+ * A task's own message is never shortened. So a model that can't take it is not asked.
+ * @throws TriadError TRIAD_VIEW_BUDGET
+ */
+export function checkMessageFits(
+  { input }: Dispatch,
+  definition: AgentDefinition,
+  room: number = getContextTokens(definition),
+): void {
+  if (!getDefaults(definition).fillsContext || input.length <= room) return;
+  const tokens = countTokens(input);
+  if (tokens <= room) return;
+  const message = `the message has about ${tokens} tokens, and the agent "${definition.name}" reads ${room}. Raise its \`contextTokens\` if its model has room, or send the text as a file, which it reads in pages`;
+  throw new TriadError("TRIAD_VIEW_BUDGET", message, { slot: "input", tokens, room });
+}
+
+/** Hardly a message is shorter, with its speaker's name, and hardly a token has more bytes. */
+const MESSAGE_TOKENS_MIN = 8;
+const TOKEN_BYTES_MAX = 8;
+
 export interface TurnViewPorts {
   readonly dispatch: Dispatch;
   readonly definition: AgentDefinition;
@@ -71,8 +94,8 @@ export interface TurnViewPorts {
 export class TurnView {
   report: ViewReport | undefined;
   private readonly ports: TurnViewPorts;
-  /** Full texts of handed-on events whose text in the transcript is cut, by event number. */
-  private readonly handedOnWhole = new Map<number, string>();
+  /** Full texts of events whose text in the transcript is cut, by event number. */
+  private readonly wholeTexts = new Map<number, string>();
 
   private speakers: ReadonlySet<string> | undefined;
 
@@ -87,24 +110,53 @@ export class TurnView {
   gather(): Promise<void> | undefined {
     const { dispatch, definition, memory } = this.ports;
     if (definition.model === undefined) return undefined;
-    const isCut = this.elsewhere > 0 && spoken(memory.atHand(dispatch)).length < VIEW_EVENTS_MAX;
-    if (!isCut && this.handedOn.every(({ body }) => body === undefined)) return undefined;
+    const isCut = this.elsewhere > 0 && spoken(memory.atHand(dispatch)).length < this.eventsMax;
+    if (!isCut && this.listWantedWhole().every(({ body }) => body === undefined)) return undefined;
     const missing = (error: unknown): void =>
       this.ports.warn(
         `a part of the conversation could not be loaded, so the model does not see it: ${String(error)}`,
       );
     const readWhole = async (): Promise<void> => {
-      for (const { seq, body } of this.handedOn)
-        if (body !== undefined) this.handedOnWhole.set(seq, await memory.readBody(body));
+      for (const { seq, body } of this.listWantedWhole())
+        if (body !== undefined) this.wholeTexts.set(seq, await memory.readBody(body));
     };
     const loaded = isCut
-      ? memory.load(dispatch, VIEW_EVENTS_MAX).then(() => undefined, missing)
+      ? memory.load(dispatch, this.eventsMax).then(() => undefined, missing)
       : Promise.resolve();
     return loaded.then(() => readWhole().catch(missing));
   }
 
+  private get fillsContext(): boolean {
+    return getDefaults(this.ports.definition).fillsContext;
+  }
+
+  private get eventsMax(): number {
+    const fitting = Math.ceil(getContextTokens(this.ports.definition) / MESSAGE_TOKENS_MIN);
+    return this.fillsContext && !this.isAsked({})
+      ? Math.max(VIEW_EVENTS_MAX, fitting)
+      : VIEW_EVENTS_MAX;
+  }
+
+  /** What was handed on, and the newest messages as far as a prompt could show them. */
+  private listWantedWhole(): readonly TranscriptEvent[] {
+    const wanted = new Set(this.handedOn);
+    let bytesLeft = getContextTokens(this.ports.definition) * TOKEN_BYTES_MAX;
+    for (const event of this.fillsContext ? this.talk.toReversed() : []) {
+      if (bytesLeft <= 0) break;
+      wanted.add(event);
+      bytesLeft -= event.body?.bytes ?? event.text.length;
+    }
+    return [...wanted];
+  }
+
   prompt(values: Values, options: PromptOptions): string {
-    const { dispatch, template } = this.ports;
+    const { dispatch, definition, template } = this.ports;
+    if (!Object.hasOwn(values, "input") && template.slots.some(({ name }) => name === "input"))
+      checkMessageFits(
+        dispatch,
+        definition,
+        Math.max(getContextTokens(definition), this.promptTokens(options)),
+      );
     const isBesideLines =
       Object.hasOwn(values, "transcript") ||
       template.parts.some((part) => typeof part !== "string" && part.name === "transcript");
@@ -113,7 +165,12 @@ export class TurnView {
       dispatch.files,
     );
     const slots = { input, agent: dispatch.agent, ...values };
-    const prompt = renderPrompt(template, this.view(options), slots, this.promptTokens(options));
+    const prompt = renderPrompt(
+      template,
+      this.view(options, this.budget(values, options)),
+      slots,
+      this.promptTokens(options),
+    );
     this.report = prompt.report;
     return prompt.text;
   }
@@ -123,17 +180,16 @@ export class TurnView {
     const { dispatch } = this.ports;
     const prompt = this.prompt({ transcript: ABOVE, ...values }, options);
     const events = this.talk.filter(({ seq }) => seq <= upTo);
-    const room = Math.min(
-      this.budget(options).textTokens,
-      this.promptTokens(options) - countTokens(prompt),
-    );
-    const handedOn = this.handedOnWithin(options);
+    const budget = this.budget(values, options);
+    const room = Math.min(budget.textTokens, this.promptTokens(options) - countTokens(prompt));
+    const handedOn = this.handedOnWithin(options, budget);
     const { shown, leftOut, note } = chooseNewest(
       events.map(toViewEvent),
       this.elsewhere,
       Math.max(0, room),
       handedOn,
       this.isSteady,
+      this.eventsMax,
     );
     const roles = new Map(events.map((event) => [event.seq, event]));
     const said = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
@@ -164,9 +220,8 @@ export class TurnView {
     return mergeMessages([...first, ...said, { role: "user", content: prompt }]);
   }
 
-  private view(options: PromptOptions): View {
+  private view(options: PromptOptions, budget: Budget): View {
     const { dispatch } = this.ports;
-    const budget = this.budget(options);
     const input = {
       facts: this.facts,
       events: this.talk
@@ -175,10 +230,11 @@ export class TurnView {
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
       isSteady: this.isSteady,
+      eventsMax: this.eventsMax,
       meaningOf: scoreByBuiltInVectors,
       ...budget,
     };
-    const handedOn = this.handedOnWithin(options);
+    const handedOn = this.handedOnWithin(options, budget);
     return buildView({
       ...input,
       isNewestFirst: !this.isAsked(options),
@@ -227,13 +283,27 @@ export class TurnView {
     return promptTokens ?? getContextTokens(this.ports.definition);
   }
 
-  private budget(options: PromptOptions): {
-    readonly factTokens: number;
-    readonly textTokens: number;
-  } {
-    const { viewAsked = {} } = this.ports.definition;
-    const { factTokens, textTokens } = budgetOf(this.promptTokens(options));
+  /** The tokens of the prompt without its facts and its transcript, and those of all facts. */
+  private countNeeded(values: Values): { readonly rest: number; readonly facts: number } {
+    const { dispatch, template } = this.ports;
+    const slots: Values = { input: dispatch.input, ...values };
+    const texts = template.parts.map((part) =>
+      typeof part === "string" ? part : (JSON.stringify(slots[part.name]) ?? ""),
+    );
     return {
+      rest: countTokens(texts.join("")),
+      facts: countTokens(JSON.stringify(dispatch.facts)),
+    };
+  }
+
+  private budget(values: Values, options: PromptOptions): Budget {
+    const { viewAsked = {} } = this.ports.definition;
+    const tokens = this.promptTokens(options);
+    const { factTokens, textTokens, handedOnTokens } = this.fillsContext
+      ? fillBudget(tokens, this.countNeeded(values))
+      : budgetOf(tokens);
+    return {
+      handedOnTokens,
       factTokens: options.factTokens ?? viewAsked.factTokens ?? factTokens,
       textTokens: options.textTokens ?? viewAsked.textTokens ?? textTokens,
     };
@@ -253,12 +323,10 @@ export class TurnView {
     return last === undefined ? [] : [last];
   }
 
-  private handedOnWithin(options: PromptOptions): HandedOn | undefined {
+  private handedOnWithin(options: PromptOptions, budget: Budget): HandedOn | undefined {
     const { handedOn } = this;
     if (handedOn.length === 0) return undefined;
-    const tokensMax = this.isAsked(options)
-      ? this.budget(options).textTokens
-      : budgetOf(this.promptTokens(options)).handedOnTokens;
+    const tokensMax = this.isAsked(options) ? budget.textTokens : budget.handedOnTokens;
     return { seqs: handedOn.map(({ seq }) => seq), tokensMax };
   }
 
@@ -277,7 +345,7 @@ export class TurnView {
     const events = all.filter(
       ({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task),
     );
-    const wholes = this.handedOnWhole;
+    const wholes = this.wholeTexts;
     if (wholes.size === 0) return events;
     return events.map((event) => {
       const whole = wholes.get(event.seq);

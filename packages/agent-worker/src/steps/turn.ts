@@ -61,6 +61,7 @@ import { fetchLessons } from "./fetch-lessons.ts";
 import { loadMemberAnswers } from "./joined-answers.ts";
 import { createChoiceSchema } from "./judge-choice.ts";
 import { LiveOutput } from "./live-output.ts";
+import { loadRequest } from "./load-request.ts";
 import { createPageWriter } from "./page-writer.ts";
 import { StepFiles } from "./step-files.ts";
 import { waitForStore } from "./store-wait.ts";
@@ -159,6 +160,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
    * nothing has to be loaded.
    */
   gather(): Promise<void> | undefined {
+    const loading = loadRequest(this.dispatch, this.surroundings.memory);
+    return loading === undefined ? this.gatherHistory() : loading.then(() => this.gatherHistory());
+  }
+
+  private gatherHistory(): Promise<void> | undefined {
     if (this.loop !== undefined) return this.loop.gather();
     return this.definition.model === undefined ? undefined : this.view.gather();
   }
@@ -500,6 +506,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     this.callCount ??= { planned: 0, ...getCountLimits(this.dispatch) };
     return {
       callCount: this.callCount,
+      defaults: this.defaults,
       countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(what),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),

@@ -2,7 +2,7 @@
  * The tasks that run on a thread. Their histories stay in its caches, also between two rounds. The
  * worker tells the leader by their size how many steps it can carry.
  */
-import type { DispatchHead } from "@triad/protocol";
+import type { Dispatch, DispatchHead } from "@triad/protocol";
 import type { Clock, MemoryUse } from "../ports.ts";
 
 /** If the next round has not come by then, it is queued or has gone to another worker. */
@@ -17,6 +17,8 @@ interface Cache {
 
 interface Pins {
   readonly task: string;
+  /** The size of a large input in memory. */
+  readonly inputBytes: number;
   readonly releases: readonly (() => void)[];
 }
 
@@ -38,12 +40,18 @@ export class WorkingSet {
   get use(): MemoryUse {
     const steps = this.byFence.size + this.betweenRounds.size;
     const pinnedBytes = this.caches.reduce((sum, cache) => sum + cache.pinnedBytes, 0);
-    return { steps, bytes: pinnedBytes + steps * STEP_BYTES };
+    let inputBytes = 0;
+    for (const pins of this.byFence.values()) inputBytes += pins.inputBytes;
+    return { steps, bytes: pinnedBytes + inputBytes + steps * STEP_BYTES };
   }
 
-  beginStep(head: DispatchHead): void {
+  beginStep(head: DispatchHead & Pick<Dispatch, "inputBody">): void {
     const { fence, task } = head;
-    this.byFence.set(fence, { task, releases: this.caches.map((cache) => cache.pin(head)) });
+    this.byFence.set(fence, {
+      task,
+      inputBytes: 2 * (head.inputBody?.bytes ?? 0),
+      releases: this.caches.map((cache) => cache.pin(head)),
+    });
     this.releaseTask(task);
   }
 

@@ -9,14 +9,15 @@ import { MemoryLeader } from "@triad/coordinator/memory";
 import {
   type Assignment,
   type Body,
+  type BodyRef,
   type Command,
   type CommandResult,
   type Dispatch,
+  getDefaults,
   isSleep,
   parsedJson,
   type StepRequest,
   type StoredBody,
-  splitBody,
   type TeamManifest,
   type TranscriptEvent,
 } from "@triad/protocol";
@@ -78,7 +79,7 @@ export class MemoryCluster {
   private readonly memory: ConversationMemory;
   private readonly sink: StepSink;
   /** Texts that are too large for the log, by their hash. */
-  private readonly bodies = new Map<string, string>();
+
   /** By fence. */
   private readonly running = new Map<number, Running>();
   /** By task and member. */
@@ -121,6 +122,7 @@ export class MemoryCluster {
       uploader: { upload: async (text) => this.store(text.toWellFormed()) },
       bus: { publish: () => undefined },
       cluster: "test",
+      storesFacts: () => getDefaults(this.leader.state.team()).allowsLargeValues,
       metrics: { fencedWrites: () => undefined },
       soon: () => undefined,
       log: this.logger((message) => owner.warn(message)),
@@ -186,12 +188,7 @@ export class MemoryCluster {
   }
 
   textOf(body: Body | StoredBody): string {
-    const text =
-      typeof body === "string"
-        ? body
-        : (this.bodies.get(body.ref) ?? this.leader.state.chunk(body.ref)?.text);
-    if (text === undefined) throw new Error("a stored text is missing");
-    return text;
+    return typeof body === "string" ? body : this.leader.textOf(body);
   }
 
   private run(sent: Dispatch): void {
@@ -285,10 +282,8 @@ export class MemoryCluster {
   }
 
   /** Keeps a text that is too large for the log. */
-  store(text: string): ReturnType<typeof splitBody>["body"] {
-    const { body } = splitBody(text, new TextEncoder().encode(text), sha256);
-    this.bodies.set(body.ref, text);
-    return body;
+  store(text: string): BodyRef {
+    return this.leader.store(text);
   }
 
   private silence(fence: number): void {

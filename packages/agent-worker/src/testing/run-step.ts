@@ -13,8 +13,10 @@ import {
   type ErrorCode,
   type JournalEntry,
   limits,
+  listOutcomeBodies,
   type NegotiationManifest,
   releasedText,
+  restoreOutcome,
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../authoring/define.ts";
@@ -206,9 +208,10 @@ function withoutStatistics(negotiation: NegotiationManifest): NegotiationManifes
 
 /** A later run has another cluster, which lacks the texts that this one has stored. */
 function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntry {
-  if (entry.outcome.kind !== "returned" || entry.outcome.body === undefined) return entry;
-  const { body, ...outcome } = entry.outcome;
-  return { ...entry, outcome: { ...outcome, value: cluster.textOf(body) } };
+  const { outcome, call } = entry;
+  if (outcome.kind !== "returned") return entry;
+  const texts = listOutcomeBodies(outcome).map((body) => cluster.textOf(body));
+  return { ...entry, outcome: restoreOutcome(outcome, texts, call !== undefined) };
 }
 
 /** Facts and usage are those of all rounds. */

@@ -2,7 +2,15 @@
  * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with
  * the results it already has.
  */
-import { type FactsDelta, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
+import {
+  checkValueSize,
+  FACTS_ADVICE,
+  type FactsDelta,
+  type Json,
+  limits,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
 import type {
   Called,
@@ -33,6 +41,7 @@ interface CheckedCall {
   readonly deadlineMs: number | undefined;
   /** Undefined for an agent of the team. */
   readonly address: URL | undefined;
+  readonly isFanOut?: true;
 }
 
 export function callAgent(
@@ -40,13 +49,18 @@ export function callAgent(
   options: AnyCall,
   ports: CallPorts,
 ): Promise<Called<unknown>> {
-  const call = checkCall(callee, options, "turn.call");
+  const call = checkCall(callee, options, "turn.call", ports);
   if (call.address === undefined) ports.callCount.planned++;
   return makeCall(call, ports);
 }
 
 /** @param caller name of the function that the step called, for error messages */
-function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCall {
+function checkCall(
+  callee: Callee,
+  options: AnyCall,
+  caller: string,
+  ports: CallPorts,
+): CheckedCall {
   const { schema } = options;
   if (schema !== undefined && !isSchema(schema))
     throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
@@ -55,7 +69,12 @@ function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCal
       ? wholeCharacters(options.input)
       : (JSON.stringify(options.input) ?? "");
   if (input === "") throw invalid(caller, "`input` is missing");
-  checkSize(typeof callee === "string" ? `"${callee}"` : "an agent", input, options.facts);
+  checkSize(
+    typeof callee === "string" ? `"${callee}"` : "an agent",
+    input,
+    options.facts,
+    ports.defaults.allowsLargeValues,
+  );
   const deadlineMs =
     options.deadline === undefined
       ? undefined
@@ -63,17 +82,12 @@ function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCal
   return { callee, options, input, deadlineMs, address: parseAddress(callee, options, caller) };
 }
 
-async function makeCall(
-  { callee, options, input, deadlineMs, address }: CheckedCall,
-  ports: CallPorts,
-): Promise<Called<unknown>> {
+async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unknown>> {
+  const { options, input, deadlineMs, address } = call;
   const { id, schema, headers = {} } = options;
   const called =
     address === undefined
-      ? ((await ports.journal.run(
-          callInTeam(callee, input, options, deadlineMs, ports),
-          notCalled,
-        )) as Called)
+      ? ((await ports.journal.run(callInTeam(call, ports), notCalled)) as Called)
       : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
   return schema === undefined
     ? called
@@ -97,10 +111,7 @@ function parseAddress(
 }
 
 function callInTeam(
-  callee: Callee,
-  input: string,
-  options: CallOptions,
-  deadlineMs: number | undefined,
+  { callee, input, options, deadlineMs, isFanOut }: CheckedCall,
   ports: CallPorts,
 ): EffectCall {
   const { id } = options;
@@ -109,6 +120,7 @@ function callInTeam(
     ...to,
     input,
     facts: { ...ports.facts?.(), ...options.facts } as FactsDelta,
+    ...(isFanOut && ports.defaults.sharesCallerContext && { withoutMessages: true as const }),
     ...(deadlineMs === undefined ? {} : { deadlineMs }),
     ...(options.budgetUsd === undefined ? {} : { budgetUsd: options.budgetUsd }),
   };
@@ -144,7 +156,19 @@ async function parseCalledOutput(
   });
 }
 
-function checkSize(callee: string, input: string, facts: CallOptions["facts"]): void {
+function checkSize(
+  callee: string,
+  input: string,
+  facts: CallOptions["facts"],
+  allowsLargeValues: boolean,
+): void {
+  if (allowsLargeValues) {
+    checkValueSize(`The input of the call to ${callee} has`, utf8Length(input));
+    const [bytes, bytesMax] = [utf8Length(JSON.stringify(facts ?? {})), limits.FACTS_BYTES_MAX];
+    if (bytes <= bytesMax) return;
+    const message = `the facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. ${FACTS_ADVICE}`;
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
+  }
   const bytes = utf8Length(input) + (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
   const bytesMax = limits.INLINE_BODY_BYTES_MAX;
   if (bytes <= bytesMax) return;
@@ -180,7 +204,11 @@ export async function fanOut(
     const { to, requires = {}, ...rest } = call as FanOutCall;
     try {
       const own = schema === undefined ? rest : { ...rest, schema };
-      queue.push({ ...checkCall(to ?? { requires }, own, "turn.fanOut"), at });
+      queue.push({
+        ...checkCall(to ?? { requires }, own, "turn.fanOut", ports),
+        at,
+        isFanOut: true,
+      });
     } catch (error) {
       keepError(at, error);
     }

@@ -21,7 +21,7 @@ import { askUntilFits } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
 import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";
 
-/** How much of the input the question shows. */
+/** How much of the input the question shows, in a team without large values. */
 const INPUT_LENGTH_MAX = 2_000;
 const CHOICES = ["yes", "no"];
 
@@ -66,21 +66,27 @@ export async function requestApproval<T extends WantedCall>(
   const { answeredBy, userMayEdit } = use.tool;
   const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
   const text = JSON.stringify(known) ?? "";
+  const isWhole = turn.defaults.allowsLargeValues;
   const shown =
-    text.length <= INPUT_LENGTH_MAX
+    isWhole || text.length <= INPUT_LENGTH_MAX
       ? text
       : `${text.slice(0, INPUT_LENGTH_MAX)}… (${text.length} characters)`;
   const about = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
-    approves: { name, arguments: truncateToBytes(text, limits.INPUT_SHOWN_BYTES_MAX) },
+    approves: {
+      name,
+      arguments: isWhole ? text : truncateToBytes(text, limits.INPUT_SHOWN_BYTES_MAX),
+    },
     ...(isRepeat ? { name: ASK_AGAIN } : { toolCall: toolCallId }),
     equality: { digest: digestCall(name, known) },
     answer: {
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
       ...(onlyStaffEdits && { onlyStaffEdits }),
-      ...(isRepeat ? describeFixedInput(name, text) : await describeEditableInput(use, text)),
+      ...(isRepeat
+        ? describeFixedInput(name, text)
+        : await describeEditableInput(use, text, isWhole)),
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
@@ -155,8 +161,10 @@ function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool
 async function describeEditableInput(
   { name, tool, input, onChanged }: WantedCall,
   text: string,
+  mayBeLarge: boolean,
 ): Promise<Pick<AnswerRules, "tool">> {
-  if (onChanged === undefined || text.length > limits.ARGUMENTS_LENGTH_MAX) return {};
+  if (onChanged === undefined || (!mayBeLarge && text.length > limits.ARGUMENTS_LENGTH_MAX))
+    return {};
   // What is shown may have been transformed already, such as euros to cents. A schema may refuse
   // such values, or transform them again.
   const again = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(

@@ -2,7 +2,14 @@
  * `turn.ask`. The cluster refuses answers that do not fit the choices or the JSON Schema. What only
  * the author's own schema can check is checked here, and the person is asked again if it fails.
  */
-import { type AnswerRules, durationMs, limits, TriadError } from "@triad/protocol";
+import {
+  type AnswerRules,
+  durationMs,
+  limits,
+  TriadError,
+  truncateText,
+  utf8Length,
+} from "@triad/protocol";
 import {
   type Checked,
   checkBySchema,
@@ -32,6 +39,14 @@ export async function askPerson(
   return askUntilFits(text, about, (given) => check(given, options, answer), journal);
 }
 
+/** For the question of another system, which can't be refused for its length. A cut is marked. */
+export function fitQuestion(text: string, allowsLargeValues: boolean): string {
+  const fits = allowsLargeValues
+    ? utf8Length(text) <= limits.VALUE_BYTES_MAX
+    : text.length <= limits.QUESTION_LENGTH_MAX;
+  return fits ? text : truncateText(text, limits.QUESTION_LENGTH_MAX / 2);
+}
+
 /** Returns the value that `read` makes of the first answer that it accepts. */
 export async function askUntilFits(
   text: string,
@@ -54,9 +69,11 @@ export async function askUntilFits(
     };
     const checked = await read((await (askFromTool(call) ?? askOnce(call, journal))) ?? null);
     if ("value" in checked) return checked.value;
+    // A question that fits the log must still fit it with the complaint.
+    const room = limits.QUESTION_LENGTH_MAX - question.length;
     complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(
       0,
-      limits.QUESTION_LENGTH_MAX - question.length,
+      room < 0 ? limits.QUESTION_LENGTH_MAX : room,
     );
   }
 }

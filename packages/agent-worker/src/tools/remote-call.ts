@@ -11,12 +11,12 @@
  *   was undone, and must not send the message again.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { approvalIn, type FactsDelta, limits, TriadError, textOf } from "@triad/protocol";
+import { approvalIn, type Defaults, type FactsDelta, TriadError, textOf } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { type CountLimits } from "../effects/effect-count.ts";
+import type { CountLimits } from "../effects/effect-count.ts";
 import type { RemoteAgent, RemoteTask } from "../ports.ts";
-import { askPerson } from "./ask-person.ts";
+import { askPerson, fitQuestion } from "./ask-person.ts";
 import { sleep } from "./sleep.ts";
 
 export interface CallPorts {
@@ -30,6 +30,7 @@ export interface CallPorts {
   readonly callCount: CountLimits & { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
+  readonly defaults: Defaults;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */
@@ -121,9 +122,9 @@ export class RemoteCall {
     const limit = Number.isFinite(this.endAt)
       ? { deadline: Math.max(1, this.endAt - asked.at), otherwise: null }
       : {};
-    const question = `${this.order.address.host} asks: ${asked.text}`.slice(
-      0,
-      limits.QUESTION_LENGTH_MAX,
+    const question = fitQuestion(
+      `${this.order.address.host} asks: ${asked.text}`,
+      this.ports.defaults.allowsLargeValues,
     );
     // A2A has no form for an approval. Another Triad asks for one in its usual words.
     const answer = await askPerson(

@@ -3,7 +3,7 @@ import { type AnswerRules, type Json, limits, parsedJson, utf8Length } from "@tr
 import { wholeCharacters } from "../core/index.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { ElicitResult, ServerQuestion } from "../ports.ts";
-import { askUntilFits } from "./ask-person.ts";
+import { askUntilFits, fitQuestion } from "./ask-person.ts";
 import { hasAnswer } from "./tool-question.ts";
 
 const DECLINE = "decline";
@@ -13,14 +13,16 @@ type Fields = readonly (readonly [name: string, schema: Json])[];
 const isObject = (value: unknown): value is Readonly<Record<string, Json>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-const toWords = (message: string): string =>
+const toWords = (message: string, allowsLargeValues = false): string =>
   wholeCharacters(
-    (message || "The server of a tool needs an answer.").slice(0, limits.QUESTION_LENGTH_MAX / 2),
+    fitQuestion(message || "The server of a tool needs an answer.", allowsLargeValues),
   );
 
 /** Whether the running tool would get the answer at once. */
 export function hasAnswerForServer({ message, sharing }: ServerQuestion): boolean {
-  return hasAnswer({ words: toWords(message), isExact: true, sharing });
+  return [toWords(message), toWords(message, true)].some((words) =>
+    hasAnswer({ words, isExact: true, sharing }),
+  );
 }
 
 /**
@@ -40,7 +42,7 @@ export async function askForServer(
     sharing,
   } as const;
   return (await askUntilFits(
-    toWords(message),
+    toWords(message, journal.allowsLargeValues),
     about,
     async (given) => ({ value: readAnswer(given, fields) }),
     journal,

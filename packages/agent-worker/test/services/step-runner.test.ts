@@ -245,11 +245,11 @@ describe("the result of a step", () => {
   test("has separate size limits in bytes for output and facts", async () => {
     const half = limits.BODY_BYTES_MAX / 2;
     // 5 bytes are for the fact's name and the header of a text of that length.
-    const facts = { f: "y".repeat(limits.INLINE_BODY_BYTES_MAX - 5) };
+    const facts = { f: "y".repeat(limits.FACTS_BYTES_MAX - 5) };
     const fits = await outcomeOf((turn) => turn.finish({ output: "ü".repeat(half), facts }));
     expect(fits).toMatchObject({
       kind: "finished",
-      bytes: limits.BODY_BYTES_MAX + limits.INLINE_BODY_BYTES_MAX,
+      bytes: limits.BODY_BYTES_MAX + limits.FACTS_BYTES_MAX,
     });
     const tooLarge = { terminal: true, error: { code: "TRIAD_BODY_TOO_LARGE" } };
     expect(
@@ -259,7 +259,7 @@ describe("the result of a step", () => {
       tooLarge,
     );
     const names = Object.fromEntries(
-      Array.from({ length: 400 }, (_, i) => [`${i}`.padEnd(limits.FACT_NAME_LENGTH_MAX, "漢"), 1]),
+      Array.from({ length: 800 }, (_, i) => [`${i}`.padEnd(limits.FACT_NAME_LENGTH_MAX, "漢"), 1]),
     );
     expect(await outcomeOf((turn) => turn.finish({ facts: names }))).toMatchObject(tooLarge);
   });

@@ -169,7 +169,17 @@ class NatsTransport implements Transport {
     this.#open.set(stream, answer);
     this.#timer ??= setInterval(() => this.#check(), limits.API_BEAT_MS);
     try {
-      this.#connection.publish(subject, requestBytes(stream, url.slice(slash), init), { reply });
+      const long = encodeLongBody(init);
+      this.#connection.publish(subject, requestBytes(stream, url.slice(slash), init, long.length), {
+        reply,
+      });
+      for (let at = 0; at < long.length; at += limits.API_PIECE_BYTES_MAX) {
+        const body = long.subarray(at, at + limits.API_PIECE_BYTES_MAX);
+        this.#connection.publish(
+          subject,
+          encodeMessage({ kind: "apiFlow", stream, taken: 0, stop: false, body }),
+        );
+      }
     } catch (error) {
       answer.fail(error instanceof Error ? error : new Error(String(error)));
       throw error;
@@ -243,7 +253,12 @@ function unauthorized(cause: PermissionViolationError): TriadError {
   );
 }
 
-function requestBytes(stream: string, path: string, init: RequestInit): Uint8Array {
+function requestBytes(
+  stream: string,
+  path: string,
+  init: RequestInit,
+  bodyBytes: number,
+): Uint8Array {
   const headers = new Headers(init.headers);
   const method = init.method ?? "GET";
   const authorization = headers.get("authorization");
@@ -254,27 +269,29 @@ function requestBytes(stream: string, path: string, init: RequestInit): Uint8Arr
       "TRIAD_NOT_AVAILABLE",
       "Files travel only over HTTP. Connect with `url` instead of `servers`.",
     );
-  try {
-    return encodeMessage({
-      kind: "apiRequest",
-      stream,
-      method,
-      path,
-      accept: headers.get("accept") ?? "",
-      lastEventId: headers.get("last-event-id") ?? "",
-      body: typeof init.body === "string" ? init.body : "",
-      // Over NATS, the token of the whole API was never needed, so a wrong one does no harm.
-      ...(authorization?.startsWith(`Bearer ${KEY_PREFIX}`) === true ? { authorization } : {}),
-    });
-  } catch (cause) {
-    // The same error as over HTTP.
-    if (cause instanceof TriadError && cause.code === "TRIAD_FRAME_TOO_LARGE")
-      throw new TriadError(
-        "TRIAD_BODY_TOO_LARGE",
-        `The body is larger than ${limits.FRAME_BYTES_MAX} bytes.`,
-        undefined,
-        { cause },
-      );
-    throw cause;
-  }
+  return encodeMessage({
+    kind: "apiRequest",
+    stream,
+    method,
+    path,
+    accept: headers.get("accept") ?? "",
+    lastEventId: headers.get("last-event-id") ?? "",
+    body: typeof init.body === "string" && bodyBytes === 0 ? init.body : "",
+    ...(bodyBytes > 0 && { bodyBytes }),
+    // Over NATS, the token of the whole API was never needed, so a wrong one does no harm.
+    ...(authorization?.startsWith(`Bearer ${KEY_PREFIX}`) === true ? { authorization } : {}),
+  });
+}
+
+/** Leaves room in the message for the path and the key. */
+const SHORT_BODY_BYTES_MAX = limits.FRAME_BYTES_MAX - 2 * limits.API_PATH_LENGTH_MAX;
+
+/** Empty unless the body must follow its request in pieces. */
+function encodeLongBody({ body }: RequestInit): Uint8Array {
+  const bytes = new TextEncoder().encode(typeof body === "string" ? body : "");
+  const bytesMax = limits.VALUE_REQUEST_BYTES_MAX;
+  // The same error as over HTTP.
+  if (bytes.length > bytesMax)
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", `The body is larger than ${bytesMax} bytes.`);
+  return bytes.length > SHORT_BODY_BYTES_MAX ? bytes : new Uint8Array(0);
 }

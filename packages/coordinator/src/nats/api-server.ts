@@ -49,12 +49,16 @@ const DRAIN_MS = 2_000;
 interface Asked {
   readonly response: Promise<IncomingMessage>;
   abort(): void;
+  /** Passes on the next piece of a long body. */
+  write(bytes: Uint8Array): void;
 }
 
 interface Open {
   readonly answer: OutgoingAnswer;
   /** Aborts the HTTP request. */
   abort(): void;
+  /** Passes on the next piece of a long body. */
+  write(bytes: Uint8Array): void;
 }
 
 export class NatsApiServer {
@@ -135,7 +139,7 @@ export class NatsApiServer {
       answer.send(monotonicMs(), { head, bytes: Buffer.from(body), last: true });
       return;
     }
-    const open = { answer, abort: asked.abort };
+    const open = { answer, abort: asked.abort, write: asked.write };
     this.open.set(request.stream, open);
     pump(asked.response, answer, monotonicMs)
       .catch((error: unknown) => {
@@ -170,6 +174,7 @@ export class NatsApiServer {
     accept,
     lastEventId,
     body,
+    bodyBytes = Buffer.byteLength(body),
     authorization = this.own,
   }: ApiRequest): Asked {
     const [near, far] = duplexPair();
@@ -189,23 +194,32 @@ export class NatsApiServer {
           host: "127.0.0.1",
           accept,
           ...(lastEventId === "" ? {} : { "last-event-id": lastEventId }),
-          ...(body === ""
+          ...(bodyBytes === 0
             ? {}
-            : { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
+            : { "content-type": "application/json", "content-length": bodyBytes }),
           ...(authorization === undefined ? {} : { authorization }), // Follows D1.
         },
       },
       resolve,
     );
-    request.once("error", reject);
-    request.end(body);
-    return { response: promise, abort: () => void request.destroy() };
+    request.on("error", reject);
+    let left = bodyBytes;
+    const write = (bytes: Uint8Array): void => {
+      if (request.writableEnded || request.destroyed) return;
+      const piece = bytes.subarray(0, left);
+      left -= piece.length;
+      if (left > 0) request.write(piece);
+      else request.end(piece);
+    };
+    write(Buffer.from(body));
+    return { response: promise, write, abort: () => void request.destroy() };
   }
 
-  private flow({ stream, taken, stop }: Extract<Message, { kind: "apiFlow" }>): void {
+  private flow({ stream, taken, stop, body }: Extract<Message, { kind: "apiFlow" }>): void {
     const open = this.open.get(stream);
     if (open === undefined) return;
     if (stop) this.end(stream, open);
+    else if (body !== undefined) open.write(body);
     else open.answer.took(taken, this.options.monotonicMs());
   }
 

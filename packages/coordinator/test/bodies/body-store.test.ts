@@ -52,6 +52,8 @@ function bench() {
   const warnings: string[] = [];
   const peers = {
     connected: true,
+    up: new Set(others.keys()),
+    putChunk: async (coordinator: string): Promise<boolean> => peers.up.has(coordinator),
     fetchChunk: async (coordinator: string, hash: string) => {
       asked.push(coordinator);
       return others.get(coordinator)?.get(hash);
@@ -89,6 +91,16 @@ function large(): {
   const text = Array.from({ length: 60_000 }, (_, i) => `${i} grün`).join("\n");
   return { text, ...splitBody(text, bytesOf(text), sha256) };
 }
+
+it("a request's text is stored once a majority of the voters has it", async () => {
+  const { store, peers, votes } = bench();
+  const { text, body, chunks } = large();
+  peers.up.delete("c2");
+  await store.store(chunks);
+  expect(store.localText(body) === text).toBe(true);
+  votes.now = false;
+  await expect(store.store(chunks)).rejects.toMatchObject({ code: "TRIAD_NOT_READY" });
+});
 
 describe("storing a chunk", () => {
   it("on a coordinator that does not vote keeps the chunk but does not acknowledge it", async () => {

@@ -255,21 +255,24 @@ describe("a request is refused for a body with", () => {
 });
 
 describe("the size limit of a request", () => {
-  test("counts input, facts and observations together, in bytes of UTF-8", async () => {
-    const half = limits.INLINE_BODY_BYTES_MAX / 2;
-    const facts = { a: "f".repeat(half - '{"a":""}'.length) };
-    expect((await submit({ input: "i".repeat(half), facts })).statusCode).toBe(202);
-    expectError(await submit({ input: "i".repeat(half + 1), facts }), "TRIAD_BODY_TOO_LARGE");
-    expectError(await submit({ input: "ü".repeat(half + 1) }), "TRIAD_BODY_TOO_LARGE");
-    const observations = [{ by: "user", text: "o".repeat(half + 1) }];
-    expectError(await submit({ input: "i".repeat(half), observations }), "TRIAD_BODY_TOO_LARGE");
+  test("counts input, facts and observations apart, in bytes of UTF-8", async () => {
+    const input = "ü".repeat(limits.VALUE_BYTES_MAX / 2);
+    const observations = [{ by: "user", text: input }];
+    const facts = { a: "f".repeat(limits.FACTS_BYTES_MAX - 5) };
+    expect((await submit({ input, facts, observations })).statusCode).toBe(202);
+    for (const tooLarge of [
+      { input: `${input}i` },
+      { input: "i", facts: { a: `${facts.a}f` } },
+      { input: "i", observations: [...observations, { by: "user", text: "o" }] },
+    ])
+      expectError(await submit(tooLarge), "TRIAD_BODY_TOO_LARGE");
   });
   test("accepts the largest input even if JSON escapes every character", async () => {
-    const input = "\u0001".repeat(limits.INLINE_BODY_BYTES_MAX - 2);
+    const input = "\u0001".repeat(limits.VALUE_BYTES_MAX);
     expect((await submit({ input })).statusCode).toBe(202);
   });
-  test("refuses a body of 2 MiB", async () => {
-    expectError(await submit({ input: "z".repeat(2 << 20) }), "TRIAD_BODY_TOO_LARGE");
+  test("refuses a body of 33 MiB", async () => {
+    expectError(await submit({ input: "z".repeat(33 << 20) }), "TRIAD_BODY_TOO_LARGE");
   });
 });
 

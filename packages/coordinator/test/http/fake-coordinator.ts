@@ -467,7 +467,7 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { id, cron, zone, input: task.input, addedAt: AT, nextAt: AT, missed: 0 };
   }
 
-  signals(space: string, name: string): SignalList {
+  async signals(space: string, name: string): Promise<SignalList> {
     this.#called("signals", space, name);
     return { name, signals: [], waits: [] };
   }

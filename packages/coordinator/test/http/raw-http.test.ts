@@ -141,7 +141,8 @@ test.each([
 ])(
   "an upload of 64 MiB %s gets a 413 and a closed connection, and is not held in memory",
   async (_, header, frame) => {
-    const head = `POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${header}\r\n\r\n`;
+    // This route takes no large values.
+    const head = `POST /v1/tasks/t-1/retry HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${header}\r\n\r\n`;
     const { answer, grownBytes } = await upload(head, frame);
     expectError(answer, "TRIAD_BODY_TOO_LARGE");
     expect(answer.headers.connection).toBe("close");

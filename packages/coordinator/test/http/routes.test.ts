@@ -116,7 +116,7 @@ test("POST effects passes on a result, an answer or a repetition, and refuses in
     ["x", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
     ["1000001", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
     ["9", { repeat: true }, 409, "TRIAD_EFFECT_NOT_WAITING"],
-    ["1", { done: "y".repeat(131_072) }, 413, "TRIAD_BODY_TOO_LARGE"],
+    ["1", { done: "y".repeat(4 << 20) }, 413, "TRIAD_BODY_TOO_LARGE"],
   ] as const) {
     const refused = await post(`/v1/tasks/t-waits/effects/${n}`, body);
     expect(

@@ -75,10 +75,10 @@ describe("a stored output", () => {
     expect(usesOf(state)).toEqual({});
   });
 
-  it("does not count towards the inline limit, but the facts beside it do", () => {
+  it("does not lift the limit of the facts beside it", () => {
     const state = ready();
     started(state, "t", "c");
-    state.one(finished(state, "t", { output: BODY, facts: { f: "y".repeat(131_072) } }), 1_001);
+    state.one(finished(state, "t", { output: BODY, facts: { f: "y".repeat(262_144) } }), 1_001);
     expect(state.tx.task("t")).toMatchObject({
       status: "failed",
       error: { code: "TRIAD_BODY_TOO_LARGE" },
@@ -89,7 +89,7 @@ describe("a stored output", () => {
     const state = ready();
     started(state, "t", "c");
     const facts = Object.fromEntries(
-      Array.from({ length: 400 }, (_, i) => [`${i}`.padEnd(128, "漢"), 1]),
+      Array.from({ length: 800 }, (_, i) => [`${i}`.padEnd(128, "漢"), 1]),
     );
     state.one(finished(state, "t", { facts }), 1_001);
     expect(state.tx.task("t")).toMatchObject({

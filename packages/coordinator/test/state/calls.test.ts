@@ -79,9 +79,7 @@ describe("a call to another agent", () => {
       state.one(calls(state, 1, { facts: { part: 1 } }, "t", [take(state, "t-1")]), 1_001).outcome,
     ).toBe("ok");
     expect(member(state, "t-1")).toMatchObject({ agent: "bob", state: "assigned" });
-    const events = [1, 2].map((seq) =>
-      state.tx.get(`event/of-t-1/${String(seq).padStart(16, "0")}`),
-    );
+    const events = [1, 2].map((seq) => state.tx.event("of-t-1", seq));
     expect(events).toMatchObject([
       { type: "observed", text: "hello" },
       { type: "opened", text: "part 1", facts: { customer: 7, part: 1 } },

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { whole } from "../format.ts";
 
 /**
- * A fact may have up to 128 KiB. Longer values are cut here until the reader asks for all of it.
+ * A fact may have up to 256 KiB. Longer values are cut here until the reader asks for all of it.
  */
 const SHOWN_LENGTH = 400;
 

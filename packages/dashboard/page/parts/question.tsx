@@ -1,5 +1,6 @@
 /** A question to a person, with the means to answer it, and what became of it. */
 
+import type { OpenStepView } from "@triad/protocol";
 import { type OpenQuestion, questionWords, textOf, type WaitingView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
@@ -94,8 +95,22 @@ function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }
   return { sent, answer, miss };
 }
 
+/** A list has only the beginning of a long question. Nobody answers before all of it is here. */
+function useWholeQuestion(listed: WaitingView): {
+  readonly waiting: WaitingView;
+  readonly error: unknown;
+} {
+  const { value, error } = useAnswer<OpenStepView>(listed.wholeAt, listed.questionId);
+  const whole = value?.waitingFor?.find(
+    ({ n, member, questionId }) =>
+      n === listed.n && member === listed.member && questionId === listed.questionId,
+  );
+  return { waiting: whole ?? listed, error };
+}
+
 export function Question(props: QuestionProps) {
-  const { task, waiting, name, about, dueAt: until = waiting.until } = props;
+  const { waiting, error } = useWholeQuestion(props.waiting);
+  const { task, name, about, dueAt: until = waiting.until } = props;
   const { sent, answer, miss } = useAnswering(props);
   // The reader's own answer may be in the view's data before the cluster has confirmed it.
   const end = useEnd(props, sent.state === "sending" || sent.state === "stored");
@@ -159,8 +174,11 @@ export function Question(props: QuestionProps) {
         </p>
       )}
       {waiting.answeredBy === "user" ? <p class="quiet">Only the task’s user may answer.</p> : null}
+      {error === undefined ? null : (
+        <Failed error={error} note="The rest of this question could not be loaded." />
+      )}
       <div class="decision">
-        {mayAnswer ? (
+        {mayAnswer && waiting.wholeAt === undefined ? (
           <AnswerControls
             name={name}
             waiting={waiting}

@@ -1918,6 +1918,8 @@ export interface WaitingView {
     /** JSON Schema of the arguments. */
     readonly schema: Json;
   };
+  /** Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole. */
+  readonly wholeAt?: string;
   /** It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets. */
   readonly approval?: true;
   /** For an approval: this user's last five equal calls in the conversation. `question` names them too. */

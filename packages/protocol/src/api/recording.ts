@@ -71,7 +71,7 @@ export const recordingSchema = z.object({
   request: z.object({
     input: z.string(),
     facts: factsDeltaSchema,
-    observations: z.array(observationSchema),
+    observations: z.array(observationSchema.extend({ text: z.string() })),
     maxTransitions: whole,
     user: optional(z.string()),
     to: optional(z.string()),

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
+import { storedBodySchema } from "../wire/body.ts";
 import { id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 /** SHA-256 in hex. */
@@ -51,6 +52,8 @@ const chatReply = z.object({
   message: messageId,
   form,
   text: text(limits.INLINE_BODY_BYTES_MAX),
+  /** The whole text, if `text` is only its beginning. From feature level 7. */
+  body: optional(storedBodySchema),
   /** The id of the question's part. */
   question: text(1_000),
   /** Why it was not taken as the answer. */

@@ -37,9 +37,9 @@ import {
   costUsd,
   FAILURE_CAUSES,
   nextSchema,
-  observationSchema,
   pickSchema,
   requirementsSchema,
+  storedObservationSchema,
   strategySchema,
   taskErrorSchema,
   usageSchema,
@@ -47,7 +47,7 @@ import {
 } from "../tasks/task.ts";
 import { setVariant } from "../team/scores.ts";
 import { CONTEXT_DIM, MEANING_DIM, ROUTING_DIM } from "../team/triple.ts";
-import { bodyRefSchema } from "../wire/body.ts";
+import { bodyRefSchema, storedBodySchema } from "../wire/body.ts";
 import {
   factsDeltaSchema,
   id,
@@ -103,7 +103,9 @@ const textVector = z.union([vectorOf(MEANING_DIM), vectorOf(ROUTING_DIM)]);
 
 const taskOrder = z.object({
   input: inline,
-  observations: list(observationSchema, limits.OBSERVATIONS_MAX),
+  /** The whole input, if `input` is only its beginning. From feature level 7. */
+  inputBody: optional(storedBodySchema),
+  observations: list(storedObservationSchema, limits.HISTORY_PARTS_MAX),
   requires: optional(requirementsSchema),
   strategy: strategySchema,
   facts: factsDeltaSchema,
@@ -171,6 +173,8 @@ const openTask = z.object({
   history: optional(earlierMessagesSchema),
   /** They come before the observations. From feature level 5. */
   imported: optional(list(importedMessageSchema, limits.CHAT_IMPORT_EVENTS_MAX)),
+  /** The `shown` of all imported messages, one in each line. From feature level 7. */
+  shownBody: optional(storedBodySchema),
   /**
    * Its sender acts for its `user` alone, with the right `chat`. So it may name only that person's
    * files. From feature level 4.
@@ -274,6 +278,8 @@ const callOrder = z.object({
   task: id,
   conversation: id,
   input: inline,
+  /** The whole input, if `input` is only its beginning. From feature level 7. */
+  inputBody: optional(storedBodySchema),
   to: optional(name),
   requires: optional(requirementsSchema),
   facts: factsDeltaSchema,
@@ -281,6 +287,8 @@ const callOrder = z.object({
   budgetUsd: optional(costUsd),
   /** No task is opened. The work of this called task is undone. From feature level 2. */
   undoes: optional(id),
+  /** The task gets the files of its caller's messages, but not their texts. From feature level 7. */
+  withoutMessages: optional(z.literal(true)),
 });
 /**
  * A task that a step opens for another agent. Its deadline and budget can't exceed those of the
@@ -305,6 +313,10 @@ const effectIntended = z.object({
   onDoubt: onDoubtSchema,
   /** A question for a person. Nothing is called, and the step waits for the answer. */
   question: optional(text(limits.QUESTION_LENGTH_MAX)),
+  /** The whole question, if `question` is only its marked beginning. From feature level 7. */
+  questionBody: optional(storedBodySchema),
+  /** The same for the arguments in `approves` and in `answer.tool`. */
+  argumentsBody: optional(storedBodySchema),
   /**
    * Digest of the input without times, UUIDs and random numbers. It identifies an effect whose
    * prompt holds the current time. From feature level 1, like the fields up to `more`, `call` and

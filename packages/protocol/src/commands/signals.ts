@@ -3,6 +3,7 @@ import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
 import type { Json } from "../text/json.ts";
+import { bodyRefSchema } from "../wire/body.ts";
 import { optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 const name = text(limits.SIGNAL_NAME_LENGTH_MAX).min(1);
@@ -24,6 +25,8 @@ export const sendSignal = z.object({
   name,
   /** JSON text. */
   data: text(limits.SIGNAL_BYTES_MAX),
+  /** In place of large `data`. From feature level 7. */
+  body: optional(bodyRefSchema),
   /** Of the data, whatever the order of its fields. A repetition has the same. */
   digest: text(64),
   who,

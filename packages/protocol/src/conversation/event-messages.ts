@@ -4,6 +4,7 @@
  */
 import type { FileView } from "../api/api-types.ts";
 import { decodeRound } from "../compat/stored-round.ts";
+import { parsedJson } from "../text/json-beginning.ts";
 import type { ConversationMessage, MessagePart, TriadPart } from "./message.ts";
 
 /**
@@ -13,6 +14,9 @@ import type { ConversationMessage, MessagePart, TriadPart } from "./message.ts";
 export const CLUSTER_VOICE = "[triad]";
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
+
+/** The `messages` of an event that has them in its body. From feature level 7. */
+export const MESSAGES_IN_BODY = "in body";
 
 export interface StoredEvent {
   readonly type: "observed" | "opened" | "step" | "ended" | "round";
@@ -35,10 +39,7 @@ export interface DecodedEvent extends Pick<StoredEvent, "type" | "by"> {
 export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] {
   const { type, by, text, files = [], user } = event;
   if (type === "round") return decodeRound(by, text);
-  const stored =
-    event.messages === undefined
-      ? undefined
-      : (JSON.parse(event.messages) as readonly ConversationMessage[]);
+  const stored = readMessages(event);
   if (type === "ended")
     return [
       ...(stored ?? []),
@@ -64,6 +65,12 @@ export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] 
           parts,
         },
       ];
+}
+
+function readMessages({ messages, text }: StoredEvent): readonly ConversationMessage[] | undefined {
+  if (messages === undefined) return undefined;
+  // Until the body is loaded, the text is a short description, which is no JSON.
+  return (messages === MESSAGES_IN_BODY ? parsedJson(text) : JSON.parse(messages)) as never;
 }
 
 function classifyEnd(status: string): Extract<TriadPart, { type: "ended" }>["how"] {

@@ -8,7 +8,10 @@ export const importedMessageSchema = z.object({
   /** What a page shows of it: a `UIMessage` as JSON. */
   shown: text(CHAT_IMPORT_BYTES_MAX),
   /** What it adds to the transcript. */
-  events: list(eventSchema.pick({ by: true, text: true, messages: true }), CHAT_IMPORT_EVENTS_MAX),
+  events: list(
+    eventSchema.pick({ by: true, text: true, body: true, messages: true }),
+    CHAT_IMPORT_EVENTS_MAX,
+  ),
   /** A user has written its one event, and no guardrail has read it. From feature level 6. */
   needsCheck: optional(z.literal(true)),
 });

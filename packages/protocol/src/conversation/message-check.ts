@@ -6,10 +6,11 @@ import { z } from "zod";
 import {
   CHAT_IMPORT_CHECKS_MAX,
   FILES_MAX,
+  HISTORY_PARTS_MAX,
   INLINE_BODY_BYTES_MAX,
-  OBSERVATIONS_MAX,
 } from "../limits.ts";
-import { observationSchema } from "../tasks/task.ts";
+import { storedObservationSchema } from "../tasks/task.ts";
+import { type StoredBody, storedBodySchema } from "../wire/body.ts";
 import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 /**
@@ -18,7 +19,7 @@ import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wi
 export const CHECK_STEP = 0;
 
 /** From feature level 6, a check gets imported messages as further observations. */
-const PLACES_MAX = OBSERVATIONS_MAX + CHAT_IMPORT_CHECKS_MAX;
+const PLACES_MAX = HISTORY_PARTS_MAX + CHAT_IMPORT_CHECKS_MAX;
 
 const earlierMessage = z.object({
   observation: whole.max(PLACES_MAX),
@@ -40,14 +41,20 @@ export const rewrittenSchema = list(
   z.object({
     observation: optional(whole.max(PLACES_MAX)),
     text: text(INLINE_BODY_BYTES_MAX),
+    /** The whole text, if `text` is only its beginning. From feature level 7. */
+    body: optional(storedBodySchema),
   }),
   PLACES_MAX + 1,
 );
-export type Rewritten = readonly { readonly observation?: number; readonly text: string }[];
+export type Rewritten = readonly {
+  readonly observation?: number;
+  readonly text: string;
+  readonly body?: StoredBody;
+}[];
 
 export const checkSchema = z.object({
   openedAt: whole,
-  observations: list(observationSchema, PLACES_MAX),
+  observations: list(storedObservationSchema, PLACES_MAX),
   facts: factsDeltaSchema,
   history: earlierMessagesSchema,
 });

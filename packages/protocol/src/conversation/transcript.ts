@@ -72,7 +72,7 @@ export interface TranscriptEvent extends Shape<typeof eventSchema> {}
  * A message that a task brings along. One from the conversation of its caller keeps its author, its
  * files and its calls.
  */
-export type Heard = Pick<TranscriptEvent, "by" | "text" | "user" | "files" | "messages">;
+export type Heard = Pick<TranscriptEvent, "by" | "text" | "body" | "user" | "files" | "messages">;
 
 /** Of a stopped answer. As JSON, it fits an event in any script. */
 export const SHOWN_LENGTH_MAX = 20_000;

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { answerFiles } from "../commands/files.ts";
 import * as limits from "../limits.ts";
 import { utf8Length } from "../text/utf8.ts";
-import { bodyRefSchema } from "../wire/body.ts";
+import { bodyRefSchema, storedBodySchema } from "../wire/body.ts";
 import {
   factsDeltaSchema,
   id,
@@ -87,9 +87,9 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     kind: z.literal("returned"),
     /**
      * JSON text. Values that JSON can't represent are written by devalue, after the prefix
-     * `devalue `. Empty for undefined.
+     * `devalue `. Empty for undefined. That of a called agent has its facts.
      */
-    value: inline,
+    value: text(2 * limits.FACTS_BYTES_MAX),
     /**
      * Set if the full value is stored in chunks. `value` is then its beginning. From feature
      * level 1.
@@ -97,6 +97,10 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     body: optional(bodyRefSchema),
     /** The facts that a tool has changed. From feature level 3. */
     facts: optional(factsDeltaSchema),
+    /** Those facts as JSON. `facts` then has only their names. From feature level 7, like `isSignal`. */
+    factsBody: optional(storedBodySchema),
+    /** `body` has a signal's data, and `value` its other fields. */
+    isSignal: optional(z.literal(true)),
     /**
      * Those of them that another call had changed meanwhile. Absent if the changes are to be merged,
      * as before `defaults: "0.8"`.
@@ -221,9 +225,12 @@ export const answerRulesSchema = z.object({
 /** Rules for the answer to a question. From feature level 1. */
 export interface AnswerRules extends Shape<typeof answerRulesSchema> {}
 
+/** From feature level 7, a large answer has `body`, and an empty `value`. */
+const answerValue = { value: inline, body: optional(bodyRefSchema) };
+
 export const verdictSchema = z.discriminatedUnion("kind", [
   /** It happened and returned this value (JSON text). */
-  z.object({ kind: z.literal("done"), value: inline }),
+  z.object({ kind: z.literal("done"), ...answerValue }),
   /** It must be called again. */
   z.object({ kind: z.literal("repeat") }),
   /** Nobody answered in time. Set by the leader. From feature level 1. */
@@ -237,7 +244,7 @@ export const chatAnswer = z.object({
   step: whole,
   member: whole.max(limits.ENSEMBLE_MAX),
   n: place,
-  value: inline,
+  ...answerValue,
 });
 /** The question, and the answer as JSON text. */
 export interface ChatAnswer extends Shape<typeof chatAnswer> {}

@@ -3,6 +3,7 @@ import { z } from "zod";
 import * as limits from "../limits.ts";
 import { aggregateNames } from "../team/aggregations.ts";
 import { isFactName, type Json } from "../text/json.ts";
+import { storedBodySchema } from "../wire/body.ts";
 import {
   finite,
   id,
@@ -83,6 +84,10 @@ const inline = text(limits.INLINE_BODY_BYTES_MAX);
  * A message from outside Triad (by a person or another system) since the conversation's last task.
  */
 export const observationSchema = z.object({ by: name, text: inline });
+/** In commands and records. With `body`, the text is only the beginning. From feature level 7. */
+export const storedObservationSchema = observationSchema.extend({
+  body: optional(storedBodySchema),
+});
 
 /** In natural-log units. They add up to the score. */
 const scoreParts = z.object({

@@ -252,6 +252,36 @@ const ROWS = {
     ],
     without: [false, "it stays open for a day, and then the chat gets `words.sorry`"],
   }),
+  allowsLargeValues: defineRow({
+    "0.8": [
+      true,
+      "an input, a history, a question, an answer or a signal may have [4 MiB](sizes.md), facts have only their limit of 256 KiB, and an approval shows all arguments",
+    ],
+    without: [
+      false,
+      "a request or an answer may have 128 KiB, a signal 64 KiB, and a question 8,192 characters. A step may set 128 KiB of facts, and a tool 64 KiB. An approval's text has 2,000 characters of the arguments",
+    ],
+  }),
+  sharesCallerContext: defineRow({
+    "0.8": [
+      true,
+      "a [subagent](calls.md) gets all messages and facts of its caller, and `turn.fanOut` passes no messages",
+    ],
+    without: [
+      false,
+      "each call passes the last 15 messages, within 16 KiB, and 32 KiB of facts. The subagent is told what is left out",
+    ],
+  }),
+  fillsContext: defineRow({
+    "0.8": [
+      true,
+      "[only `contextTokens` shortens](sizes.md#what-a-model-reads) what a model reads, and a message that is larger fails before the call",
+    ],
+    without: [
+      false,
+      "a template has at most 8,192 tokens of history and 2,048 of facts, and a score's judge 16,000 characters of a text. A task's own message is sent whatever its size",
+    ],
+  }),
   mergesFacts: defineRow({
     "0.7": [
       true,

@@ -59,6 +59,8 @@ const call = z.object({
   name: inline,
   input: inline,
   result: optional(inline),
+  /** The whole result. From feature level 7. */
+  body: optional(bodyRefSchema),
   error: optional(inline),
 });
 

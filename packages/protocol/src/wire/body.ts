@@ -49,6 +49,10 @@ export interface BodyRef extends Shape<typeof bodyRefSchema> {}
 /** A text in commands and records: the text itself or a reference. */
 export type Body = string | BodyRef;
 
+/** For a record that has a text, and beside it the reference if that is only the beginning. */
+export const toBody = (text: string, stored: StoredBody | undefined): Body =>
+  stored === undefined ? text : { ...stored, head: text };
+
 /** The beginning of a text, without splitting a surrogate pair. */
 export function bodyHead(text: string): string {
   if (text.length <= BODY_HEAD_LENGTH) return text;

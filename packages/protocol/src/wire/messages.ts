@@ -26,7 +26,7 @@ import { sealedContext } from "../tasks/runtime-context.ts";
 import { aggregateSchema, costUsd, requirementsSchema } from "../tasks/task.ts";
 import { scoredSchema } from "../team/scores.ts";
 import { CONTEXT_DIM, termsSchema, trustSchema } from "../team/triple.ts";
-import { hashSchema } from "./body.ts";
+import { hashSchema, storedBodySchema } from "./body.ts";
 import { membersReplySchema, membersRequestSchema } from "./members.ts";
 import { gateReplySchema, gateRequestSchema, modelLineSchema } from "./model-gate.ts";
 import {
@@ -106,7 +106,9 @@ const item = head.extend({
 export interface DispatchItem extends Shape<typeof item> {}
 
 export const dispatchBodySchema = z.object({
-  input: inline,
+  input: inline.default(""),
+  /** In place of `input`. The step loads it before its code runs. From feature level 7. */
+  inputBody: optional(storedBodySchema),
   requires: requirementsSchema,
   /**
    * 0: `facts` and `events` are complete. Otherwise they continue what this actor received before,
@@ -493,6 +495,8 @@ const apiRequest = z.object({
   lastEventId: name.regex(/^[\x20-\x7e]*$/),
   /** JSON text, or empty. */
   body: text(limits.FRAME_BYTES_MAX),
+  /** Set if the body is too long for one message. The rest follows in `apiFlow` messages. */
+  bodyBytes: optional(whole),
   /**
    * Only if the client has a key: `Bearer …`. Without it, the request is the owner's, because NATS
    * has its own password.
@@ -531,6 +535,8 @@ const apiFlow = z.object({
   stream: token,
   taken: whole,
   stop: z.boolean(),
+  /** The next piece of the request's body. */
+  body: optional(bytesMax(limits.API_PIECE_BYTES_MAX)),
 });
 /**
  * How many pieces of an answer the client has read, so that the coordinator does not send too far

@@ -3,11 +3,11 @@
  * a symbol. Anything else that a step returns, such as nothing or an object made by hand, is
  * refused with TRIAD_STEP_INVALID.
  */
-import type { StepFinished } from "@triad/protocol";
 import {
   type Canonical,
   canonicalFacts,
   encodeCanonical,
+  FACTS_ADVICE,
   type FactsDelta,
   isFactName,
   isFactValue,
@@ -15,6 +15,7 @@ import {
   limits,
   type NextMove,
   type Requirements,
+  type StepFinished,
   TriadError,
   utf8Length,
 } from "@triad/protocol";
@@ -140,6 +141,7 @@ export function checkResult(
   returned: unknown,
   ensemble: boolean,
   ofTools?: FactsDelta,
+  allowsLargeValues = false,
 ): CheckedResult {
   if (!isResult(returned)) {
     const what =
@@ -154,12 +156,19 @@ export function checkResult(
   const facts = ofTools === undefined ? returned.facts : { ...ofTools, ...returned.facts };
   const factBytes = countFactBytes(facts, outputBytes);
   checkBytes("the step's output is", outputBytes, limits.BODY_BYTES_MAX);
-  checkBytes("the step's facts are", factBytes, limits.INLINE_BODY_BYTES_MAX);
+  checkBytes(
+    "the step's facts are",
+    factBytes,
+    allowsLargeValues ? limits.FACTS_BYTES_MAX : limits.INLINE_BODY_BYTES_MAX,
+    `. ${FACTS_ADVICE}`,
+  );
   const {
     output,
     quality,
     [EXTRAS]: extras = {},
   } = returned as StepResult & { readonly [EXTRAS]?: Extras };
+  for (const { text } of extras.rewritten ?? [])
+    checkBytes("the rewritten message is", utf8Length(text), limits.BODY_BYTES_MAX);
   const roundBytes = utf8Length(extras.round ?? "");
   checkBytes("the round is", roundBytes, limits.BODY_BYTES_MAX);
   return {
@@ -179,7 +188,7 @@ const GROWTH_MAX = 9 / 4;
  * The size as the cluster will count it, if that could exceed the limit. Else the size as JSON,
  * which is cheaper to compute.
  */
-function countFactBytes(facts: FactsDelta, outputBytes: number): number {
+export function countFactBytes(facts: FactsDelta, outputBytes: number): number {
   const asJson = utf8Length(JSON.stringify(facts));
   if (
     asJson * GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <=
@@ -192,12 +201,16 @@ function countFactBytes(facts: FactsDelta, outputBytes: number): number {
   );
 }
 
-function checkBytes(what: string, bytes: number, bytesMax: number): void {
+function checkBytes(what: string, bytes: number, bytesMax: number, advice = ""): void {
   if (bytes > bytesMax)
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", `${what} ${bytes} bytes; at most ${bytesMax}`, {
-      bytes,
-      bytesMax,
-    });
+    throw new TriadError(
+      "TRIAD_BODY_TOO_LARGE",
+      `${what} ${bytes} bytes; at most ${bytesMax}${advice}`,
+      {
+        bytes,
+        bytesMax,
+      },
+    );
 }
 
 export function isResult(value: unknown): value is StepResult {

@@ -1,5 +1,12 @@
 /** The step of the scoring agent. Its `quality` is the score, and its output the reason. */
-import { CLUSTER_VOICE, type Dispatch, spoken, TriadError } from "@triad/protocol";
+import {
+  CLUSTER_VOICE,
+  type Dispatch,
+  limits,
+  type StoredBody,
+  spoken,
+  TriadError,
+} from "@triad/protocol";
 import { textToValue } from "../results/stored-value.ts";
 import type { StepResult, Turn } from "../turn.ts";
 import { runScore } from "./run-scores.ts";
@@ -10,7 +17,7 @@ export interface ScoringTurn {
   readonly scoring: Pick<Dispatch, "scored" | "variant">;
   /** The latest events of the conversation, oldest first. */
   latestEvents(count: number): Promise<Dispatch["events"]>;
-  readBody(body: Exclude<NonNullable<Dispatch["scored"]>["output"], string>): Promise<string>;
+  readBody(body: StoredBody): Promise<string>;
 }
 
 const HISTORY_EVENTS = 96;
@@ -42,6 +49,21 @@ export async function scoringStep(
     ({ task, type, text }) =>
       text !== "" && (type === "observed" || (task !== scored.task && type !== "ended")),
   );
+  let room = limits.RECALL_BODIES_BYTES_MAX;
+  const readWhole = async (beginning: string, body: StoredBody | undefined): Promise<string> => {
+    if (body === undefined) return beginning;
+    room -= body.bytes;
+    return room >= 0 ? turn.readBody(body) : `${beginning}… [the rest is not loaded]`;
+  };
+  const toolCalls = calls.map(async ({ input, result, body, ...call }) => ({
+    ...call,
+    input: parsed(input),
+    ...(result === undefined ? {} : { result: parsed(await readWhole(result, body)) }),
+  }));
+  const history = earlier
+    .filter(({ by }) => by !== CLUSTER_VOICE)
+    .map(async ({ by, text, body }) => ({ by, text: await readWhole(text, body) }));
+  const loaded = await Promise.all([Promise.all(history), Promise.all(toolCalls)]);
   const task: ScoredTask = {
     ...rest,
     error,
@@ -51,12 +73,8 @@ export async function scoringStep(
     input: turn.input,
     facts: turn.facts,
     output: typeof output === "string" ? output : await turn.readBody(output),
-    history: earlier.filter(({ by }) => by !== CLUSTER_VOICE).map(({ by, text }) => ({ by, text })),
-    toolCalls: calls.map(({ input, result, ...call }) => ({
-      ...call,
-      input: parsed(input),
-      ...(result === undefined ? {} : { result: parsed(result) }),
-    })),
+    history: loaded[0],
+    toolCalls: loaded[1],
   };
   const tools: ScoreTools = { generate: turn.generate.bind(turn), signal: turn.signal };
   const { score: quality, reason = "" } = await runScore({ name, score }, task, tools);

@@ -25,3 +25,21 @@ export function budgetOf(tokens: number): Budget {
     handedOnTokens: Math.floor(tokens * HANDED_ON_SHARE),
   };
 }
+
+/** The other quarter stays free for calls of tools and their results. */
+const FILLED_SHARE = 3 / 4;
+
+/**
+ * Gives facts and text most of what the rest of the prompt leaves. The facts may take half of it.
+ * @param needed the tokens of that rest, and of all facts
+ */
+export function fillBudget(
+  tokens: number,
+  needed: { readonly rest: number; readonly facts: number },
+): Budget {
+  const least = budgetOf(tokens);
+  const room = Math.floor((tokens - needed.rest) * FILLED_SHARE);
+  const factTokens = Math.max(least.factTokens, Math.floor(room / 2));
+  const textTokens = Math.max(least.textTokens, room - Math.min(needed.facts, factTokens));
+  return { factTokens, textTokens, handedOnTokens: Math.max(least.handedOnTokens, textTokens) };
+}

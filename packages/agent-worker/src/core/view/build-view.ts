@@ -8,14 +8,14 @@
 import type { ViewReport } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
 import { type MeaningOf, type ViewFact, viewFacts } from "./fact-view.ts";
-import { chooseNewest, type HandedOn, textWithin, viewNewest } from "./newest-view.ts";
+import {
+  chooseNewest,
+  type HandedOn,
+  textWithin,
+  VIEW_EVENTS_MAX,
+  viewNewest,
+} from "./newest-view.ts";
 import { lineOf, type TextView, type ViewEvent, viewText } from "./text-view.ts";
-
-/**
- * How many of the newest events are considered. The cost grows with events × facts and must stay
- * around a millisecond.
- */
-export const VIEW_EVENTS_MAX = 512;
 
 export interface ViewInput {
   readonly facts: readonly ViewFact[];
@@ -38,6 +38,8 @@ export interface ViewInput {
   readonly isSteady?: boolean;
   /** Text that must always be shown. */
   readonly handedOn?: HandedOn;
+  /** Default: VIEW_EVENTS_MAX. */
+  readonly eventsMax?: number;
 }
 
 export interface View {
@@ -51,13 +53,21 @@ export interface View {
 
 export function buildView(input: ViewInput): View {
   const facts = viewFacts(input.facts, input.query, input.factTokens, input.meaningOf);
-  const events = input.events.slice(-VIEW_EVENTS_MAX);
+  const { eventsMax = VIEW_EVENTS_MAX } = input;
+  const events = input.events.slice(-eventsMax);
   const values = Object.fromEntries(input.facts.map((fact) => [fact.name, fact.value]));
   const elsewhere = input.events.length - events.length + input.eventsElsewhere;
   const text =
     input.isNewestFirst === true
       ? viewNewest(
-          chooseNewest(events, elsewhere, input.textTokens, input.handedOn, input.isSteady),
+          chooseNewest(
+            events,
+            elsewhere,
+            input.textTokens,
+            input.handedOn,
+            input.isSteady,
+            eventsMax,
+          ),
           input.textTokens,
         )
       : withHandedOn(

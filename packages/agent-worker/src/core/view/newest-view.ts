@@ -28,11 +28,10 @@ const BEGINNING_TOKENS_MIN = 64;
 
 /** Providers cache no prompt below 1,024 tokens, and a steady start may leave out half. */
 const STEADY_TOKENS_MIN = 2_048;
-/**
- * A steady start lies within this many events. A few more are always loaded (VIEW_EVENTS_MAX), so
- * it does not depend on how many.
- */
-const STEADY_EVENTS_MAX = 500;
+/** A view has at most this many events, unless its caller allows more. */
+export const VIEW_EVENTS_MAX = 512;
+/** A steady start lies this far within the loaded events, so it does not depend on their number. */
+const STEADY_MARGIN = 12;
 
 /** The chosen events in order. The text is empty if an agent handed on only facts. */
 export interface Chosen {
@@ -53,6 +52,7 @@ export function chooseNewest(
   tokensMax: number,
   handedOn?: HandedOn,
   isSteady = false,
+  eventsMax: number = VIEW_EVENTS_MAX,
 ): Chosen {
   const { seqs = [], tokensMax: givenTokens = 0 } = handedOn ?? {};
   const given = events.filter(({ seq, text }) => seqs.includes(seq) && text !== "");
@@ -61,7 +61,7 @@ export function chooseNewest(
   );
   const steadies = isSteady && tokensMax >= STEADY_TOKENS_MIN;
   const tooOld = steadies
-    ? (events.at(-1)?.seq ?? 0) - STEADY_EVENTS_MAX
+    ? (events.at(-1)?.seq ?? 0) - eventsMax + STEADY_MARGIN
     : Number.NEGATIVE_INFINITY;
   const rest = events.filter((event) => !given.includes(event));
   const recent = rest.filter(({ seq }) => seq > tooOld);

@@ -41,7 +41,7 @@ export function bodySource(
         "TRIAD_BODY_UNAVAILABLE",
         "the chunks of an output do not match its reference",
       );
-    return new TextDecoder().decode(whole);
+    return new TextDecoder("utf-8", { ignoreBOM: true }).decode(whole);
   };
 
   function readChunk(hash: string): Promise<Uint8Array> {

@@ -10,9 +10,12 @@ import {
   type CommandResult,
   type LiveEvent,
   limits,
+  listLargeValues,
+  moveLargeValues,
   Semaphore,
   subjectsOf,
   utf8Length,
+  withoutHead,
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import { truncateToBytes } from "../../effects/effect-input.ts";
@@ -28,6 +31,8 @@ export interface StepSettlerOptions {
   readonly cluster: string;
   readonly metrics: Pick<WorkerMetrics, "fencedWrites">;
   readonly log: Logger;
+  /** Whether a tool's changes of facts may become a body. Workers of 0.7.0 can't read that. */
+  storesFacts?(): boolean;
   settled(fence: number): void;
   /**
    * Runs a function at the end of the loop turn, together with everything else that was deferred.
@@ -76,9 +81,13 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
       window: new Semaphore(COMMANDS_AT_ONCE),
     };
     unrecorded.set(fence, open);
-    const answer = open.window.run(() =>
-      isApart ? recordApart(command, bytes) : link.propose(command, bytes),
-    );
+    // Intents must keep their order, so one that has to be stored first takes the whole window.
+    const answer =
+      listLargeValues(command).length > 0
+        ? open.window.run(() => recordLarge(command), COMMANDS_AT_ONCE)
+        : open.window.run(() =>
+            isApart ? recordApart(command, bytes) : link.propose(command, bytes),
+          );
     open.answers.add(answer);
     const result = await answer;
     open.answers.delete(answer);
@@ -94,15 +103,44 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   async function recordApart(command: EffectCommand, bytes: number): Promise<CommandResult> {
     if (command.type !== "EffectDone" || command.outcome.kind !== "returned")
       return link.propose(command, bytes);
-    const { value } = command.outcome;
-    const stored = await upload(command.fence, value);
-    if (stored === undefined) return { outcome: "fenced" };
-    const body = { ...stored, head: truncateToBytes(stored.head, BEGINNING_BYTES_MAX) };
-    const outcome = { ...command.outcome, value: "", body };
-    return link.propose(
-      { ...command, outcome },
-      bytes - utf8Length(value) + BEGINNING_BYTES_MAX + body.chunks.length * CHUNK_NAME_BYTES,
-    );
+    let { outcome } = command;
+    const { value, facts = {} } = outcome;
+    // A short value is not the reason, and an empty one can't be a body.
+    if (utf8Length(value) > BEGINNING_BYTES_MAX) {
+      const stored = await upload(command.fence, value);
+      if (stored === undefined) return { outcome: "fenced" };
+      outcome = {
+        ...outcome,
+        value: "",
+        body: { ...stored, head: truncateToBytes(stored.head, BEGINNING_BYTES_MAX) },
+      };
+    }
+    const factsText = JSON.stringify(facts);
+    if (factsText.length > limits.SMALL_RESULT_BYTES && options.storesFacts?.() === true) {
+      const stored = await upload(command.fence, factsText);
+      if (stored === undefined) return { outcome: "fenced" };
+      const names = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
+      outcome = { ...outcome, facts: names, factsBody: withoutHead(stored) };
+    }
+    const smaller = { ...command, outcome };
+    return link.propose(smaller, measure(smaller));
+  }
+
+  async function recordLarge(command: EffectCommand): Promise<CommandResult> {
+    const smaller = await storeLargeValues(command);
+    return smaller === undefined ? { outcome: "fenced" } : link.propose(smaller, measure(smaller));
+  }
+
+  /** Undefined if the step was ended before all were stored. */
+  async function storeLargeValues(
+    command: EffectCommand | StepCommand,
+  ): Promise<Command | undefined> {
+    const bodies = new Map<string, BodyRef | undefined>();
+    for (const text of listLargeValues(command)) {
+      bodies.set(text, await upload(command.fence, text));
+      if (bodies.get(text) === undefined) return undefined;
+    }
+    return moveLargeValues(command, (text) => bodies.get(text) as BodyRef);
   }
 
   async function settle(command: StepCommand, bytes: number): Promise<void> {
@@ -153,6 +191,11 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     command: StepCommand,
     bytes: number,
   ): Promise<SizedCommand | undefined> {
+    if (command.type === "StepFinished" && command.rewritten !== undefined) {
+      // The check of a message has no output.
+      const smaller = await storeLargeValues(command);
+      return smaller && { command: smaller, bytes: measure(smaller) };
+    }
     if (command.type !== "StepFinished" || bytes <= COMMAND_BYTES + limits.INLINE_BODY_BYTES_MAX)
       return { command, bytes };
     const field = typeof command.round === "string" ? "round" : "output";
@@ -184,6 +227,8 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
     }
   }
 }
+
+const measure = (command: Command): number => COMMAND_BYTES + utf8Length(JSON.stringify(command));
 
 /** Size of a chunk's hash in a command. */
 const CHUNK_NAME_BYTES = 66;

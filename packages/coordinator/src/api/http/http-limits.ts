@@ -4,8 +4,7 @@
  */
 
 /**
- * Size of a request body before parsing. JSON may need six bytes for one (`\u0001`), so a valid
- * input of 128 KiB can take 768 KiB on the wire. The exact limit is checked after parsing.
+ * Size of a request body before parsing, on the routes that take no large values.
  */
 export const BODY_BYTES_MAX: number = 1024 * 1024;
 /**

@@ -3,26 +3,14 @@
  * client that submits a whole file can find every bad line before submitting anything, with the
  * same schema as the route.
  */
-import { limits, TriadError } from "@triad/protocol";
+import { TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
+import { checkOrderSize } from "../requests/value-limits.ts";
 import { badRequest, type Issue } from "./problems.ts";
 import { submitFields } from "./shapes/requests.ts";
 
-/** The limit applies to what the log will contain, in UTF-8, however the body encoded it. */
-export function checkSubmitSize(body: SubmitRequest): void {
-  const observed = (body.observations ?? []).reduce(
-    (sum, { text }) => sum + Buffer.byteLength(text),
-    0,
-  );
-  const bytes =
-    Buffer.byteLength(body.input) + Buffer.byteLength(JSON.stringify(body.facts ?? {})) + observed;
-  if (bytes <= limits.INLINE_BODY_BYTES_MAX) return;
-  const message = `Input, facts and observations have ${bytes} bytes; at most ${limits.INLINE_BODY_BYTES_MAX} are allowed.`;
-  throw new TriadError("TRIAD_BODY_TOO_LARGE", message, {
-    bytes,
-    bytesMax: limits.INLINE_BODY_BYTES_MAX,
-  });
-}
+/** The limits of the newest defaults. The cluster knows whether the team has lower ones. */
+export const checkSubmitSize = (body: SubmitRequest): void => checkOrderSize(body, true);
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
 export function submitRefusal(body: unknown): TriadError | undefined {

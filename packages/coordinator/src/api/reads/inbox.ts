@@ -145,7 +145,12 @@ export class Inbox {
     };
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [
-      { ...about, ...labelsOf(task), ...times, waiting: buildWaitingView(step, member, effect) },
+      {
+        ...about,
+        ...labelsOf(task),
+        ...times,
+        waiting: buildWaitingView(id, step, member, effect),
+      },
     ];
   }
 }

@@ -1,9 +1,9 @@
 /** Converts a signal to its command. */
 import {
+  checkValueSize,
   encodeCanonical,
   isSignalName,
   type Json,
-  limits,
   type SendSignal,
   SIGNAL_NAME_RULE,
   TriadError,
@@ -16,12 +16,7 @@ export function createSignalCommand(space: string, name: string, value: Json): S
   if (!isSignalName(name))
     throw new TriadError("TRIAD_BAD_REQUEST", `A signal's name must be ${SIGNAL_NAME_RULE}.`);
   const data = JSON.stringify(value);
-  const bytes = utf8Length(data);
-  const bytesMax = limits.SIGNAL_BYTES_MAX;
-  if (bytes > bytesMax) {
-    const message = `The signal's data has ${bytes} bytes; at most ${bytesMax} are allowed.`;
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
-  }
+  checkValueSize("The signal's data has", utf8Length(data));
   const digest = sha256(encodeCanonical(JSON.parse(data)));
   return { type: "SendSignal", space, name, data, digest };
 }

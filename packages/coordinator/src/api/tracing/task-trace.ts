@@ -24,11 +24,11 @@ import type { HistoryReader, Sha256 } from "../../ports.ts";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { type Joined, joinRounds } from "../views/joined-rounds.ts";
-import { type Room } from "../views/outlines.ts";
 import { Pace } from "../views/pace.ts";
 import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";
 import { endingOf } from "../views/task-summary.ts";
 import { stepsOf } from "../views/task-view.ts";
+import { loadInput } from "../views/whole-requests.ts";
 import { type Attributes, answerAttributes } from "./answer-attributes.ts";
 import { modelAttributes, NO_PROVIDER } from "./model-attributes.ts";
 import type { SpanContent } from "./span-content.ts";
@@ -103,7 +103,7 @@ export async function taskTrace(
         link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) },
       }),
       attributes: {
-        ...content?.ofTask(getAgentInput(history.input(task.id)), output),
+        ...content?.ofTask(getAgentInput(await loadInput(history, task.id, readBody)), output),
         // Without an operation, a viewer takes a span with messages for a model call.
         "gen_ai.operation.name": "invoke_workflow",
         "triad.task.id": task.id,

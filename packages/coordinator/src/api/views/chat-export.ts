@@ -9,9 +9,11 @@ import {
   modelName,
   RATING_SCORE,
   spaceOf,
+  toBody,
   type Usage,
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import { loadQuestion } from "../../leader/questions/whole-question.ts";
 import { tracePath } from "../../rules/state/conversations/chat-branches.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
@@ -87,7 +89,7 @@ export async function* exportChat(
       if (task === undefined) continue;
       const source = { ...ports, chat: key, task };
       const isShown = task.place <= (shownPath.get(conversation) ?? 0);
-      for (const { part, role, body, agent = null, at } of listMessages(source, roundTexts)) {
+      for await (const { part, role, body, agent = null, at } of listMessages(source, roundTexts)) {
         const { text, isCut } = await readWholeText(ports.readBody, body);
         yield {
           type: "message",
@@ -141,24 +143,31 @@ async function readRoundTexts(
   return texts;
 }
 
-function* listMessages(
-  { state, task }: Source,
+async function* listMessages(
+  { state, readBody, task }: Source,
   roundTexts: ReadonlyMap<string, string>,
-): Generator<Message> {
-  const { input = "", observations = [], imported = [] } = state.input(task.id) ?? {};
+): AsyncGenerator<Message> {
+  const {
+    input = "",
+    inputBody,
+    shownBody,
+    observations = [],
+    imported = [],
+  } = state.input(task.id) ?? {};
+  const shownLines = shownBody && (await readBody(shownBody)).split("\n");
   for (const [n, { shown }] of imported.entries()) {
-    const { role, parts } = JSON.parse(shown) as {
+    const { role, parts } = JSON.parse(shownLines?.[n] ?? shown) as {
       role: string;
       parts: { type: string; text?: string }[];
     };
     const texts = parts.flatMap(({ type, text = "" }) => (type === "text" ? text : []));
     yield { part: `imported/${n}`, role, body: texts.join("\n\n") };
   }
-  for (const [n, { by, text }] of observations.entries())
-    yield { part: `earlier/${n}`, role: by, body: text };
-  yield { part: "input", role: "user", body: input };
-  for (const [n, { text }] of (readChatMessage(state, task.id).replies ?? []).entries())
-    yield { part: `reply/${n}`, role: "user", body: text };
+  for (const [n, { by, text, body }] of observations.entries())
+    yield { part: `earlier/${n}`, role: by, body: toBody(text, body) };
+  yield { part: "input", role: "user", body: toBody(input, inputBody) };
+  for (const [n, { text, body }] of (readChatMessage(state, task.id).replies ?? []).entries())
+    yield { part: `reply/${n}`, role: "user", body: toBody(text, body) };
   // The output of the last step is the task's answer.
   const stepsBeforeAnswer = task.output === null ? task.steps : task.steps - 1;
   for (let n = 1; n <= stepsBeforeAnswer; n++) {
@@ -267,7 +276,10 @@ async function exportCall(
   effect: EffectRecord,
   callState: string | undefined,
 ): Promise<ExportLine> {
-  const { n, input, question, outcome, startedAt, endedAt } = effect;
+  const { n, input, question, outcome, startedAt, endedAt } = await loadQuestion(
+    effect,
+    source.readBody,
+  );
   const kind = kindOf(effect);
   const result =
     outcome?.kind === "returned"

@@ -1,10 +1,13 @@
 /** Builds the view of an uncommitted step: one that runs, waits for a person, or ended its task. */
 import type { OpenStepView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import { restoreQuestion } from "../../leader/questions/whole-question.ts";
 import type { HistoryReader } from "../../ports.ts";
+import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { type ReadBody, type StepQuery, stepWork } from "./step-work.ts";
 import { goesOnView, inputOf, waitingOf } from "./task-summary.ts";
+import { withWholeTexts } from "./whole-texts.ts";
 
 /** Undefined if the task has no such step, or the step is committed. */
 export async function openStepView(
@@ -30,13 +33,23 @@ export async function openStepView(
   );
   const work = await stepWork(history, task, n, readBody, query);
   const [failure] = work.failedAttempts.slice(-1);
-  const waitingFor = waitingOf(history, task);
+  const isOnPage = ({ n }: EffectRecord): boolean =>
+    n > (query.after ?? 0) && n <= (work.next ?? n);
+  const { input, waitingFor } = await withWholeTexts(
+    (textOf) => ({
+      input: inputOf(history, task, textOf),
+      waitingFor: waitingOf(history, task, (effect) =>
+        isOnPage(effect) ? restoreQuestion(effect, textOf) : effect,
+      ),
+    }),
+    readBody,
+  );
   return {
     task: task.id,
     conversation: task.conversation,
     n,
     outcome: task.phase === "ended" ? "failed" : "open",
-    input: inputOf(history, task),
+    input,
     agent: latest?.agent ?? members[0]?.agent ?? failure?.agent ?? null,
     worker: (latest?.worker || failure?.worker) ?? null,
     attempt: latest?.attempt ?? failure?.attempt ?? 1,

@@ -42,6 +42,7 @@ export function askedView(
 
 function answerOf(outcome: EffectOutcome): { readonly answer?: Json } {
   if (outcome.kind === "threw") return {};
+  if (outcome.body !== undefined) return { answer: `${outcome.body.head}…` };
   if (outcome.value.length > ANSWER_LENGTH)
     return { answer: `${bodyHead(outcome.value).slice(0, ANSWER_LENGTH)}…` };
   const answer = shownValue(outcome.value);

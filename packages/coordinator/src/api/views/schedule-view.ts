@@ -15,7 +15,11 @@ export function scheduleView({
   missed,
   lastMissed,
 }: ScheduleRecord): ScheduleView {
-  const { input, to, requires, whenBusy } = order;
+  const { inputBody, to, requires, whenBusy } = order;
+  const input =
+    inputBody === undefined
+      ? order.input
+      : `${order.input}… [its tasks get all ${inputBody.bytes} bytes]`;
   return {
     id,
     cron,

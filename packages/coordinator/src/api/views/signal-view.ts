@@ -12,6 +12,7 @@ import {
 } from "../../rules/state/store/signal-store.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sha256 } from "../../sha256.ts";
+import type { TextOf } from "./whole-texts.ts";
 
 const WAITS_SHOWN = 100;
 
@@ -33,12 +34,26 @@ export function listOwnSignalWaits(
     .flatMap((effect) => showWait(id, effect));
 }
 
-export function showSignals(state: StateReader, space: string, name: string): SignalList {
+export function showSignals(
+  state: StateReader,
+  space: string,
+  name: string,
+  textOf: TextOf,
+): SignalList {
   const id = getSignalId(sha256, space, name);
   const signals = listKeptSignals(state, id).map((kept) => {
-    const { data, who } = readSignal(state, kept);
+    const { data, body, who } = readSignal(state, kept);
     return {
-      data: JSON.parse(data) as Json,
+      data: JSON.parse(
+        body === undefined
+          ? data
+          : textOf({
+              ...body,
+              head: JSON.stringify(
+                `${body.head}… [${body.bytes} bytes are too many for this list]`,
+              ),
+            }),
+      ) as Json,
       sentAt: iso(kept.at),
       ...(who !== undefined && { sentBy: who }),
       expiresAt: iso(kept.until),

@@ -101,7 +101,7 @@ export async function stepWork(
   let last = after + limit;
   for (const { effect, member, inCheck, callState } of listed) {
     if (effect.n > last) break;
-    const view = await effectView(effect, member, room, readBody);
+    const view = await effectView(await loadParts(effect, room, readBody), member, room, readBody);
     const request = hasRequests
       ? await requestView(history, task.conversation, effect, readBody)
       : undefined;
@@ -184,6 +184,36 @@ function attemptView(
     ...times,
     error,
     ...(stack === undefined ? {} : { stack }),
+  };
+}
+
+/** Loads a long question and large facts, if the page has room for them. */
+async function loadParts(
+  effect: EffectRecord,
+  room: Room,
+  readBody: ReadBody,
+): Promise<EffectRecord> {
+  const { questionBody, outcome } = effect;
+  const load = (body: StoredBody | undefined): Promise<string> | undefined => {
+    if (body === undefined || (body.bytes > room.bytes && !room.isWhole)) return undefined;
+    room.bytes -= body.bytes;
+    return readBody(body);
+  };
+  const question = (await load(questionBody)) ?? effect.question;
+  if (outcome?.kind !== "returned" || outcome.factsBody === undefined)
+    return { ...effect, question };
+  const text = await load(outcome.factsBody);
+  const notShown = Object.keys(outcome.facts ?? {}).map((name) => [
+    name,
+    "[not shown; ask with whole=true]",
+  ]);
+  return {
+    ...effect,
+    question,
+    outcome: {
+      ...outcome,
+      facts: text === undefined ? Object.fromEntries(notShown) : JSON.parse(text),
+    },
   };
 }
 

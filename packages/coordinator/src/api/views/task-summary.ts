@@ -13,11 +13,13 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
+import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
 import { showWaits } from "./task-waits.ts";
+import type { TextOf } from "./whole-texts.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly status: TaskStatus;
@@ -77,13 +79,19 @@ export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
 }
 
 /** What the task waits for a person to decide. */
-export function waitingOf(state: StateReader, { id, step }: TaskRecord): readonly WaitingView[] {
+export function waitingOf(
+  state: StateReader,
+  { id, step }: TaskRecord,
+  restore: (effect: EffectRecord) => EffectRecord = (effect) => effect,
+): readonly WaitingView[] {
   if (step === null) return [];
   return listStepQuestions(state, id, step).map(({ member, effect }) =>
-    buildWaitingView(step.n, member, effect),
+    buildWaitingView(id, step.n, member, restore(effect)),
   );
 }
 
-export function inputOf(state: StateReader, { id }: TaskRecord): string {
-  return state.input(id)?.input ?? "";
+/** Without `textOf`, a large input has only its beginning. */
+export function inputOf(state: StateReader, { id }: TaskRecord, textOf?: TextOf): string {
+  const { input = "", inputBody } = state.input(id) ?? {};
+  return inputBody && textOf ? textOf({ ...inputBody, head: input }) : input;
 }

@@ -32,7 +32,7 @@ import { findCronProblem, findNextSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
 import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
-import { toChatAnswer } from "../questions/chat-answer.ts";
+import { attachChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
 import { readRetryAfterMs } from "./retry-after.ts";
 
@@ -97,7 +97,7 @@ export class Planner {
   plan(proposed: Command, nowMs: number): Plan {
     const levelRefusal = tooEarly(proposed, this.state.level());
     if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
-    const command = this.attachQuestion(this.resolveTimes(proposed, nowMs));
+    const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
     const {
       result,
       events,
@@ -252,12 +252,6 @@ export class Planner {
       );
       return getPool(tx.agent(likelyAgent ?? "")?.manifest);
     });
-  }
-
-  /** Adds the question that this message answers, if there is one. */
-  private attachQuestion(command: Command): Command {
-    const answers = command.type === "OpenTask" ? toChatAnswer(this.state, command) : undefined;
-    return answers === undefined ? command : ({ ...command, answers } as Command);
   }
 
   /** Replaces durations with absolute times from the leader's clock. */

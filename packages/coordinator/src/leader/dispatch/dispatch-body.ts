@@ -10,7 +10,6 @@
 import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
-import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { Member } from "../../rules/state/records/records.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
@@ -21,6 +20,7 @@ import { describeChoice } from "../router/doubt.ts";
 import {
   buildBudgetFields,
   buildGuardrailFields,
+  buildInputFields,
   buildJoinFields,
   buildMemoryFields,
   buildOutageFields,
@@ -80,7 +80,7 @@ export function buildDispatch(
 
   const body: DispatchBody = {
     // The request and the conversation.
-    input: getAgentInput(input),
+    ...buildInputFields(input),
     requires: member.requires,
     ...readTranscript(member, view),
     ...readEndOfView(tx, view),

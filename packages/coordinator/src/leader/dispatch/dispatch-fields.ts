@@ -10,6 +10,7 @@ import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
+import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import type {
   InputRecord,
   Member,
@@ -21,6 +22,13 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sumStepUsage } from "../../rules/state/store/usage.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
 import { findStepToUndo } from "../../rules/state/tasks/undoable.ts";
+
+export function buildInputFields(
+  record: InputRecord | undefined,
+): Pick<DispatchBody, "input" | "inputBody"> {
+  const inputBody = getAgentInputBody(record);
+  return inputBody === undefined ? { input: getAgentInput(record) } : { input: "", inputBody };
+}
 
 /** The user's long-term memory, and whether somebody else has answered a question of the task. */
 export function buildMemoryFields(

@@ -6,18 +6,21 @@
 import {
   calledName,
   type DispatchBody,
+  getDefaults,
   hasOnlyAsked,
   isAgentsDeed,
+  limits,
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
-import { getAgentInput } from "../../rules/state/records/input-records.ts";
+import { truncateText } from "../../rules/state/conversations/notes.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { buildInputFields } from "./dispatch-fields.ts";
 
 /**
- * For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the
- * dispatch fits a frame.
+ * For the inputs and results of all calls, in UTF-16 units. Older calls are left out. Both apply
+ * only to a team without large values.
  */
 const CALLS_LENGTH_MAX = 48_000;
 const RESULT_LENGTH_MAX = 8_000;
@@ -25,7 +28,7 @@ const RESULT_LENGTH_MAX = 8_000;
 export function buildScoringFields(
   tx: StateReader,
   { scores }: TaskRecord,
-): Partial<Pick<DispatchBody, "input" | "user" | "variant" | "scored">> {
+): Partial<Pick<DispatchBody, "input" | "inputBody" | "user" | "variant" | "scored">> {
   const task = scores === undefined ? undefined : tx.task(scores.task);
   if (scores === undefined || task?.phase !== "ended") return {};
   const { id, error, refusal, user } = task;
@@ -40,7 +43,7 @@ export function buildScoringFields(
     durationMs: Math.max(0, (task.endedAt ?? 0) - task.openedAt),
   };
   return {
-    input: getAgentInput(tx.input(id)),
+    ...buildInputFields(tx.input(id)),
     ...(user === undefined ? {} : { user }),
     variant: scores.name,
     scored,
@@ -54,7 +57,9 @@ export function buildScoringFields(
 function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
-  let room = task.strategy.kind === "single" ? CALLS_LENGTH_MAX : 0;
+  const isWhole = getDefaults(tx.team()).allowsLargeValues;
+  const lengthMax = isWhole ? limits.VALUE_BYTES_MAX : CALLS_LENGTH_MAX;
+  let room = task.strategy.kind === "single" ? lengthMax : 0;
   for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {
     const agent = n > task.steps ? task.failedStep?.members[0]?.agent : tx.step(task.id, n)?.agent;
     if (agent == null) continue;
@@ -66,7 +71,7 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
         effect.undoes !== undefined
       )
         continue;
-      const call = describeCall(agent, effect);
+      const call = describeCall(agent, effect, isWhole);
       room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
     }
@@ -74,13 +79,21 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
   return { agents, calls };
 }
 
-function describeCall(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
+function describeCall(
+  agent: string,
+  effect: EffectRecord,
+  isWhole: boolean,
+): ScoredDispatch["calls"][number] {
   const { input = "", outcome } = effect;
   const call = { agent, name: calledName(effect), input };
   if (outcome?.kind !== "returned")
     return { ...call, error: outcome?.error.message ?? "it has no result" };
+  const { value, body } = outcome;
+  if (body === undefined)
+    return { ...call, result: isWhole ? value : truncateText(value, RESULT_LENGTH_MAX) };
   return {
     ...call,
-    result: (outcome.body?.head ?? outcome.value).slice(0, RESULT_LENGTH_MAX).toWellFormed(),
+    result: `${body.head}… [the beginning of ${body.bytes} bytes]`,
+    ...(isWhole && { body }),
   };
 }

@@ -4,7 +4,7 @@
  * is stored as an effect: a record in the journal of the step that asked.
  */
 
-import { type ChatAnswer, kindOf, type OpenTask, TriadError } from "@triad/protocol";
+import { type ChatAnswer, type Command, kindOf, type OpenTask, TriadError } from "@triad/protocol";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
   ConversationTaskRecord,
@@ -20,13 +20,22 @@ import { parseChatText } from "./answer-check.ts";
 /** Only the latest tasks of the conversation are searched. */
 const TASKS_LOOKED_AT = 8;
 
+/** Adds the question that this message answers, if there is one. */
+export function attachChatAnswer(tx: StateReader, command: Command): Command {
+  if (command.type !== "OpenTask" || command.answers !== undefined) return command;
+  const answers = toChatAnswer(tx, command);
+  return answers === undefined ? command : { ...command, answers };
+}
+
 /**
  * Returns undefined if the message is a task of its own. That includes a message that the question
  * does not allow as an answer.
  */
-export function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
+function toChatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
   const { opened: taskCount = 0 } = tx.conversation(command.conversation) ?? {};
-  if (taskCount === 0 || !isPlainMessage(command)) return undefined;
+  // Only the coordinator that has stored a large message had all of it. It has decided already.
+  if (taskCount === 0 || command.inputBody !== undefined || !isPlainMessage(command))
+    return undefined;
   for (
     let taskNumber = taskCount;
     taskNumber > Math.max(0, taskCount - TASKS_LOOKED_AT);

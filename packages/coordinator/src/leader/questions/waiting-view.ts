@@ -9,6 +9,7 @@ import type { RecentCall } from "../../rules/state/records/effect-records.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
 import { describeState } from "../../rules/state/tasks/call-states.ts";
+import { isQuestionCut } from "./whole-question.ts";
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
@@ -52,14 +53,16 @@ function describeEqualCalls({ earlierCalls, isAskedTwice }: EffectRecord): strin
 export const addWarning = (question: string, warning: string | undefined): string =>
   warning === undefined ? question : `${question}\n\n${warning}`;
 
+/** Of a long question, this has only the beginning, unless it was restored (whole-question.ts). */
 export function buildWaitingView(
+  task: string,
   step: number,
   { member, agent }: Pick<Member, "member" | "agent">,
   effect: EffectRecord,
 ): WaitingView {
   const { n, name, question, answer, until, input } = effect;
   const schema = answer?.schema === undefined ? undefined : parseSchema(answer.schema);
-  const tool = answer?.tool;
+  const tool = effect.argumentsBody === undefined ? answer?.tool : undefined;
   return {
     n,
     questionId: formatQuestionId(effect),
@@ -67,6 +70,9 @@ export function buildWaitingView(
     step,
     member,
     agent: agent ?? "",
+    ...(isQuestionCut(effect) && {
+      wholeAt: `/v1/tasks/${encodeURIComponent(task)}/steps/${Math.max(1, step)}?after=${n - 1}&limit=1&request=false`,
+    }),
     ...(question === null ? {} : { question: addWarning(question, warnOfEarlierCalls(effect)) }),
     ...(effect.earlierCalls && {
       earlierCalls: effect.earlierCalls.map((call) => ({ ...call, at: iso(call.at) })),

@@ -1,4 +1,5 @@
 /** The ports of the body store. */
+import type { ChunkPut } from "@triad/protocol";
 
 /** Chunks on this coordinator's disk. */
 export interface ChunkFiles {
@@ -21,5 +22,7 @@ export interface ChunkFiles {
  */
 export interface ChunkPeers {
   readonly connected: boolean;
+  /** Whether that coordinator votes, and now has the chunk on disk. */
+  putChunk(coordinator: string, chunk: ChunkPut, timeoutMs: number): Promise<boolean>;
   fetchChunk(coordinator: string, hash: string, timeoutMs: number): Promise<Uint8Array | undefined>;
 }

@@ -138,7 +138,12 @@ function referenced(session: Session, { referenceTaskIds, contextId }: Message):
     if (task === undefined || !reaches(caller, { task }))
       return [{ by: "reference", text: "The message refers to a task that is not known here." }];
     if (contextId && task.conversation === conversationOf(caller, contextId)) return [];
-    const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
+    const output =
+      typeof task.output === "string"
+        ? task.output
+        : task.output === null
+          ? ""
+          : `${task.output.head}… [the beginning of ${task.output.bytes} bytes]`;
     const input =
       task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
     return [

@@ -42,7 +42,14 @@ const SIZES: readonly Sizes[] = [
   { shown: 4_000, heard: 4_000 },
 ];
 
+/** In a team that allows large values, nothing is cut as long as the whole history fits. */
+const WHOLE: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTES_MAX };
+/** A message counts twice: as its page shows it, and as a model gets it. Both are JSON in JSON. */
+const LARGE_IMPORT_BYTES_MAX = 3 * limits.VALUE_BYTES_MAX;
+
 interface ImportOptions {
+  /** The team's default. */
+  readonly allowsLargeValues?: boolean;
   /** A route sends the messages again with each request, and a page may have written them. */
   readonly isFromRoute?: boolean;
   /** How many messages of the user are taken. */
@@ -55,12 +62,15 @@ function takeNewest(
   options: ImportOptions,
 ): readonly ImportedMessage[] {
   const { isFromRoute = false, userMessagesMax = Number.POSITIVE_INFINITY } = options;
+  const bytesMax = options.allowsLargeValues
+    ? LARGE_IMPORT_BYTES_MAX
+    : limits.CHAT_IMPORT_BYTES_MAX;
   const kept: ImportedMessage[] = [];
   let [bytes, events, ofUser] = [0, 0, 0];
   for (const message of messages.toReversed()) {
     let imported = importMessage(message, sizes, isFromRoute);
     const isHuge =
-      countBytes(imported) > limits.CHAT_IMPORT_BYTES_MAX / 2 ||
+      countBytes(imported) > bytesMax / 2 ||
       imported.events.length > limits.CHAT_IMPORT_EVENTS_MAX / 2;
     if (isHuge && sizes === SIZES.at(-1))
       imported = createNote(
@@ -69,7 +79,7 @@ function takeNewest(
       );
     bytes += countBytes(imported);
     events += Math.max(1, imported.events.length);
-    if (bytes > limits.CHAT_IMPORT_BYTES_MAX || events >= limits.CHAT_IMPORT_EVENTS_MAX) break;
+    if (bytes > bytesMax || events >= limits.CHAT_IMPORT_EVENTS_MAX) break;
     if (message.role === "user" && ++ofUser > userMessagesMax) break;
     kept.unshift(imported);
   }
@@ -81,7 +91,7 @@ export function importMessages(
   options: ImportOptions = {},
 ): readonly ImportedMessage[] {
   let kept: readonly ImportedMessage[] = [];
-  for (const sizes of SIZES) {
+  for (const sizes of options.allowsLargeValues ? [WHOLE, ...SIZES] : SIZES) {
     if (kept.length === messages.length) break;
     const taken = takeNewest(messages, sizes, options);
     if (taken.length > kept.length) kept = taken;

@@ -8,7 +8,7 @@
  *   the two is imported.
  * - H3: A call that Triad has recorded keeps its arguments and its result.
  */
-import { limits } from "@triad/protocol";
+import { getDefaults, limits } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -122,7 +122,11 @@ export async function importLacking(
     ),
   }));
   const userMessagesMax = hasGuardrails ? limits.CHAT_IMPORT_CHECKS_MAX : undefined;
-  return importMessages(corrected, { isFromRoute: true, userMessagesMax }).map(wrapImported);
+  return importMessages(corrected, {
+    isFromRoute: true,
+    userMessagesMax,
+    allowsLargeValues: getDefaults(ports.state.team()).allowsLargeValues,
+  }).map(wrapImported);
 }
 
 type Part = SentMessage["parts"][number];

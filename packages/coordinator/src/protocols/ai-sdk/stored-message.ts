@@ -308,7 +308,10 @@ class StoredMessage {
       kept.map(({ role }) => ({ by: role })),
     );
     const replaced = importMessages(oldMessages.slice(kept.length));
-    const imported = [...importMessages(kept), ...noteReplacedCalls(replaced)];
+    const imported = [
+      ...importMessages(kept, getDefaults(this.ports.state.team())),
+      ...noteReplacedCalls(replaced),
+    ];
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 

@@ -5,6 +5,7 @@ import { bodyHead, TriadError } from "@triad/protocol";
 import { parseChatText } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { sha256 } from "../../sha256.ts";
 import { type Question, toQuestion } from "../parts/questions.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Said } from "./chat-request.ts";
@@ -36,9 +37,10 @@ export function gotAnswer(
 ): boolean {
   const effect = state.effect(task, asked, member, n);
   try {
-    return (
-      effect?.outcome?.kind === "returned" && effect.outcome.value === parseChatText(effect, text)
-    );
+    if (effect?.outcome?.kind !== "returned") return false;
+    const { value, body } = effect.outcome;
+    const given = parseChatText(effect, text);
+    return body === undefined ? value === given : body.ref === sha256(Buffer.from(given));
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;
     throw error;
@@ -82,7 +84,9 @@ export function findQuestion(
       (message?.asks?.includes(found.id) ??
         shown?.includes(
           normalizeText(
-            effect.question === null && found.answeredBy !== "staff" ? effect.name : found.text,
+            effect.question === null && found.answeredBy !== "staff"
+              ? effect.name
+              : found.text.slice(0, effect.questionBody && COMPARED_LENGTH),
           ),
         )) === false
     )

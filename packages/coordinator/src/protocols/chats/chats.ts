@@ -14,7 +14,7 @@
  * - C5: In a chat with an id, the same message after the same history asks for another answer. That
  *   never repeats a tool without a word (regenerated.ts).
  */
-import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
+import { getDefaults, type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -207,7 +207,7 @@ export class ChatMessage {
       throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
     const question = findQuestion(state, task);
     if (question !== undefined && this.hasAnswered(task)) return this.answer(task, question);
-    if (question?.isOpen !== true) return this.open(task, () => readHistory(state, task));
+    if (question?.isOpen !== true) return this.open(task, () => readHistory(this.ports, task));
     // A "yes" to an earlier question must not approve this one.
     const isOvertaken = answers !== undefined && answers < listAnswerIds(state, task).length;
     return isOvertaken
@@ -263,11 +263,11 @@ export class ChatMessage {
   /** @param unsent what was said before the messages of the request */
   private async open(
     earlier: TaskRecord | undefined,
-    unsent: () => readonly Said[] = () => [],
+    unsent: () => Promise<readonly Said[]> = async () => [],
   ): Promise<ChatTask> {
     const task = await this.continued(earlier, this.lastAnswer);
     return this.opened(
-      task ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)])),
+      task ?? (await this.submit({}, [...(await unsent()), ...this.request.said.slice(0, -1)])),
     );
   }
 
@@ -324,7 +324,12 @@ export class ChatMessage {
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
     const attached = [...earlier, ...last].filter((file) => files.has(file));
-    const observations = toObservations(history, utf8Length(input), attached);
+    const observations = toObservations(
+      history,
+      utf8Length(input),
+      attached,
+      getDefaults(this.ports.state.team()).allowsLargeValues,
+    );
     const order = {
       input,
       ...where,

@@ -6,30 +6,45 @@ import {
   type Observation,
   utf8Length,
 } from "@triad/protocol";
+import { countTextBytes, joinOldest } from "../../api/requests/value-limits.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { endedBeforeAnyAgent } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 
 const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
 
-/**
- * What was said in a conversation up to the end of this task. Messages that no agent has heard are
- * left out.
- */
-export function readHistory(state: StateReader, last: TaskRecord): readonly Said[] {
-  return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
-    const task = state.task(id);
-    if (task === undefined || task.place > last.place || endedBeforeAnyAgent(task)) return [];
-    const { input = "", observations = [] } = state.input(id) ?? {};
-    const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-    return [
+/** The tasks of a conversation up to this one, without those whose message no agent has heard. */
+function listHeardTasks(state: StateReader, last: TaskRecord): readonly TaskRecord[] {
+  return state
+    .conversationTasks(last.conversation)
+    .flatMap(({ task }) => state.task(task) ?? [])
+    .filter((task) => task.place <= last.place && !endedBeforeAnyAgent(task));
+}
+
+/** What was said in a conversation up to the end of this task. */
+export async function readHistory(
+  { state, readBody }: Pick<AdapterPorts, "state" | "readBody">,
+  last: TaskRecord,
+): Promise<readonly Said[]> {
+  const newestFirst: Said[][] = [];
+  let bytes = 0;
+  for (const task of listHeardTasks(state, last).toReversed()) {
+    // One task more than fits is read, so that the agent is told that messages are left out.
+    if (bytes > limits.VALUE_BYTES_MAX) break;
+    const { input = "", observations = [] } = state.input(task.id) ?? {};
+    const output = task.output ?? "";
+    const said = [
       ...observations.map(toChatEntry),
       { by: "user", text: input },
-      { by: "assistant", text: output },
+      { by: "assistant", text: typeof output === "string" ? output : await readBody(output) },
     ];
-  });
+    newestFirst.push(said);
+    bytes += countTextBytes(said);
+  }
+  return newestFirst.reverse().flat();
 }
 
 /**
@@ -56,7 +71,11 @@ export const filterSystemMessages = (said: readonly Said[]): readonly Said[] =>
 /** Whether the system messages of this chat are the latest ones that the task was told. */
 export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
   const wanted = filterSystemMessages(said);
-  const told = filterSystemMessages(readHistory(state, task));
+  const told = filterSystemMessages(
+    listHeardTasks(state, task).flatMap(({ id }) =>
+      (state.input(id)?.observations ?? []).map(toChatEntry),
+    ),
+  );
   if (wanted.length === 0) return told.length === 0;
   return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
 }
@@ -77,7 +96,7 @@ function withFiles(
 
 /**
  * The history for an agent. If it has more messages than a task may have observations, the oldest
- * ones become one. If it is too long, the oldest are left out. The agent is told of all that it
+ * ones are joined. If it is too long, the oldest are left out. The agent is told of all that it
  * does not get.
  * @param attached the files that the new task has
  */
@@ -85,34 +104,33 @@ export function toObservations(
   history: readonly Said[],
   inputBytes: number,
   attached: readonly ChatFile[] = [],
+  allowsLargeValues = false,
 ): readonly Observation[] {
   const kept: Observation[] = [];
   const hashes = new Set(attached.map(({ hash }) => hash));
   const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
-  let left = limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length - NOTE_BYTES;
+  const room = allowsLargeValues
+    ? limits.VALUE_BYTES_MAX
+    : limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length;
+  let left = room - NOTE_BYTES;
   for (const one of all.toReversed()) {
     left -= utf8Length(one.text) + one.by.length + 3;
     if (left < 0) break;
-    kept.unshift(one);
+    kept.push(one);
   }
+  kept.reverse();
   const lost = all.length - kept.length;
-  if (lost > 0 && inputBytes + NOTE_BYTES < limits.INLINE_BODY_BYTES_MAX)
+  if (lost > 0 && room > NOTE_BYTES)
     kept.unshift({
       by: "history",
       text: `[Earlier messages left out, because the chat is too long: ${lost}]`,
     });
-  const single = kept.slice(-(limits.OBSERVATIONS_MAX - 1));
-  const joined = kept.slice(0, kept.length - single.length);
-  if (joined.length === 0) return single;
-  return [
-    { by: "history", text: joined.map(({ by, text }) => `${by}: ${text}`).join("\n") },
-    ...single,
-  ];
+  return joinOldest(kept, allowsLargeValues ? undefined : room);
 }
 
 /**
  * The observations in which the user speaks, which guardrails must check. If the oldest messages
- * have become one, that one has all their files.
+ * were joined, each such part has all their files.
  * @param observations what `observed` has made of this history
  * @param attached the files of the new task, in their order
  */
@@ -125,7 +143,10 @@ export function locateUserMessages(
   return observations.flatMap(({ by, text }, observation) => {
     const isJoined = by === "history" && /^user: /m.test(text);
     if (by !== "user" && !isJoined) return [];
-    const end = said.length - observations.length + observation + 1;
+    const place = isJoined
+      ? observations.findLastIndex((one) => one.by === "history")
+      : observation;
+    const end = said.length - observations.length + place + 1;
     const own = said.slice(isJoined ? 0 : end - 1, end).flatMap(({ files = [] }) => files);
     return [{ observation, files: attached.flatMap((file, n) => (own.includes(file) ? [n] : [])) }];
   });

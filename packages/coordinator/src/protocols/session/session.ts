@@ -26,12 +26,13 @@ import { effectBodySchema } from "../../api/http/shapes/requests.ts";
 import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { SubmitOptions } from "../../api/requests/commands.ts";
+import { loadQuestion } from "../../leader/questions/whole-question.ts";
 import { listCapableAgents } from "../../rules/state/learning/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { chooseVersion } from "../../rules/state/store/version-choice.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
-import { listOpenQuestions, type Question } from "../parts/questions.ts";
+import { listOpenQuestions, type Question, toQuestion } from "../parts/questions.ts";
 import { followTaskParts } from "../parts/task-parts.ts";
 
 /** A task at this moment. */
@@ -223,7 +224,12 @@ export class Session {
   async standing(id: string): Promise<Standing> {
     const { reads, state, readBody } = this.ports;
     const task = reads.found(id);
-    const [question] = listOpenQuestions(state, task);
+    const [first] = listOpenQuestions(state, task);
+    const effect = first && state.effect(first.task, first.asked, first.member, first.n);
+    const question =
+      first &&
+      effect &&
+      toQuestion({ ...first, step: first.asked }, await loadQuestion(effect, readBody));
     const output = task.status === "completed" ? (task.output ?? "") : undefined;
     return { task, question, output: typeof output === "object" ? await readBody(output) : output };
   }

@@ -258,6 +258,9 @@ export function registerProtocolRoutes(
       exposeHeadRoute: false,
       config:
         right === undefined ? { open: true } : { right, inSpaces: true, forUsers, takesGrant },
+      ...((adapter === "mcp" || adapter === "a2a") && {
+        bodyLimit: limits.VALUE_REQUEST_BYTES_MAX,
+      }),
       ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
       schema: { tags: [adapter], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,

@@ -1,6 +1,6 @@
 /** /v1/schedules: tasks that start repeatedly. */
 
-import { isId, TriadError } from "@triad/protocol";
+import { isId, limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -23,6 +23,7 @@ export function registerScheduleRoutes(
   const tags = ["schedules"];
 
   routes.post("/v1/schedules", {
+    bodyLimit: limits.VALUE_REQUEST_BYTES_MAX,
     config: { right: "submit", inSpaces: true },
     schema: {
       tags,

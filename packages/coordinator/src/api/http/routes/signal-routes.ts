@@ -1,4 +1,6 @@
 /** /v1/signals: what other systems tell the tasks that wait for them. */
+
+import { limits } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -22,6 +24,7 @@ export function registerSignalRoutes(
 ): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
   routes.post("/v1/signals", {
+    bodyLimit: limits.VALUE_REQUEST_BYTES_MAX,
     config: { right: "signal", inSpaces: true },
     schema: {
       tags,

@@ -175,6 +175,9 @@ export const waitingView = z.object({
   ).describe(
     'The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments.',
   ),
+  wholeAt: optional(z.string()).describe(
+    "Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole.",
+  ),
   approval: optional(
     z
       .literal(true)

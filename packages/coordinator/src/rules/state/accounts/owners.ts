@@ -88,7 +88,7 @@ export function expireRecord({ tx }: Application, key: string): void {
 export const getPersonBytes = (tx: StateReader, person: string): number =>
   (tx.get(keys.personBytes(person)) as StoredRecord | undefined)?.storedBytes ?? 0;
 
-function addPersonBytes(tx: Transaction, person: string, bytes: number): void {
+export function addPersonBytes(tx: Transaction, person: string, bytes: number): void {
   const storedBytes = getPersonBytes(tx, person) + bytes;
   if (storedBytes === 0) tx.remove(keys.personBytes(person));
   else tx.put(keys.personBytes(person), { storedBytes });

@@ -20,14 +20,14 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   if (answers === undefined) return openTask(app, command);
   const earlyResult = findDuplicate(app, command) ?? checkRequestFiles(app.tx, command);
   if (earlyResult !== undefined) return earlyResult;
-  const { value, ...place } = answers;
+  const { value, body, ...place } = answers;
   const request = `chat ${command.task}`;
   const by = command.user === undefined ? {} : { by: command.user };
   const result = applyEffectResolved(app, {
     type: "EffectResolved",
     ...place,
     ...by,
-    verdict: { kind: "done", value },
+    verdict: { kind: "done", value, ...(body && { body }) },
     request,
     assign,
   });
@@ -47,6 +47,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
       ...about,
       by: agent,
       text: asked?.question ?? "",
+      ...(asked?.questionBody && { body: asked.questionBody }),
     });
     app.putConversation(
       app.append(withQuestion, {
@@ -54,6 +55,7 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
         by: "user",
         ...labelsOf(command),
         text: input,
+        ...(command.inputBody && { body: command.inputBody }),
         ...takeFiles(app, command),
       }),
     );

@@ -27,6 +27,7 @@ import type { FactChange } from "../records/fact-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
+import { sumBodyBytes } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { computeChatExpiry } from "./chat-retention.ts";
 import {
@@ -229,7 +230,8 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
     return refuseCommand("TRIAD_BAD_REQUEST", "The chat has no such message.");
   if (shownAgain !== undefined) {
     const { task, ...notice } = shownAgain;
-    const { replies: _replies, notice: _notice, ...rest } = readChatMessage(tx, task);
+    const { replies = [], notice: _notice, ...rest } = readChatMessage(tx, task);
+    app.release(...replies.map(({ body }) => body));
     tx.put(keys.chatMessage(task), { ...rest, ...notice });
   }
   // A reply is what the user has typed in answer to a question of the task.
@@ -243,6 +245,13 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
         "TRIAD_CHAT_LIMIT",
         `The typed answers to the questions of one task may have ${limits.CHAT_REPLIES_BYTES_MAX} bytes.`,
       );
+    if (sumBodyBytes(replies.map(({ body }) => body)) > limits.BODY_BYTES_MAX)
+      return refuseCommand(
+        "TRIAD_CHAT_LIMIT",
+        `The long typed answers to the questions of one task may have ${limits.BODY_BYTES_MAX} bytes.`,
+      );
+    app.retain(newReply.body);
+    app.release(earlier[replyIndex]?.body);
     tx.put(keys.chatMessage(task), { ...rest, replies });
   }
   putChat(app, {

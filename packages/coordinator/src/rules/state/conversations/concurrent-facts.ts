@@ -21,7 +21,7 @@ import type {
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
-import { countDeltaBytes } from "./facts.ts";
+import { countDeltaBytes, readFact } from "./facts.ts";
 import { appendNote } from "./notes.ts";
 import { getPinnedView, isInRounds } from "./pinned-view.ts";
 import { listUserFactNames, readUserFactsAt } from "./user-facts.ts";
@@ -58,7 +58,7 @@ function findOverlaps(
       return [{ name, base, earlier: readUser(tx, person)?.facts[name]?.value ?? null }];
     }
     if (seen === undefined) return [];
-    const newest = tx.get(keys.fact(task.conversation, name)) as Fact | undefined;
+    const newest = readFact(tx, view.conversation, name);
     return [{ name, base: seen[name]?.value ?? null, earlier: newest?.value ?? null }];
   });
   return overlaps.filter(({ base, earlier }) => !isSameJson(base, earlier));
@@ -104,7 +104,7 @@ export function mergeConcurrentFacts(
   const mayMerge = mergesFacts && isInRounds(tx, task, agent ?? "");
   const facts = { ...delta };
   const lost: string[] = [];
-  let bytesLeft = limits.INLINE_BODY_BYTES_MAX - countDeltaBytes(delta);
+  let bytesLeft = limits.FACTS_BYTES_MAX - countDeltaBytes(delta);
   for (const { name, base, earlier } of overlaps) {
     if (ordersCalls) {
       lost.push(name);

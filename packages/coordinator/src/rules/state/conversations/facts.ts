@@ -8,6 +8,7 @@
 
 import {
   canonicalLength,
+  FACTS_ADVICE,
   type Fact,
   type FactsDelta,
   type Json,
@@ -20,6 +21,7 @@ import { compareKeys, keys } from "../records/keys.ts";
 import type { ConversationRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { readInheritedFacts } from "./shared-facts.ts";
 
 /**
  * Every 256th change also stores a span: the last 256 changes merged into one. So going far back
@@ -29,7 +31,7 @@ const SPAN_CHANGES = 256;
 
 export const FACTS_TOO_LARGE: TaskError = {
   code: "TRIAD_FACTS_TOO_LARGE",
-  message: "the conversation's facts would exceed their bound",
+  message: `the facts of a conversation may have ${limits.FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names. ${FACTS_ADVICE}`,
 };
 
 /**
@@ -72,14 +74,15 @@ export function mergeFacts(
   for (const name of Object.keys(delta).sort()) {
     const value = delta[name] as Json;
     const key = keys.fact(conversation.id, name);
-    const before = app.tx.get(key) as Fact | undefined;
+    const before = readFact(app.tx, conversation, name);
     replaced.push([name, before ?? null]);
     if (before !== undefined) {
       bytes -= countFactBytes(name, before.value);
       nameCount--;
     }
     if (value === null) {
-      if (before !== undefined) writes.push([key, undefined]);
+      const isInherited = Object.hasOwn(readInheritedFacts(app.tx, conversation), name);
+      if (before !== undefined) writes.push([key, isInherited ? { ...before, value } : undefined]);
       continue;
     }
     bytes += countFactBytes(name, value);
@@ -185,5 +188,21 @@ export function readFacts(tx: StateReader, conversation: string): Readonly<Recor
   const prefix = keys.facts(conversation);
   const facts: Record<string, Fact> = {};
   for (const [key, record] of tx.list(prefix)) facts[key.slice(prefix.length)] = record as Fact;
-  return facts;
+  const record = tx.conversation(conversation);
+  if (record?.inherits?.facts === undefined) return facts;
+  const all = Object.entries({ ...readInheritedFacts(tx, record), ...facts });
+  return Object.fromEntries(
+    all.filter(([, { value }]) => value !== null).sort(([a], [b]) => compareKeys(a, b)),
+  );
+}
+
+export function readFact(
+  tx: StateReader,
+  conversation: ConversationRecord,
+  name: string,
+): Fact | undefined {
+  const own = tx.get(keys.fact(conversation.id, name)) as Fact | undefined;
+  if (own !== undefined) return own.value === null ? undefined : own;
+  const inherited = readInheritedFacts(tx, conversation);
+  return Object.hasOwn(inherited, name) ? inherited[name] : undefined;
 }

@@ -65,7 +65,7 @@ function hasFile(tx: StateReader, conversation: string, id: string): boolean {
 export const readStoredBytes = (tx: StateReader, space: string): number =>
   (tx.get(keys.stored(space)) as StoredRecord | undefined)?.storedBytes ?? 0;
 
-function addStoredBytes({ tx }: Application, space: string, bytes: number): void {
+export function addStoredBytes({ tx }: Application, space: string, bytes: number): void {
   const storedBytes = readStoredBytes(tx, space) + bytes;
   if (storedBytes === 0) tx.remove(keys.stored(space));
   else tx.put(keys.stored(space), { storedBytes });
@@ -88,7 +88,7 @@ function getUserLimit(tx: StateReader, space: string): number {
 function checkUserQuota(
   tx: StateReader,
   user: string | undefined,
-  { id, bytes }: FileView,
+  { id, bytes }: Pick<FileView, "id" | "bytes">,
 ): CommandResult | undefined {
   if (user === undefined) return undefined;
   const bytesMax = getUserLimit(tx, spaceOf(id));
@@ -110,6 +110,18 @@ function checkSpaceQuota(tx: StateReader, space: string, bytes: number): Command
       bytesMax,
     },
   );
+}
+
+/** The bodies of a request count like files (input-store.ts). */
+export function checkBodyQuotas(
+  tx: StateReader,
+  { task, user }: OpenTask,
+  bytes: number,
+): CommandResult | undefined {
+  if (bytes === 0) return undefined;
+  const refusal =
+    checkSpaceQuota(tx, spaceOf(task), bytes) ?? checkUserQuota(tx, user, { id: task, bytes });
+  return refusal && { ...refusal, message: `${refusal.message}, and a long message counts as one` };
 }
 
 export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {

@@ -3,7 +3,8 @@
  * input guardrails like a new message. This appends them to the texts that the guardrails read
  * (`observations`), and then drops or rewrites them by the verdicts. From level 6 on.
  */
-import type { MessageCheck, StepFinished } from "@triad/protocol";
+import type { Heard, MessageCheck, StepFinished } from "@triad/protocol";
+import { applyRewrite } from "../records/input-records.ts";
 import type { InputRecord } from "../records/records.ts";
 
 /** The earlier messages of a request, as the guardrails get them. */
@@ -13,10 +14,13 @@ export function listEarlierMessages({
   imported = [],
 }: InputRecord): Pick<MessageCheck, "observations" | "history"> {
   const texts = imported.flatMap(({ needsCheck, events }) =>
-    needsCheck ? (events[0]?.text ?? "") : [],
+    needsCheck ? (events[0] ?? { by: "user", text: "" }) : [],
   );
   return {
-    observations: [...observations, ...texts.map((text) => ({ by: "user", text }))],
+    observations: [
+      ...observations,
+      ...texts.map(({ text, body }: Heard) => ({ by: "user", text, ...(body && { body }) })),
+    ],
     history: [
       ...history,
       ...texts.map((_text, n) => ({ observation: observations.length + n, files: [] })),
@@ -41,10 +45,10 @@ export function applyImportVerdicts(
         return { shown, events: events.filter(({ by }) => !(isRefused && by === "assistant")) };
       place++;
       isRefused = dropped?.includes(place) === true;
-      const { text } = rewritten?.find(({ observation }) => observation === place) ?? {};
+      const rewrite = rewritten?.find(({ observation }) => observation === place);
       return {
         shown,
-        events: isRefused ? [] : events.map((event) => ({ ...event, text: text ?? event.text })),
+        events: isRefused ? [] : events.map((event) => applyRewrite(event, rewrite)),
       };
     }),
   };

@@ -7,7 +7,7 @@
  */
 
 import { type FactsDelta, labelsOf } from "@triad/protocol";
-import { getAgentInput } from "../records/input-records.ts";
+import { applyRewrite, getAgentInput, getAgentInputBody } from "../records/input-records.ts";
 import type { ConversationRecord, InputRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listEarlierTasks } from "./acting-tasks.ts";
@@ -58,13 +58,12 @@ function appendObservations(
   for (const [n, observed] of input.observations.entries()) {
     // Guardrails may have dropped or rewritten the messages that came with the request.
     if (input.dropped?.includes(n) === true) continue;
-    const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? observed;
+    const rewrite = input.rewritten?.find(({ observation }) => observation === n);
     conversation = app.append(conversation, {
       type: "observed",
       task: task.id,
       step: 0,
-      ...observed,
-      text,
+      ...applyRewrite(observed, rewrite),
       facts: {},
     });
   }
@@ -83,9 +82,11 @@ export function appendMessage(
   // The user of a called task has not written its input.
   const author = task.parent === undefined ? labelsOf(task) : {};
   const files = input.files ?? copiedEvents?.opened.files;
+  const body = getAgentInputBody(input);
   const message = {
     ...author,
     text: getAgentInput(input),
+    ...(body && { body }),
     ...readLinkedFiles(app.tx, task),
     facts,
     ...(files === undefined ? {} : { files }),

@@ -13,6 +13,7 @@ import type {
   EffectOutcome,
   KindName,
   OnDoubt,
+  StoredBody,
   TaskError,
   Usage,
 } from "@triad/protocol";
@@ -30,6 +31,9 @@ export interface EffectRecord {
   readonly onDoubt: OnDoubt;
   /** The question to a person, if this effect is a question and not a call. */
   readonly question: string | null;
+  /** The whole question, and the whole arguments of an approval. From level 7 on. */
+  readonly questionBody?: StoredBody;
+  readonly argumentsBody?: StoredBody;
   /** How often the call was repeated under a new idempotency key. */
   readonly round: number;
   /** The fence and the attempt that last wrote this record. */

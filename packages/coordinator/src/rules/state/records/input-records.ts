@@ -11,6 +11,7 @@ import type {
   ImportedMessage,
   OpenTask,
   Rewritten,
+  StoredBody,
 } from "@triad/protocol";
 
 /**
@@ -19,6 +20,12 @@ import type {
  */
 export interface InputRecord {
   readonly input: string;
+  /** The whole input, if `input` is only its beginning. From level 7 on, like the next two. */
+  readonly inputBody?: StoredBody;
+  /** The `shown` of all imported messages, one in each line. */
+  readonly shownBody?: StoredBody;
+  /** What its bodies take of the file quotas of its user and its space. */
+  readonly storedBytes?: number;
   /** Messages that enter the conversation before the input, such as a caller's history. */
   readonly observations: readonly Heard[];
   /** Earlier messages of an application's chat, as its page shows them. */
@@ -53,7 +60,40 @@ export interface InputRecord {
   readonly otherVersions?: readonly string[];
 }
 
-/** The task's message as agents get it. */
+/** The whole of `getAgentInput`, if that is only a beginning. */
+export function getAgentInputBody(record: InputRecord | undefined): StoredBody | undefined {
+  const rewritten = record?.rewritten?.find(({ observation }) => observation === undefined);
+  return rewritten === undefined ? record?.inputBody : rewritten.body;
+}
+
+/** Of a request, or of its record. */
+export function listInputBodies({
+  inputBody,
+  shownBody,
+  observations,
+  imported = [],
+  rewritten = [],
+}: Pick<
+  InputRecord,
+  "inputBody" | "shownBody" | "observations" | "imported" | "rewritten"
+>): readonly StoredBody[] {
+  const texts = [...observations, ...imported.flatMap(({ events }) => events), ...rewritten];
+  return [inputBody, shownBody, ...texts.map(({ body }) => body)].filter(
+    (body) => body !== undefined,
+  );
+}
+
+/** Gives a message the text that a guardrail has written for it, if there is one. */
+export function applyRewrite<T extends Heard>(
+  message: T,
+  rewrite: Rewritten[number] | undefined,
+): T {
+  if (rewrite === undefined) return message;
+  const { body: _, ...rest } = message;
+  return { ...rest, text: rewrite.text, ...(rewrite.body && { body: rewrite.body }) } as T;
+}
+
+/** The task's message as agents get it, or its beginning. */
 export const getAgentInput = (record: InputRecord | undefined): string =>
   record?.rewritten?.find(({ observation }) => observation === undefined)?.text ??
   record?.input ??

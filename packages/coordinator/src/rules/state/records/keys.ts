@@ -203,6 +203,11 @@ export const keys = {
     (conversation, seq: number) => `event/${conversation}/${padNumber(seq)}`,
   ) as ByNumber,
   events: (conversation: string): string => `event/${conversation}/`,
+  /** What subagents inherit (inherited-records.ts). A history's events are stored under its id. */
+  sharedHistory: (id: string): string => `heard/${id}`,
+  latestHistory: (source: string): string => `lastheard/${source}`,
+  sharedFacts: (id: string): string => `given/${id}`,
+  sharedFactUses: (id: string): string => `givenuses/${id}`,
   file: (id: string): string => `file/${id}`,
   files: "file/",
   heldFile: (conversation: string, id: string): string => `held/${conversation}/${id}`,

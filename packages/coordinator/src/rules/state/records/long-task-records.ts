@@ -34,6 +34,10 @@ export interface ConversationRemains {
   readonly id: string;
   readonly events: number;
   readonly factChanges: number;
+  /** So many of its first events belong to a shared history. From level 7 on, like `history`. */
+  readonly inherited?: number;
+  /** That history, if no other conversation uses it. */
+  readonly history?: { readonly id: string; readonly events: number };
 }
 
 /** There is at most one at a time. */

@@ -55,6 +55,7 @@ import type {
 } from "./effect-records.ts";
 import type { FactChange } from "./fact-records.ts";
 import type { FileRecords } from "./file-records.ts";
+import type { Inheritance, InheritedRecords } from "./inherited-records.ts";
 import type { CheckRecord, InputRecord, SealedRecord } from "./input-records.ts";
 import type { LessonsRecord, LessonVectorRecord } from "./lesson-records.ts";
 import type { LongTaskRecords, PostponedEnd } from "./long-task-records.ts";
@@ -405,6 +406,8 @@ export interface PartialRecord {
 }
 
 export interface ConversationRecord {
+  /** Set in a subagent's conversation. From level 7 on. */
+  readonly inherits?: Inheritance;
   readonly id: string;
   readonly root: string;
   /** The number of transcript events so far. */
@@ -475,6 +478,7 @@ export interface DueRecord {
 }
 
 export type StateRecord =
+  | InheritedRecords
   | MetaRecord
   | ConfigRecord
   | LevelRecord

@@ -3,6 +3,7 @@
  * "paid:order-7" from a payment provider. A signal is kept for a while, because it may arrive
  * before the step waits. Each space (tenant) has its own names. From feature level 5 on.
  */
+import type { BodyRef } from "@triad/protocol";
 
 export interface SignalRecord {
   /** Its space and the hash of its name. */
@@ -11,6 +12,8 @@ export interface SignalRecord {
   readonly seq: number;
   /** JSON text. */
   readonly data: string;
+  /** In place of large `data`. From level 7 on. */
+  readonly body?: BodyRef;
   readonly who?: string;
 }
 

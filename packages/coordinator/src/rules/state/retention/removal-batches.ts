@@ -48,7 +48,8 @@ export function continueRemoval(
   // A conversation goes with its last task.
   if (removal.conversation === undefined) return undefined;
   const conversation = removeConversationRecords(app, removal.conversation, budget);
-  if (conversation.events + conversation.factChanges > 0) return { ...removal, task, conversation };
+  if (conversation.events + conversation.factChanges + (conversation.history?.events ?? 0) > 0)
+    return { ...removal, task, conversation };
 
   const isDone = releaseConversation(app, conversation.id, removal.isForgotten, budget);
   return isDone ? undefined : { ...removal, task, conversation };
@@ -148,17 +149,22 @@ function removeConversationRecords(
   remains: ConversationRemains,
   budget: WorkBudget,
 ): ConversationRemains {
-  const { id } = remains;
-  const events = countDown(remains.events, budget, (seq) => {
-    app.release(app.tx.event(id, seq)?.body);
-    app.tx.remove(keys.event(id, seq));
-    return seq - 1;
-  });
+  const { id, inherited = 0, history } = remains;
+  const removeEvents = (chain: string, count: number, skipped: number): number =>
+    countDown(count, budget, (last) => {
+      app.release(app.tx.event(chain, skipped + last)?.body);
+      app.tx.remove(keys.event(chain, skipped + last));
+      return last - 1;
+    });
+  const events = removeEvents(id, remains.events, inherited);
+  const shared = history && {
+    history: { ...history, events: removeEvents(history.id, history.events, 0) },
+  };
   const factChanges = countDown(remains.factChanges, budget, (change) => {
     app.tx.remove(keys.factChange(id, change));
     return change - 1;
   });
-  return { id, events, factChanges };
+  return { ...remains, ...shared, events, factChanges };
 }
 
 /** Releases its files, and then its entries in users' indexes. Returns whether all are gone. */

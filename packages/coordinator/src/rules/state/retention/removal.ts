@@ -16,8 +16,11 @@ import { noteWriter } from "../accounts/owners.ts";
 import { toPersonKey } from "../accounts/person.ts";
 import { EXPIRED, expireOldestTask } from "../conversations/chat-retention.ts";
 import { readChatMessage } from "../conversations/chat-store.ts";
+import { removeInput } from "../conversations/input-store.ts";
 import { forgetRequests } from "../conversations/known-requests.ts";
 import { removeHolder } from "../conversations/replaced-facts.ts";
+import { releaseFacts } from "../conversations/shared-facts.ts";
+import { releaseHistory } from "../conversations/shared-history.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRemains,
@@ -72,7 +75,7 @@ function removeMainRecords(app: Application, task: TaskRecord): void {
   }
   tx.remove(keys.task(id));
   removeEndedTask(app, id, task.endedAt ?? 0);
-  tx.remove(keys.input(id));
+  removeInput(app, task);
   if (task.budget !== undefined) tx.remove(keys.spent(id));
   forgetRequests(app, task);
   removeTaskSnapshots(tx, id);
@@ -117,11 +120,21 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
   // These go at once, because their number has a limit.
   for (const prefix of [keys.facts, keys.contexts])
     for (const key of tx.list(prefix(id)).keys()) tx.remove(key);
-  return { id, events, factChanges };
+  releaseFacts(app, conversation);
+  const history = releaseHistory(app, conversation);
+  const inherited = conversation.inherits?.history?.events ?? 0;
+  return {
+    id,
+    events: events - inherited,
+    factChanges,
+    ...(inherited > 0 && { inherited }),
+    ...(history && { history }),
+  };
 }
 
 function removeChatMessage(app: Application, task: string): void {
-  const titleTask = readChatMessage(app.tx, task).titling;
+  const { titling: titleTask, replies = [] } = readChatMessage(app.tx, task);
+  app.release(...replies.map(({ body }) => body));
   removeScorings(app, [{ task: titleTask }]);
   app.tx.remove(keys.chatMessage(task));
 }

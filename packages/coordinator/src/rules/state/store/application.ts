@@ -179,21 +179,21 @@ export class Application {
   }
 
   /** Call this when a record that contains this text is written. */
-  retain(body: MaybeStored): void {
-    const chunks = retainBody(this.tx, body);
+  retain(...bodies: readonly MaybeStored[]): void {
+    const chunks = bodies.flatMap((body) => retainBody(this.tx, body));
     if (chunks.length > 0) this.emit({ kind: "referred", chunks });
   }
 
   /** Call this when a record that contained this text is removed. */
-  release(body: MaybeStored): void {
-    releaseBody(this.tx, body);
+  release(...bodies: readonly MaybeStored[]): void {
+    for (const body of bodies) releaseBody(this.tx, body);
   }
 
   /** Appends to the hash-chained transcript. Returns the conversation with its new root. */
-  append(
-    conversation: ConversationRecord,
+  append<Chain extends Pick<ConversationRecord, "id" | "root" | "events">>(
+    conversation: Chain,
     event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">,
-  ): ConversationRecord {
+  ): Chain {
     if (this.rehearsal) return conversation;
     const appended = appendEvent(
       { root: conversation.root, seq: conversation.events },

@@ -4,7 +4,8 @@
  * chunks when it is first written, and releases them when it is removed. Coordinators delete a
  * chunk without references (docs/internals/state.md, Large outputs).
  *
- * Steps, partial answers, results of calls and transcript events count as references. A task's own
+ * Requests, schedules, steps, partial answers, questions, results of calls, signals, typed replies
+ * and transcript events count as references. A task's own
  * output does not: it is the same text as that of its last step, and is removed with it.
  */
 import type { Body, StoredBody } from "@triad/protocol";
@@ -51,3 +52,6 @@ export function toEventText(body: Body): { readonly text: string; readonly body?
 export function toComparableText(body: Body): string {
   return typeof body === "string" ? body : `stored ${body.ref}`;
 }
+
+export const sumBodyBytes = (bodies: readonly (StoredBody | undefined)[]): number =>
+  bodies.reduce((sum, body) => sum + (body?.bytes ?? 0), 0);

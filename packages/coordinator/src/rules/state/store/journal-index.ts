@@ -4,11 +4,11 @@
  * Small journals have no index, so each reader falls back to a scan.
  */
 
-import { type EffectRecord, type JournalIndex } from "../records/effect-records.ts";
-import { type Member } from "../records/records.ts";
-import { Application } from "./application.ts";
+import type { EffectRecord, JournalIndex } from "../records/effect-records.ts";
+import type { Member } from "../records/records.ts";
+import type { Application } from "./application.ts";
 import { type JournalAddress, putJournal, readJournal, readUndeliveredResults } from "./journal.ts";
-import { StateReader } from "./state-reader.ts";
+import type { StateReader } from "./state-reader.ts";
 
 /** A journal gets its index with this many effects, or with its first call of an agent. */
 const INDEXED_FROM = 32;

@@ -17,6 +17,7 @@ import {
   isSleep,
   type JournalEntry,
   limits,
+  listOutcomeBodies,
   type OpenEffect,
   SEQS_APART,
   seqOfOthers,
@@ -269,7 +270,7 @@ export function removeEffects(
     const { n, outcome } = effect;
     releaseRequest(app, effect);
     setWaiter(app, place, effect, false);
-    if (outcome?.kind === "returned") app.release(outcome.body);
+    app.release(effect.questionBody, effect.argumentsBody, ...listOutcomeBodies(outcome));
     tx.remove(keys.effect(task, step, member, n));
   }
   if (!isLast) {

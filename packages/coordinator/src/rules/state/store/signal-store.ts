@@ -62,7 +62,7 @@ function putKeptSignals({ tx }: Application, id: string, kept: readonly KeptSign
 export function checkRoom(
   tx: StateReader,
   id: string,
-  { space, data }: SendSignal,
+  { space, data, body }: SendSignal,
 ): CommandResult | undefined {
   if (listKeptSignals(tx, id).length >= limits.SIGNALS_PER_NAME_MAX) {
     const message = `this name has ${limits.SIGNALS_PER_NAME_MAX} different signals already; \`triad signals delete\` removes them`;
@@ -70,7 +70,8 @@ export function checkRoom(
   }
   const { signals, bytes } = readTotals(tx, space);
   const fits =
-    signals < limits.SPACE_SIGNALS_MAX && bytes + utf8Length(data) <= limits.SPACE_SIGNAL_BYTES_MAX;
+    signals < limits.SPACE_SIGNALS_MAX &&
+    bytes + (body?.bytes ?? utf8Length(data)) <= limits.SPACE_SIGNAL_BYTES_MAX;
   // A signal that a task waits for is accepted even if the space is full.
   if (fits || readWaiters(tx, id, 1).length > 0) return undefined;
   const message = `the space keeps ${signals} signals with ${bytes} bytes, and no task waits for this one`;
@@ -80,20 +81,28 @@ export function checkRoom(
 export function keepSignal(
   app: Application,
   id: string,
-  { data, digest, who }: SendSignal,
+  { data, body, digest, who }: SendSignal,
 ): SignalRecord {
   const { tx, seq, at } = app;
   const until = Math.min(at + tx.config().keyTtlMs, Number.MAX_SAFE_INTEGER);
-  const signal: SignalRecord = { id, seq, data, ...(who !== undefined && { who }) };
-  const kept: KeptSignal = { seq, digest, bytes: utf8Length(data), at, until };
+  const signal: SignalRecord = {
+    id,
+    seq,
+    data,
+    ...(body && { body }),
+    ...(who !== undefined && { who }),
+  };
+  const kept: KeptSignal = { seq, digest, bytes: body?.bytes ?? utf8Length(data), at, until };
   tx.put(keys.signal(seq), signal);
+  app.retain(body);
   putKeptSignals(app, id, [...listKeptSignals(tx, id), kept]);
   scheduleExpiry(app, "signal", keys.signal(seq), until);
   return signal;
 }
 
 export function expireSignal(app: Application, key: string): void {
-  const { id, seq } = app.tx.get(key) as SignalRecord;
+  const { id, seq, body } = app.tx.get(key) as SignalRecord;
+  app.release(body);
   const others = listKeptSignals(app.tx, id).filter((one) => one.seq !== seq);
   app.tx.remove(key);
   putKeptSignals(app, id, others);
@@ -103,7 +112,9 @@ export function expireSignal(app: Application, key: string): void {
 export function removeSignals(app: Application, space: string, name: string): number {
   const id = getSignalId(app.sha256, space, name);
   const kept = listKeptSignals(app.tx, id);
-  for (const { seq, until } of kept) {
+  for (const one of kept) {
+    const { seq, until } = one;
+    app.release(readSignal(app.tx, one).body);
     app.tx.remove(keys.signal(seq));
     cancelExpiry(app, "signal", keys.signal(seq), until);
   }

@@ -211,14 +211,14 @@ export abstract class StateReader implements StateSource {
   }
   event(conversation: string, seq: number): TranscriptEvent | undefined {
     const own = this.get(keys.event(conversation, seq));
-    // A branch of a chat shares its first events.
+    if (own !== undefined) return own as TranscriptEvent;
+    // A branch of a chat shares its first events, and so does a subagent's conversation.
+    const { sources = [], inherits: { history } = {} } = this.conversation(conversation) ?? {};
     const [source] =
-      (own === undefined
-        ? findEventSource(this.conversation(conversation)?.sources ?? [], seq)
-        : undefined) ?? [];
-    return (source === undefined ? own : this.get(keys.event(source, seq))) as
-      | TranscriptEvent
-      | undefined;
+      history && seq <= history.events ? [history.id] : (findEventSource(sources, seq) ?? []);
+    return source === undefined
+      ? undefined
+      : (this.get(keys.event(source, seq)) as TranscriptEvent | undefined);
   }
   /** The feature level. */
   level(): number {

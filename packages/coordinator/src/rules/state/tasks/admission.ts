@@ -7,6 +7,7 @@
 import {
   aggregationOf,
   type CommandResult,
+  getDefaults,
   limits,
   type OpenTask,
   type TaskOrder,
@@ -14,8 +15,8 @@ import {
 } from "@triad/protocol";
 import { checkOverload } from "../accounts/shares.ts";
 import { isFree } from "../conversations/conversation-order.ts";
-import { countDeltaBytes } from "../conversations/facts.ts";
-import { checkRequestFiles } from "../conversations/files.ts";
+import { countDeltaBytes, FACTS_TOO_LARGE } from "../conversations/facts.ts";
+import { checkBodyQuotas, checkRequestFiles } from "../conversations/files.ts";
 import { listUserFactNames, USER_MISSING } from "../conversations/user-facts.ts";
 import {
   type Asker,
@@ -25,8 +26,10 @@ import {
   ONLY_INTERNAL,
 } from "../learning/candidates.ts";
 import { findUnknownSkills } from "../learning/unknown-skills.ts";
+import { listInputBodies } from "../records/input-records.ts";
 import { SCORING_PREFIX } from "../records/score-records.ts";
 import { refuseCommand } from "../store/application.ts";
+import { sumBodyBytes } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
@@ -70,6 +73,11 @@ export function findDuplicate(
   };
 }
 
+/** A subagent's input is not counted. Nobody could repeat its call later, and its caller has a limit. */
+export const countStoredBytes = (command: OpenTask, asker: Asker): number =>
+  asker === "user" ? sumBodyBytes(listInputBodies(command)) : 0;
+
+/** What the request holds inline. */
 export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
   let bytes = utf8Length(command.input) + countDeltaBytes(command.facts);
   for (const observation of command.observations) bytes += utf8Length(observation.text);
@@ -99,8 +107,11 @@ export function validateTaskOrder(
     return refuseCommand("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   if (command.user === undefined && listUserFactNames(app.tx, undefined, command.facts).length > 0)
     return refuseCommand(USER_MISSING.code, USER_MISSING.message);
-  // An imported chat has a limit of its own.
-  const bytes = countRequestBytes({ ...command, imported: [] });
+  if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
+    return refuseCommand("TRIAD_BODY_TOO_LARGE", FACTS_TOO_LARGE.message);
+  // An imported chat has a limit of its own. With large values, so have the facts.
+  const facts = getDefaults(team).allowsLargeValues ? {} : command.facts;
+  const bytes = countRequestBytes({ ...command, facts, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
       "TRIAD_BODY_TOO_LARGE",
@@ -122,7 +133,10 @@ export function checkAdmission(
   const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const { whenBusy } = command;
-  const overload = checkOverload(app.tx, command.task, countRequestBytes(command));
+  const storedBytes = countStoredBytes(command, asker);
+  const overload =
+    checkBodyQuotas(app.tx, command, storedBytes) ??
+    checkOverload(app.tx, command.task, countRequestBytes(command) + storedBytes);
   if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
   const queueLength = conversation?.queue.length ?? 0;

@@ -83,8 +83,10 @@ function proposeEdit(approval: EffectRecord, edit: EffectRecord["edit"]): Effect
   if (!isOfOtherArguments || edit.arguments === undefined || answer?.tool === undefined)
     return approval;
   const { name } = answer.tool;
+  // These have the model's arguments.
+  const { questionBody: _question, argumentsBody: _arguments, ...rest } = approval;
   return {
-    ...approval,
+    ...rest,
     edit,
     question: writeApprovalQuestion(name, edit.arguments),
     approves: { name, arguments: edit.arguments },

@@ -80,6 +80,7 @@ export function beginEffect(
   const { task, member } = owner;
   const { question, call: subagentCall } = command;
   const fresh = createEffectRecord(app, member, command, lasting);
+
   const asksOrDelegates = question !== undefined || subagentCall !== undefined;
   const callsToolOrService = isAgentsDeed(fresh);
   const mayActOutside = fresh.readOnly !== true && (callsToolOrService || asksOrDelegates);
@@ -87,6 +88,10 @@ export function beginEffect(
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
   const record = compareWithEqualCalls(app, task, command, fresh);
+
+  const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
+  app.retain(record.questionBody, record.argumentsBody);
+  app.release(replaced?.questionBody, replaced?.argumentsBody);
 
   if (question !== undefined) return waitForAnswer(app, owner, record, command);
   if (subagentCall !== undefined) {
@@ -183,6 +188,8 @@ function createEffectRecord(
       ? {}
       : { until: command.signal?.until ?? app.at + answer.withinMs }),
     ...(command.signal && { signal: command.signal }),
+    ...(command.questionBody && { questionBody: command.questionBody }),
+    ...(command.argumentsBody && { argumentsBody: command.argumentsBody }),
     ...(command.equality && { equality: command.equality }),
     ...(command.inTool && { inTool: command.inTool }),
     ...(command.edit && { edit: command.edit }),

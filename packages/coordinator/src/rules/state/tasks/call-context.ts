@@ -1,6 +1,6 @@
 /**
- * Collects what a subagent gets from its caller: the latest messages, the facts (named values), a
- * deadline and a budget. The subagent has its own conversation, so it knows only what is copied.
+ * Collects what a subagent gets from its caller: the messages, the facts (named values), a
+ * deadline and a budget. The subagent has its own conversation, so it knows only what it inherits.
  *
  * `view` is the caller's conversation as the calling step sees it. `order` is what that step has
  * asked for.
@@ -9,103 +9,160 @@
 import {
   type CallOrder,
   type FactsDelta,
+  getDefaults,
   type Heard,
-  labelsOf,
   limits,
-  spoken,
-  type TranscriptEvent,
   utf8Length,
 } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../accounts/budget.ts";
-import { countFactBytes } from "../conversations/facts.ts";
-import type { PinnedView } from "../conversations/pinned-view.ts";
+import { countDeltaBytes, countFactBytes } from "../conversations/facts.ts";
+import { truncateText } from "../conversations/notes.ts";
+import { getPinnedView, type PinnedView } from "../conversations/pinned-view.ts";
+import { inheritFacts } from "../conversations/shared-facts.ts";
+import { inheritHistory, pickMessage } from "../conversations/shared-history.ts";
 import { listUserFactNames } from "../conversations/user-facts.ts";
-import type { TaskRecord } from "../records/records.ts";
+import type { SharedFactsRecord } from "../records/inherited-records.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
+import type { JournalAddress } from "../store/journal.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
+import { collectCallerMessages } from "./copied-context.ts";
+import { findEarlierCalls, recallEvents, recallFacts } from "./earlier-calls.ts";
 
-/** A subagent gets its caller's messages from at most this many of the latest events. */
-const EVENTS_READ_MAX = 64;
-/** How far back they are searched. The rounds of tool loops lie between them, and are skipped. */
-const ROUNDS_READ_MAX = 256;
-/** The newest texts of the caller's conversation, with a note if there are more. */
-export function collectCallerMessages(
+/** Smaller facts are copied. That takes fewer records than sharing them. */
+const COPIED_FACT_BYTES_MAX = 2_048;
+/** Kept free for the notes of what is left out. */
+const NOTE_BYTES = 1_024;
+
+export interface CallContext {
+  /** These two become part of the subagent's request. */
+  readonly facts: FactsDelta;
+  readonly observations: readonly Heard[];
+  /** Gives its new conversation what is shared, and what it remembers of earlier calls. */
+  readonly inherit: (empty: ConversationRecord) => ConversationRecord;
+}
+
+export function collectCallContext(
   app: Application,
   caller: TaskRecord,
-  view: PinnedView,
-  bytesMax: number,
-): readonly Heard[] {
-  const found: Heard[] = [];
-  let bytesLeft = Math.min(bytesMax, limits.CALL_TEXT_BYTES_MAX);
-  for (const event of spoken(readNewestEvents(app, view))) {
-    // One place stays free for the note.
-    if (found.length >= limits.OBSERVATIONS_MAX - 1) break;
-    // A caller that is a subagent itself does not pass on what it remembers of earlier calls.
-    if (caller.parent !== undefined && event.task !== caller.id) break;
-    const { type, by, text, files, messages } = event;
-    if ((text === "" && files === undefined) || type === "ended") continue;
-    bytesLeft -= utf8Length(text) + utf8Length(messages ?? "");
-    if (bytesLeft < 0)
-      return [
-        {
-          by: "triad",
-          text: `Earlier messages of the conversation ${view.conversation.id} are left out.`,
-        },
-        ...found,
-      ];
-    found.unshift({
-      by,
-      text,
-      ...labelsOf(event),
-      ...(files && { files }),
-      ...(messages === undefined ? {} : { messages }),
-    });
+  place: JournalAddress,
+  order: CallOrder,
+): CallContext {
+  const { tx } = app;
+  const view = getPinnedView(tx, caller, place.member);
+  const earlierCalls = findEarlierCalls(tx, caller, place, view, order.to);
+  const recalled = recallFacts(tx, earlierCalls);
+  if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).sharesCallerContext) {
+    const { facts, notes } = fitFacts(
+      order.facts,
+      readCallerFacts(tx, caller, view, recalled),
+      limits.CALL_FACT_BYTES_MAX,
+    );
+    const room =
+      limits.INLINE_BODY_BYTES_MAX - utf8Length(order.input) - countDeltaBytes(facts) - NOTE_BYTES;
+    return {
+      facts,
+      observations: [...collectCallerMessages(app, caller, view, room), ...notes],
+      inherit: (empty) => recallEvents(app, empty, earlierCalls),
+    };
   }
-  return found;
+
+  const { factBytes, factChanges = 0 } = view.conversation;
+  const sharesFacts = factBytes > COPIED_FACT_BYTES_MAX;
+  const copied = sharesFacts
+    ? omitSeen(tx, caller, view, recalled)
+    : readCallerFacts(tx, caller, view, recalled);
+  const room =
+    limits.FACTS_BYTES_MAX - countDeltaBytes(order.facts) - (sharesFacts ? factBytes : 0);
+  const { facts, notes } = fitFacts(order.facts, copied, room);
+  const onlyFiles = order.withoutMessages === true;
+  const answers = onlyFiles
+    ? []
+    : view.answered.flatMap((seq) => tx.event(view.conversation.id, seq) ?? []);
+  const inherit = (empty: ConversationRecord): ConversationRecord => {
+    if (app.rehearsal) return empty;
+    let conversation = recallEvents(
+      app,
+      inheritHistory(app, empty, caller, view, onlyFiles),
+      earlierCalls,
+    );
+    for (const message of answers.flatMap((event) => pickMessage(event) ?? []))
+      conversation = app.append(conversation, {
+        type: "observed",
+        task: order.task,
+        step: 0,
+        facts: {},
+        ...message,
+      });
+    if (!sharesFacts) return conversation;
+    const id = `${caller.id} ${place.step} ${place.member} ${view.sees} ${factChanges}`;
+    return inheritFacts(app, conversation, id, () =>
+      toSharedFacts(readCallerFacts(tx, caller, view)),
+    );
+  };
+  return { facts, observations: notes, inherit };
 }
 
-function readNewestEvents(
-  { tx }: Application,
-  { conversation: { id }, sees: lastSeenEvent, answered: answerEvents }: PinnedView,
-): readonly TranscriptEvent[] {
-  const events = answerEvents.toReversed().flatMap((seq) => tx.event(id, seq) ?? []);
-  const searchEnd = Math.max(0, lastSeenEvent - ROUNDS_READ_MAX);
-  let eventsLeft = EVENTS_READ_MAX;
-  for (let seq = lastSeenEvent; seq > searchEnd && eventsLeft > 0; seq--) {
-    const event = tx.event(id, seq);
-    if (event === undefined || event.type === "round") continue;
-    events.push(event);
-    eventsLeft--;
-  }
-  return events;
-}
-
-/**
- * The subagent's facts: those given with the call, and then, as far as they fit, those that its
- * caller sees and those recalled from its earlier calls.
- */
-export function collectCallFacts(
-  { tx }: Application,
+/** Those that the caller sees, and then those that the subagent has set in earlier calls. */
+function readCallerFacts(
+  tx: StateReader,
   caller: TaskRecord,
   view: PinnedView,
-  given: FactsDelta,
+  recalled: FactsDelta = {},
+): FactsDelta {
+  const seen = Object.fromEntries(
+    Object.entries(view.facts()).map(([name, { value }]) => [name, value]),
+  );
+  return { ...omitUserFacts(tx, caller, seen), ...omitSeen(tx, caller, view, recalled) };
+}
+
+function omitSeen(
+  tx: StateReader,
+  caller: TaskRecord,
+  view: PinnedView,
   recalled: FactsDelta,
 ): FactsDelta {
-  const facts: Record<string, FactsDelta[string]> = { ...given };
-  let bytesLeft = limits.CALL_FACT_BYTES_MAX;
+  if (Object.keys(recalled).length === 0) return recalled;
   const seen = view.facts();
-  const candidates = [
-    ...Object.entries(seen).map(([name, { value }]) => [name, value] as const),
-    ...Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name)),
-  ];
-  for (const [name, value] of candidates) {
-    // Names of user facts are skipped. One that the conversation has from before the team had
-    // memory would be written to the user's memory.
-    if (Object.hasOwn(given, name) || listUserFactNames(tx, caller, { [name]: value }).length > 0)
-      continue;
+  return omitUserFacts(
+    tx,
+    caller,
+    Object.fromEntries(Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name))),
+  );
+}
+
+/** One that the conversation has from before the team had memory would be written to that memory. */
+function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
+  const ofUser = listUserFactNames(tx, caller, facts);
+  return Object.fromEntries(Object.entries(facts).filter(([name]) => !ofUser.includes(name)));
+}
+
+function toSharedFacts(values: FactsDelta): SharedFactsRecord {
+  const facts = Object.entries(values).map(([name, value]) => [
+    name,
+    { value, version: 1, task: "", step: 0, agent: "" },
+  ]);
+  return { shared: Object.fromEntries(facts), bytes: countDeltaBytes(values) };
+}
+
+/** The given facts, the others as far as they fit, and a note that names the rest. */
+function fitFacts(
+  given: FactsDelta,
+  others: FactsDelta,
+  bytesMax: number,
+): { readonly facts: FactsDelta; readonly notes: readonly Heard[] } {
+  const facts = { ...given };
+  const leftOut: string[] = [];
+  let bytesLeft = bytesMax;
+  for (const [name, value] of Object.entries(others)) {
+    if (Object.hasOwn(given, name)) continue;
     bytesLeft -= countFactBytes(name, value);
     if (bytesLeft >= 0) facts[name] = value;
+    else leftOut.push(name);
   }
-  return facts;
+  const text = `These facts are left out, because they are too large: ${truncateText(leftOut.join(", "), NOTE_BYTES / 5)}`;
+  return { facts, notes: leftOut.length === 0 ? [] : [{ by: "triad", text }] };
 }
 
 /**

@@ -22,14 +22,11 @@ import {
   labelsOf,
   limits,
   type TaskError,
-  utf8Length,
 } from "@triad/protocol";
 import { storeSpentTotal } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { buildFilesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
-import { countDeltaBytes } from "../conversations/facts.ts";
-import { getPinnedView } from "../conversations/pinned-view.ts";
 import { findTaskPerson, readUser } from "../conversations/user-memory.ts";
 import type { EffectRecord, ParentRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -37,13 +34,12 @@ import { readCalledTaskFacts } from "../store/called-facts.ts";
 import { type JournalAddress, putJournal, readJournal } from "../store/journal.ts";
 import { createWorkBudget, postponeEnd } from "../store/postponed.ts";
 import { PAGE_STEPS } from "../store/step-index.ts";
-import { collectCallerMessages, collectCallFacts, computeCallLimits } from "./call-context.ts";
+import { collectCallContext, computeCallLimits } from "./call-context.ts";
 import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
-import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { openTask } from "./open-task.ts";
 import { resumeStep } from "./park-step.ts";
-import { type EffectResult, writeResult } from "./results.ts";
+import { createStoredResult, type EffectResult, writeResult } from "./results.ts";
 import { markTaskOpen, reopenTask } from "./retry.ts";
 import { indexSteps } from "./step-search.ts";
 import { beginUndo } from "./undo.ts";
@@ -79,9 +75,7 @@ export function openCall(
     return;
   }
   storeSpentTotal(app, caller);
-  const view = getPinnedView(app.tx, caller, place.member);
-  const earlierCalls = findEarlierCalls(app.tx, caller, place, view, order.to);
-  const facts = collectCallFacts(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
+  const { facts, observations, inherit } = collectCallContext(app, caller, place, order);
   const { task, conversation, input, to, requires } = order;
   const { files } = app.tx.input(caller.id) ?? {};
   const result = openTask(
@@ -92,16 +86,12 @@ export function openCall(
       conversation,
       input,
       facts,
+      ...(order.inputBody && { inputBody: order.inputBody }),
       requestDigest: "",
       strategy: { kind: "single" },
       maxTransitions: limits.MAX_TRANSITIONS_DEFAULT,
       assign: picks,
-      observations: collectCallerMessages(
-        app,
-        caller,
-        view,
-        limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - countDeltaBytes(facts),
-      ),
+      observations,
       ...(to === undefined ? {} : { to }),
       ...(requires === undefined ? {} : { requires }),
       ...computeCallLimits(app, caller, order),
@@ -109,7 +99,7 @@ export function openCall(
       ...(files === undefined ? {} : { files }),
     },
     parent,
-    earlierCalls,
+    inherit,
   );
   if (result.outcome === "ok") countOpenCall(app, place);
   else
@@ -270,7 +260,7 @@ function createCallResult(app: Application, called: TaskRecord): EffectResult | 
   const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
   if (typeof output === "string")
     return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
-  return { kind: "returned", value, body: output, ...marks };
+  return { ...createStoredResult(output, value), ...marks };
 }
 
 function createCallError({ id, status, error }: TaskRecord, callReport: string): TaskError {

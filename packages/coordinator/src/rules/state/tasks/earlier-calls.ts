@@ -37,7 +37,8 @@ const EFFECTS_READ_MAX = 1_024;
 const BEGINNING =
   "Your earlier work in this conversation follows. Other agents gave you these messages.";
 const OMISSION = " The oldest work is not shown.";
-const END = "Your earlier work ends here. The conversation with the user follows.";
+const END = "Your earlier work ends here.";
+const CONVERSATION_FOLLOWS = " The conversation with the user follows.";
 
 /** The ended calls of this agent, the newest first. */
 export function findEarlierCalls(
@@ -125,7 +126,7 @@ export function recallEvents(
   return appendCopies(app, empty, [
     createNote(isCut ? BEGINNING + OMISSION : BEGINNING),
     ...events.flatMap(detachEvent),
-    createNote(END),
+    createNote(empty.inherits?.history === undefined ? END + CONVERSATION_FOLLOWS : END),
   ]);
 }
 

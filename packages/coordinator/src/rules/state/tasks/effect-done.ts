@@ -14,6 +14,7 @@ import {
   effectKind,
   isSleep,
   limits,
+  listOutcomeBodies,
   seqOfOwn,
 } from "@triad/protocol";
 import { chargeBudgets } from "../accounts/budget.ts";
@@ -129,7 +130,7 @@ function recordOutcome(
     );
   }
   putJournal(app, command, { ...journal, bytes });
-  if (outcome.kind === "returned") app.retain(outcome.body);
+  app.retain(...listOutcomeBodies(outcome));
   writeEffect(app, command, {
     ...before,
     ...retainRequest(app, command.request),

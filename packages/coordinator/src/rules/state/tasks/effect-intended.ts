@@ -15,7 +15,12 @@
  *   called again only as the rule recorded with it allows.
  */
 
-import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
+import {
+  type CallOrder,
+  type CommandResult,
+  type EffectIntended,
+  listOutcomeBodies,
+} from "@triad/protocol";
 import { findExhaustedBudget } from "../accounts/budget.ts";
 import type { EffectRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
@@ -228,7 +233,7 @@ function subtractOutcome(app: Application, place: JournalAddress, before: Effect
   const journal = readJournal(app.tx, place);
   const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
   putJournal(app, place, { ...journal, bytes: journal.bytes - bytes });
-  if (before.outcome?.kind === "returned") app.release(before.outcome.body);
+  app.release(...listOutcomeBodies(before.outcome));
   releaseRequest(app, before);
   setWaiter(app, place, before, false);
 }

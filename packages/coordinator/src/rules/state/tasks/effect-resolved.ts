@@ -16,6 +16,7 @@ import {
   limits,
 } from "@triad/protocol";
 import { getOpenStatus } from "../conversations/conversation-order.ts";
+import { truncateText } from "../conversations/notes.ts";
 import { noteAnswerer } from "../conversations/user-facts.ts";
 import { formatQuestionId } from "../records/question-id.ts";
 import type { EffectRecord, OpenStep } from "../records/records.ts";
@@ -28,7 +29,7 @@ import {
 } from "../store/journal.ts";
 import { applyProposedEdit } from "./approval-warnings.ts";
 import { resumeStep } from "./park-step.ts";
-import { createResult, type EffectResult, writeResult } from "./results.ts";
+import { createResult, createStoredResult, type EffectResult, writeResult } from "./results.ts";
 import { timeOutSignalWait } from "./signal-waits.ts";
 import { continueUndo } from "./task-lifecycle.ts";
 
@@ -57,7 +58,14 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   };
   switch (verdict.kind) {
     case "done":
-      writeResult(app, address, effect, createResult(applyProposedEdit(effect, verdict.value)));
+      writeResult(
+        app,
+        address,
+        effect,
+        verdict.body === undefined
+          ? createResult(applyProposedEdit(effect, verdict.value))
+          : createStoredResult(verdict.body),
+      );
       break;
     case "repeat":
       // A higher `round` gives the call a new idempotency key.
@@ -125,7 +133,10 @@ function endOverdueWaits(app: Application, step: OpenStep, address: JournalAddre
 function createTimeoutResult({ answer, question }: EffectRecord): EffectResult | EffectOutcome {
   if (answer?.otherwise !== undefined) return createResult(answer.otherwise);
   // The error may reach the model and the user.
-  const subject = answer?.answeredBy === "staff" ? "a question for the staff" : (question ?? "");
+  const subject =
+    answer?.answeredBy === "staff"
+      ? "a question for the staff"
+      : truncateText(question ?? "", limits.BODY_HEAD_LENGTH);
   return {
     kind: "threw",
     error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${subject}` },

@@ -18,6 +18,7 @@ import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
 import { addAnswerFiles, listStepFiles } from "../conversations/answer-files.ts";
 import { applyImportVerdicts } from "../conversations/imported-checks.ts";
+import { putInput } from "../conversations/input-store.ts";
 import type { InputRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
@@ -47,7 +48,7 @@ export function finishCheck(
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   const { dropped = [], facts, rewritten } = command;
   if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
-    app.tx.put(keys.input(task.id), {
+    putInput(app, task, {
       ...dropRefusedMessages(input, dropped),
       ...applyImportVerdicts(input, command),
       facts: { ...input.facts, ...facts },

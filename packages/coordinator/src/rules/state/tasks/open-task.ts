@@ -15,6 +15,7 @@ import { countForUser } from "../accounts/user-limit.ts";
 import { checkChatPlace, enterChat } from "../conversations/chats.ts";
 import { checkFromStep } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
+import { putInput } from "../conversations/input-store.ts";
 import { forgetExchanges } from "../conversations/user-memory.ts";
 import { listIgnoredQuestions } from "../learning/router-question.ts";
 import { keys } from "../records/keys.ts";
@@ -27,21 +28,21 @@ import type {
 import { checkRemoval } from "../retention/forget.ts";
 import { type Application, ok } from "../store/application.ts";
 import { hasInputGuardrails } from "../store/guardrail-state.ts";
-import { checkAdmission, countRequestBytes, findDuplicate } from "./admission.ts";
+import { checkAdmission, countRequestBytes, countStoredBytes, findDuplicate } from "./admission.ts";
+import type { CallContext } from "./call-context.ts";
 import { noteOrigins } from "./call-lists.ts";
-import { recallEvents } from "./earlier-calls.ts";
 import { countTask } from "./task-counts.ts";
 import { endTask, getConversation, startOrEnqueue } from "./task-lifecycle.ts";
 
 /**
  * @param parent the effect that calls this task
- * @param earlierCalls those that the called agent remembers
+ * @param inherit fills a called agent's new conversation
  */
 export function openTask(
   app: Application,
   command: OpenTask,
   parent?: ParentRecord,
-  earlierCalls: readonly TaskRecord[] = [],
+  inherit: CallContext["inherit"] = (empty) => empty,
 ): CommandResult {
   const spaceRefusal =
     parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
@@ -56,7 +57,7 @@ export function openTask(
     checkChatPlace(app.tx, command) ??
     checkFromStep(app.tx, command) ??
     countForUser(app, command) ??
-    addTask(app, command, parent === undefined ? {} : { parent }, earlierCalls)
+    addTask(app, command, parent === undefined ? {} : { parent }, inherit)
   );
 }
 
@@ -69,7 +70,7 @@ export function addTask(
   app: Application,
   command: OpenTask,
   origin: Pick<TaskRecord, "parent" | "scores">,
-  earlierCalls: readonly TaskRecord[] = [],
+  inherit: CallContext["inherit"] = (empty) => empty,
 ): CommandResult {
   const { tx } = app;
   const needsGuardrails =
@@ -88,13 +89,13 @@ export function addTask(
 
   // 2. Find or create its conversation.
   const found =
-    tx.conversation(command.conversation) ??
-    recallEvents(app, createConversation(command.conversation), earlierCalls);
+    tx.conversation(command.conversation) ?? inherit(createConversation(command.conversation));
   const before = enterChat(app, found, command);
 
   // 3. Store the task, and the records by which it is found.
   const task = createTaskRecord(app, command, origin, before, needsGuardrails);
-  tx.put(keys.input(task.id), createInputRecord(app, command, needsGuardrails));
+  const storedBytes = countStoredBytes(command, task.parent === undefined ? "user" : "agent");
+  putInput(app, task, createInputRecord(app, command, needsGuardrails, storedBytes));
   tx.put(keys.open(task.id), { openedAt: app.at });
   if (command.key !== undefined) {
     tx.put(keys.idempotency(command.key), {
@@ -252,16 +253,20 @@ function createInputRecord(
   app: Application,
   command: OpenTask,
   needsGuardrails: boolean,
+  storedBytes: number,
 ): InputRecord {
   const tasksToReport = command.sender?.otherVersions?.reported ?? [];
   return {
     input: command.input,
+    ...(command.inputBody && { inputBody: command.inputBody }),
+    ...(command.shownBody && { shownBody: command.shownBody }),
+    ...(storedBytes > 0 && { storedBytes }),
     observations: command.observations,
     ...(command.imported === undefined ? {} : { imported: command.imported }),
     facts: command.facts,
     ...takeFiles(app, command),
     embedding: command.embedding ?? null,
-    bytes: countRequestBytes(command),
+    bytes: countRequestBytes(command) + storedBytes,
     ...(tasksToReport.length > 0 && { otherVersions: tasksToReport }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.fromStep && { fromStep: command.fromStep }),

@@ -8,9 +8,10 @@
  * text, it is stored apart as a chunk, and the result refers to it.
  */
 import {
-  bodyHead,
+  type BodyRef,
   type EffectOutcome,
   encodeCanonical,
+  getDefaults,
   limits,
   SEQS_APART,
   seqOfOthers,
@@ -43,6 +44,18 @@ export const createResult = (value: string): EffectResult => ({
   value: "",
   apart: value,
 });
+
+/** A result whose text is stored in chunks already. The journal keeps only a short beginning. */
+export function createStoredResult(
+  body: BodyRef,
+  value = "",
+): Extract<EffectOutcome, { kind: "returned" }> {
+  return {
+    kind: "returned",
+    value,
+    body: { ...body, head: body.head.slice(0, HEAD_LENGTH).toWellFormed() },
+  };
+}
 
 export function writeResult(
   app: Application,
@@ -85,32 +98,39 @@ function chooseSeq(
 
 function storeInlineOrAsChunk(
   app: Application,
-  { name, n }: EffectRecord,
+  { name, n, approves }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
 ): EffectOutcome {
   const usedBytes = journal.bytes + countJsonBytes(marks.files);
   const bytesLeft = limits.EFFECTS_BYTES_MAX - usedBytes;
+  // Rules read the answer to an approval, and a refusal may have a reason.
   const inlineBytesMax = Math.max(
-    limits.SMALL_RESULT_BYTES,
+    approves === undefined ? limits.SMALL_RESULT_BYTES : limits.INPUT_SHOWN_BYTES_MAX,
     limits.INLINE_RESULTS_BYTES - usedBytes,
   );
   if (utf8Length(whole) <= Math.min(inlineBytesMax, bytesLeft))
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
-  if (bytes > Math.min(limits.INLINE_BODY_BYTES_MAX, bytesLeft)) {
-    const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${bytesLeft} among the results of this step`;
+  // The value has a called agent's facts, as JSON.
+  const bytesMax = Math.min(
+    bytesLeft,
+    getDefaults(app.tx.team()).allowsLargeValues
+      ? 2 * limits.FACTS_BYTES_MAX
+      : limits.INLINE_BODY_BYTES_MAX,
+  );
+  if (bytes > bytesMax) {
+    const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${bytesMax} among the results of this step. Return large data as the output`;
     return { kind: "threw", error: { code: "TRIAD_EFFECTS_TOO_LARGE", message } };
   }
+  if (apart === "") return { kind: "returned", value: whole, ...marks };
   const text = utf8Bytes(apart);
   const ref = app.sha256(text);
   const before = app.tx.chunk(ref);
   app.tx.put(keys.chunk(ref), { ...before, uses: before?.uses ?? 0, text: apart });
   return {
-    kind: "returned",
-    value,
+    ...createStoredResult({ ref, bytes: text.length, chunks: [ref], head: apart }, value),
     ...marks,
-    body: { ref, bytes: text.length, chunks: [ref], head: bodyHead(apart).slice(0, HEAD_LENGTH) },
   };
 }
 

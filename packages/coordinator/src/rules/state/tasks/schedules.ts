@@ -20,6 +20,7 @@ import {
   spaceOf,
   type TaskError,
 } from "@triad/protocol";
+import { listInputBodies } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ScheduleRecord } from "../records/schedule-records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
@@ -68,11 +69,18 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
     ...(conversation === undefined ? {} : { conversation }),
   };
   app.tx.put(keys.schedule(id), record);
+  app.retain(...listInputBodies(order));
+  releaseOrder(app, before);
   return ok;
+}
+
+function releaseOrder(app: Application, schedule: ScheduleRecord | undefined): void {
+  if (schedule !== undefined) app.release(...listInputBodies(schedule.order));
 }
 
 export function removeSchedule(app: Application, { schedule: id }: RemoveSchedule): CommandResult {
   if (app.tx.schedule(id) === undefined) return refuseUnknownSchedule(id);
+  releaseOrder(app, app.tx.schedule(id));
   app.tx.remove(keys.schedule(id));
   return ok;
 }

@@ -35,6 +35,7 @@ export function sendSignal(app: Application, command: SendSignal): CommandResult
     tx.meta().hasPendingSignals === true && tx.first(keys.pendingSignals(id), 1).size > 0;
   if (isBehind || !resumeSomeWaiters(app, signal)) {
     tx.put(keys.pendingSignal(id, signal.seq), signal);
+    app.retain(signal.body);
     tx.put(keys.meta, { ...tx.meta(), hasPendingSignals: true });
   }
   return ok;
@@ -48,7 +49,10 @@ export function continuePendingSignal(app: Application): void {
   if (signal === undefined) {
     const { hasPendingSignals: _, ...meta } = tx.meta();
     tx.put(keys.meta, meta);
-  } else if (resumeSomeWaiters(app, signal)) tx.remove(keys.pendingSignal(signal.id, signal.seq));
+  } else if (resumeSomeWaiters(app, signal)) {
+    tx.remove(keys.pendingSignal(signal.id, signal.seq));
+    app.release(signal.body);
+  }
 }
 
 /** Returns whether all have the signal now. */

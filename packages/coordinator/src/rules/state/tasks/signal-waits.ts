@@ -16,7 +16,7 @@ import type { SignalRecord } from "../records/signal-records.ts";
 import type { Application } from "../store/application.ts";
 import type { JournalAddress } from "../store/journal.ts";
 import { getSignalId, listKeptSignals, readSignal, setWaiter } from "../store/signal-store.ts";
-import { createResult, type EffectResult, writeResult } from "./results.ts";
+import { createResult, createStoredResult, type EffectResult, writeResult } from "./results.ts";
 
 /**
  * Ends the wait at once if its signal is stored already (W1), and otherwise lists it as a waiter
@@ -42,10 +42,16 @@ export function receiveSignal(
   app: Application,
   place: JournalAddress,
   effect: EffectRecord,
-  { seq, data, who }: SignalRecord,
+  { seq, data, body, who }: SignalRecord,
 ): void {
   const until = effect.until === undefined ? "" : `"until":${effect.until},`;
-  const result = createResult(`{"seq":${seq},${until}"data":${data}}`);
+  const result =
+    body === undefined
+      ? createResult(`{"seq":${seq},${until}"data":${data}}`)
+      : {
+          ...createStoredResult(body, JSON.stringify({ seq, until: effect.until })),
+          isSignal: true as const,
+        };
   endSignalWait(app, place, { ...effect, ...(who !== undefined && { who }) }, result);
 }
 

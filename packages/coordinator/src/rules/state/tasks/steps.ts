@@ -15,7 +15,7 @@ import {
 } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
 import { buildFilesField, listStepFiles } from "../conversations/answer-files.ts";
-import { countDeltaBytes } from "../conversations/facts.ts";
+import { countDeltaBytes, FACTS_TOO_LARGE } from "../conversations/facts.ts";
 import { chargeVariant } from "../learning/draws.ts";
 import { keys } from "../records/keys.ts";
 import type { PartialRecord, TaskRecord } from "../records/records.ts";
@@ -128,15 +128,15 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
 function checkResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
   // The size of a stored output does not count here. The schema limits it, and its reference is
   // small.
-  const bytes =
-    (typeof command.output === "string" ? utf8Length(command.output) : 0) +
-    countDeltaBytes(command.facts);
+  const bytes = typeof command.output === "string" ? utf8Length(command.output) : 0;
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return {
       code: "TRIAD_BODY_TOO_LARGE",
-      message: `${bytes} bytes of output and facts are above ${limits.INLINE_BODY_BYTES_MAX}`,
+      message: `${bytes} bytes of output are above ${limits.INLINE_BODY_BYTES_MAX}`,
     };
   }
+  if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
+    return { ...FACTS_TOO_LARGE, code: "TRIAD_BODY_TOO_LARGE" };
   if (
     task.strategy.kind === "ensemble" &&
     (command.next.kind !== "finish" || command.goesOn !== undefined)

@@ -1,0 +1,26 @@
+/** `turn.input` is no promise, so a large request is loaded before the step's code runs. */
+
+import type { Dispatch } from "@triad/protocol";
+import type { ConversationMemory } from "./conversation-memory.ts";
+
+/** Puts the whole texts into the dispatch, which all parts of the turn share. Undefined if it has them. */
+export function loadRequest(
+  dispatch: Dispatch,
+  memory: Pick<ConversationMemory, "readBody">,
+): Promise<void> | undefined {
+  const { inputBody, check } = dispatch;
+  if (inputBody === undefined && !check?.observations.some(({ body }) => body)) return undefined;
+  const load = async (): Promise<void> => {
+    if (inputBody !== undefined)
+      Object.assign(dispatch, { input: await memory.readBody(inputBody) });
+    if (check === undefined) return;
+    const observations = await Promise.all(
+      check.observations.map(async ({ by, text, body }) => ({
+        by,
+        text: body === undefined ? text : await memory.readBody(body),
+      })),
+    );
+    Object.assign(dispatch, { check: { ...check, observations } });
+  };
+  return load();
+}

@@ -1,0 +1,104 @@
+/**
+ * Shows the records of requests as they were sent, with the texts that are stored as bodies.
+ * Protocol adapters read the state through this, so none can take a beginning for the whole.
+ */
+
+import { BoundedMap, type Heard, limits, MESSAGES_IN_BODY, type StoredBody } from "@triad/protocol";
+import type { HistoryReader } from "../../ports.ts";
+import { type InputRecord, listInputBodies } from "../../rules/state/records/input-records.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { StateRecord } from "../../rules/state/records/records.ts";
+import { StateReader } from "../../rules/state/store/state-reader.ts";
+
+type ReadText = (body: StoredBody) => string;
+
+function restoreText<T extends Pick<Heard, "text" | "body" | "messages">>(
+  stored: T,
+  read: ReadText,
+): T {
+  const { body, ...rest } = stored;
+  if (body === undefined) return stored;
+  return {
+    ...rest,
+    [stored.messages === MESSAGES_IN_BODY ? "messages" : "text"]: read(body),
+  } as unknown as T;
+}
+
+/** Each field is read only when it is used. */
+export function restoreInput(stored: InputRecord, read: ReadText): InputRecord {
+  if (listInputBodies(stored).length === 0) return stored;
+  const { inputBody, shownBody, ...record } = stored;
+  return {
+    ...record,
+    get input() {
+      return inputBody === undefined ? record.input : read(inputBody);
+    },
+    get observations() {
+      return record.observations.map((message) => restoreText(message, read));
+    },
+    get rewritten() {
+      return (record.rewritten ?? []).map((rewrite) => restoreText(rewrite, read));
+    },
+    get imported() {
+      const lines = shownBody && read(shownBody).split("\n");
+      return (record.imported ?? []).map((message, at) => ({
+        ...message,
+        shown: lines?.[at] ?? message.shown,
+        events: message.events.map((event) => restoreText(event, read)),
+      }));
+    },
+  };
+}
+
+/** A chat's request reads the same texts several times. */
+const CACHE_BYTES = 4 * limits.VALUE_BYTES_MAX;
+const [INPUTS, CHAT_MESSAGES] = [keys.input(""), keys.chatMessage("")];
+
+export class WholeRequests extends StateReader implements HistoryReader {
+  private readonly stored: HistoryReader;
+  private readonly read: ReadText;
+
+  constructor(stored: HistoryReader, read: ReadText) {
+    super();
+    const cache = new BoundedMap<string>(CACHE_BYTES);
+    this.stored = stored;
+    this.read = (body) => {
+      const text = cache.get(body.ref) ?? read(body);
+      cache.set(body.ref, text, body.bytes);
+      return text;
+    };
+  }
+
+  get(key: string): StateRecord | undefined {
+    const record = this.stored.get(key);
+    if (record === undefined) return undefined;
+    if (key.startsWith(INPUTS)) return restoreInput(record as InputRecord, this.read);
+    if (!key.startsWith(CHAT_MESSAGES) || !("replies" in record)) return record;
+    return { ...record, replies: record.replies.map((reply) => restoreText(reply, this.read)) };
+  }
+
+  list(prefix: string): ReadonlyMap<string, StateRecord> {
+    return this.stored.list(prefix);
+  }
+
+  first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord> {
+    return this.stored.first(prefix, limit, after);
+  }
+
+  last(prefix: string, limit: number, below?: string): ReadonlyMap<string, StateRecord> {
+    return this.stored.last(prefix, limit, below);
+  }
+}
+
+/** For code that can wait, and so gets a text also from another coordinator. */
+export async function loadInput(
+  state: StateReader,
+  task: string,
+  readBody: (body: StoredBody) => Promise<string>,
+): Promise<InputRecord | undefined> {
+  const stored = state.input(task);
+  if (stored === undefined) return undefined;
+  const texts = new Map<string, string>();
+  for (const body of listInputBodies(stored)) texts.set(body.ref, await readBody(body));
+  return restoreInput(stored, ({ ref }) => texts.get(ref) as string);
+}

@@ -1,0 +1,58 @@
+/**
+ * Stores a caller's facts once for all subagents of its step. A subagent's conversation stores only
+ * its own changes, and the value null for an inherited fact that it has removed (facts.ts).
+ */
+
+import type { Facts, FactsDelta } from "@triad/protocol";
+import type { SharedFactsRecord, SharedFactUsesRecord } from "../records/inherited-records.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+const readUses = (tx: StateReader, id: string): number =>
+  (tx.get(keys.sharedFactUses(id)) as SharedFactUsesRecord | undefined)?.uses ?? 0;
+
+export function readInheritedFacts(
+  tx: StateReader,
+  conversation: ConversationRecord | undefined,
+): Facts {
+  const id = conversation?.inherits?.facts;
+  return id === undefined ? {} : (tx.get(keys.sharedFacts(id)) as SharedFactsRecord).shared;
+}
+
+/** The facts with which a task began: those of its request, and those that it has inherited. */
+export function readFirstFacts(tx: StateReader, { id, conversation }: TaskRecord): FactsDelta {
+  const inherited = Object.entries(readInheritedFacts(tx, tx.conversation(conversation)));
+  return {
+    ...Object.fromEntries(inherited.map(([name, { value }]) => [name, value])),
+    ...tx.input(id)?.facts,
+  };
+}
+
+/** @param create is called for the first subagent with this id */
+export function inheritFacts(
+  { tx }: Application,
+  empty: ConversationRecord,
+  id: string,
+  create: () => SharedFactsRecord,
+): ConversationRecord {
+  const uses = readUses(tx, id);
+  if (uses === 0) tx.put(keys.sharedFacts(id), create());
+  tx.put(keys.sharedFactUses(id), { uses: uses + 1 });
+  const { shared, bytes } = tx.get(keys.sharedFacts(id)) as SharedFactsRecord;
+  return {
+    ...empty,
+    factBytes: bytes,
+    factNames: Object.keys(shared).length,
+    inherits: { ...empty.inherits, facts: id },
+  };
+}
+
+export function releaseFacts({ tx }: Application, { inherits }: ConversationRecord): void {
+  const id = inherits?.facts;
+  if (id === undefined) return;
+  const uses = readUses(tx, id) - 1;
+  if (uses > 0) tx.put(keys.sharedFactUses(id), { uses });
+  else for (const key of [keys.sharedFactUses(id), keys.sharedFacts(id)]) tx.remove(key);
+}

@@ -1,0 +1,25 @@
+/** The errors for a value above its limit. */
+import { TriadError } from "../errors.ts";
+import { VALUE_BYTES_MAX } from "../limits.ts";
+
+export const FACTS_ADVICE: string =
+  'Keep large data in a file, and its id in a fact: `facts.rows = (await turn.file(JSON.stringify(rows), "rows.json", { attach: false })).id` (docs/sizes.md)';
+
+/**
+ * @param what the beginning of a sentence
+ * @param olderBytesMax the limit, if the team does not allow large values
+ * @throws TriadError TRIAD_BODY_TOO_LARGE
+ */
+export function checkValueSize(what: string, bytes: number, olderBytesMax?: number): void {
+  const bytesMax = olderBytesMax ?? VALUE_BYTES_MAX;
+  if (bytes <= bytesMax) return;
+  const advice =
+    olderBytesMax === undefined
+      ? "Send more as a file."
+      : 'A team with `defaults: "0.8"` takes 4 MiB.';
+  throw new TriadError(
+    "TRIAD_BODY_TOO_LARGE",
+    `${what} ${bytes} bytes; at most ${bytesMax} are allowed. ${advice}`,
+    { bytes, bytesMax },
+  );
+}
