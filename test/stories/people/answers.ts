@@ -80,16 +80,19 @@ const hasReceipt = ({ output = null }: EffectView, { receipt }: Payment): boolea
 /** A payment of this effect's tool and step, whose receipt Triad does not have. */
 function findUnrecorded(
   play: Play,
-  { row, step, agent }: Question,
+  { row, step, agent, question }: Question,
   effect: Pick<EffectView, "name" | "input">,
   effects: readonly EffectView[],
 ): Payment | undefined {
   return play.world.bank.ledger.find((payment) => {
     if (!stands(payment) || !effect.name.includes(payment.call.tool)) return false;
     if (payment.traits.kind === "mcp") return effect.input?.includes(`"${payment.call.id}"`);
-    const isOfStep = payment.tries.some(
-      ({ call }) => call.task === row.task && call.step === step && call.agent === agent,
-    );
+    // A repeat may have taken over an unanswered payment, and then have sent no request.
+    const isOfStep = question?.includes("an earlier try may have happened")
+      ? payment.tries.every(({ isAnswered }) => !isAnswered)
+      : payment.tries.some(
+          ({ call }) => call.task === row.task && call.step === step && call.agent === agent,
+        );
     return isOfStep && !effects.some((other) => hasReceipt(other, payment));
   });
 }

@@ -153,6 +153,22 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", startsOver: true },
     ],
   },
+  "a repeat that has only asked a person keeps the doubt for its undo": {
+    channel: "tasks",
+    tools: { pay1: { asks: "staff", undo: "works", bank: "drops" } },
+    actions: [say(job(["pay1"], ["pay1"])), { do: "answer" }, { do: "cancel" }],
+  },
+  "a smaller request names the payments of an edited message": {
+    channel: "storedChat",
+    tools: { pay1: {}, pay2: {} },
+    actions: [say(job(["pay1"])), { do: "edit", job: failing(job(["pay2"])) }],
+  },
+  "an edited payment without an answer is repeated with its key in the next message": {
+    channel: "tasks",
+    repeats: "later",
+    tools: { pay1: { approval: "staff", isEdited: true, bank: "gatewayFails", wrapsErrors: true } },
+    actions: [say(job(["pay1"])), { do: "finish" }, say(job())],
+  },
   "three parallel additions to a cart give three items": {
     channel: "tasks",
     tools: { pay1: { setsFacts: true } },

@@ -2,6 +2,8 @@
  * Finds the calls that a model no longer sees, because a summary or a smaller request leaves out
  * their events. A summary may forget a payment, and the model would then pay again.
  */
+import { CLUSTER_VOICE } from "@triad/protocol";
+import { readWatched } from "../../rules/state/conversations/watched-tasks.ts";
 import {
   OMITTED_CALLS_LENGTH_MAX,
   type OmittedCalls,
@@ -42,7 +44,7 @@ export async function findOmittedCalls(
       const event = state.event(task.conversation, seq);
       const owner = event && state.task(event.task);
       if (event === undefined || owner === undefined) continue;
-      if (event.type === "opened") found.addReplacedTasks(owner);
+      if (event.by === CLUSTER_VOICE) found.addReportedTasks(owner, task);
       // A task that ends early has a step without an event.
       const calls = found.addStep(owner, event.type === "ended" ? owner.steps + 1 : event.step);
       if (keepsCalls) states.add(seq, calls);
@@ -72,11 +74,13 @@ class FoundSteps {
     );
   }
 
-  /** The calls of the messages that an edit has replaced were told with the task's message. */
-  addReplacedTasks({ id }: TaskRecord): void {
-    for (const replacedId of this.state.input(id)?.otherVersions ?? []) {
-      const replaced = this.state.task(replacedId);
-      if (replaced !== undefined) this.searchOnce(replacedId, (search) => search.find(replaced));
+  /** A note may have reported the calls of other tasks, such as those that an edit has replaced. */
+  addReportedTasks(owner: TaskRecord, reader: TaskRecord): void {
+    const { state } = this;
+    const watched = readWatched(state, reader.conversation).map(({ task }) => task);
+    for (const id of [...(state.input(owner.id)?.otherVersions ?? []), ...watched]) {
+      const task = id === reader.id || this.steps.has(id) ? undefined : state.task(id);
+      if (task !== undefined) this.searchOnce(id, (search) => search.find(task));
     }
   }
 
@@ -92,7 +96,8 @@ class FoundSteps {
   }
 
   summarize(hasReadAllEvents: boolean): string {
-    const calls = [...this.steps.values()].reverse().flat().filter(mayChangeSomething);
+    const all = [...this.steps.values()].reverse().flat().filter(mayChangeSomething);
+    const calls = [...new Map(all.map((call) => [`${call.task.id} ${call.id}`, call])).values()];
     if (calls.length === 0) return "";
     // A long summary loses its beginning, so the calls that stand come last.
     calls.sort((a, b) => Number(isStanding(a.state)) - Number(isStanding(b.state)));

@@ -12,6 +12,7 @@ import {
   type CommandResult,
   type EffectDone,
   effectKind,
+  hasOnlyAsked,
   isSleep,
   limits,
   listOutcomeBodies,
@@ -101,7 +102,10 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
 function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
   if (command.doubt === true) return true;
   // With the same idempotency key, a result is that of all tries. `repeat` uses a new key.
-  const coversAllTries = command.outcome.kind === "returned" && before.onDoubt !== "repeat";
+  const { outcome } = command;
+  // A repeat that has only asked a person says nothing about the call whose key it has.
+  const hasResult = outcome.kind === "returned" && !(before.key !== undefined && hasOnlyAsked(outcome.value));
+  const coversAllTries = hasResult && before.onDoubt !== "repeat";
   return before.doubt === true && !coversAllTries;
 }
 

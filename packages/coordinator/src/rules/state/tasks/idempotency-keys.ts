@@ -38,8 +38,11 @@ export function chooseKey(
       hasAsked(call.effect) &&
       call.effect.toolCall === effect.toolCall,
   );
-  if (runThatAsked !== undefined)
-    return { ...effect, ...readKeyHistory(runThatAsked.effect), key: getKey(app, runThatAsked) };
+  if (runThatAsked !== undefined) {
+    const { doubt, ...asked } = runThatAsked.effect;
+    if (doubt) putEffect(app, { ...runThatAsked, effect: asked });
+    return { ...effect, ...readKeyHistory(asked), ...(doubt && { doubt }), key: getKey(app, runThatAsked) };
+  }
 
   const fitsEdit = (other: ListedCall): boolean =>
     effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
