@@ -212,6 +212,16 @@ const released: Part = {
   },
 };
 
+const workflows: Part = {
+  name: "workflows",
+  does: "only if named: runs the jobs of docs/workflows.md at their full size, across a kill; takes ten minutes",
+  onRequest: true,
+  run: (root) =>
+    vitest(root, ["processes"], ["test/integration/workflows.test.ts"], {
+      TRIAD_TEST_WORKFLOWS: "full",
+    }),
+};
+
 const bucket: Part = {
   name: "bucket",
   does: "only if named: runs the tests of files against SeaweedFS; needs its program `weed` on the PATH",
@@ -236,6 +246,7 @@ export const PARTS: readonly Part[] = [
   mutants,
   experiments,
   released,
+  workflows,
   bucket,
   judges,
   providers,

@@ -3,7 +3,9 @@
  * own clock.
  */
 import type { MessagePort } from "node:worker_threads";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import type { CallClock } from "../src/effects/call-clocks.ts";
+import { CallDeadlines } from "../src/process/threads/call-deadlines.ts";
 import { FrameChannel, type FromThread, type ToThread } from "../src/process/threads/frames.ts";
 import { ThreadSlot } from "../src/process/threads/thread-slot.ts";
 import { itemOf, until } from "./support/make.ts";
@@ -80,6 +82,24 @@ describe("the slot of a thread", () => {
     b.slot.watch();
     await until(() => b.verdicts.length === 1, "the judgement");
     expect(b.verdicts).toEqual([[1, "killed: it was blocked for longer than the step's timeout"]]);
+    await b.slot.close();
+  });
+
+  test("lets a call block its thread until its own limit, and no longer", async () => {
+    const b = bench();
+    b.slot.start();
+    b.slot.markReady();
+    b.slot.run(itemOf(1, "a", ""), 1_000);
+    b.begin(1);
+    b.slot.watch();
+    b.advance(60_000);
+    const deadlines = new CallDeadlines(b.threads[0]?.begun.buffer as SharedArrayBuffer);
+    const kill = vi.spyOn(b.slot, "kill");
+    deadlines.begin({ leftMs: 3_600_000 } as CallClock, () => b.slot.watch());
+    b.slot.watch(); // after its first await
+    expect(kill).not.toHaveBeenCalled();
+    deadlines.begin({ leftMs: -2_000 } as CallClock, () => b.slot.watch());
+    expect(kill).toHaveBeenCalledOnce();
     await b.slot.close();
   });
 

@@ -17,7 +17,7 @@ export type { AnyLivePart } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
-export { writeApprovalQuestion } from "./tasks/effect-kinds.ts";
+export { SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export {
   addTry,
   type FailedTry,

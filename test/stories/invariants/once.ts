@@ -7,6 +7,8 @@ import { type Payment, stands } from "../world/bank.ts";
 
 export function checkOnce(play: Play): void {
   for (const payment of play.world.bank.ledger) checkPayment(play, payment);
+  if (play.defaults.timesEachCall && play.world.overlaps > 0)
+    play.trace.fail("once/repeat-beside-running-call", `${play.world.overlaps} times`);
 }
 
 /** Equal orders may swap their keys, so the bank counts for each tool and user. */

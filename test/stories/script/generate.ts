@@ -36,6 +36,7 @@ const FEATURES = {
   failingUndo: [0.2, 0.4],
   onDoubt: [0.4, 0.5],
   bankFault: [0.5, 0.5],
+  slowTool: [0.15, 0.5],
   wrappedError: [0.5, 0.7],
   edit: [0.5, 0.7],
   failsStep: [0.2, 0.4],
@@ -221,7 +222,7 @@ class Generator {
     return {
       ...(isWorkflow
         ? { kind: "workflow", sleeps: this.uses("sleep") }
-        : { once: this.uses("once") }),
+        : { once: this.uses("once"), isSlow: this.uses("slowTool") }),
       ...waits,
       undo: this.uses("undo") && (this.uses("failingUndo") ? "fails" : "works"),
       onDoubt: this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 }),

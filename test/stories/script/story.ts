@@ -22,6 +22,8 @@ export type Traits = Options<{
   onDoubt: "sameKey" | "ask" | "repeat";
   /** `declines` refuses only the first key. The last four take the money, and then lose the first response or two. */
   bank: "refuses" | "declines" | "drops" | "dropsTwice" | "hangs" | "gatewayFails";
+  /** Its first run pays, and then works on beyond its time limit. */
+  isSlow: true;
   /** Its errors don't show their cause. */
   wrapsErrors: true;
   /** The staff approves it only with other arguments. */

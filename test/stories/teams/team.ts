@@ -1,4 +1,6 @@
 /** One team for all stories. Each story has a space, and its tools are built from its traits. */
+import { once } from "node:events";
+import { setTimeout as pause } from "node:timers/promises";
 import type { DefaultsVersion } from "@triad/protocol";
 import { tool as defineSdkTool } from "ai";
 import {
@@ -46,6 +48,19 @@ async function post(
   return text;
 }
 
+const overrunTools = new Set<string>();
+/** The keys of the calls that still run after their limit. */
+const overdueKeys = new Set<string>();
+
+async function overrunOnce(tool: string, key: string, signal: AbortSignal): Promise<void> {
+  if (overrunTools.has(tool)) return;
+  overrunTools.add(tool);
+  if (!signal.aborted) await once(signal, "abort");
+  overdueKeys.add(key);
+  await pause(500);
+  overdueKeys.delete(key);
+}
+
 const addressTo = (side: Traits["asks"]) =>
   side === "user" || side === "staff" ? { answeredBy: side } : {};
 
@@ -85,7 +100,7 @@ function createPayingTool(space: string, name: string, traits: Traits): Tool {
     ...(traits.once && { once: true }),
     ...(traits.readOnly && { readOnly: true }),
     ...(traits.failsStep && { onError: "fail" }),
-    ...(traits.bank === "hangs" && { timeoutMs: 3_000 }),
+    ...((traits.bank === "hangs" || traits.isSlow) && { timeoutMs: 3_000 }),
     async execute(input, { key, turn, facts, user, toolCallId, abortSignal }) {
       const pay = (key: string) =>
         post(space, "pay", { call: toolCallId, key, user }, abortSignal).catch((error: unknown) => {
@@ -95,7 +110,9 @@ function createPayingTool(space: string, name: string, traits: Traits): Tool {
         ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)
         : undefined;
       await wait(turn, name, traits);
+      if (overdueKeys.has(key)) await post(space, "overlap");
       receipt ??= await pay(key);
+      if (traits.isSlow) await overrunOnce(`${space} ${name}`, key, abortSignal);
       if (traits.setsFacts) {
         facts[name] = receipt;
         facts["cart"] = [...((facts["cart"] ?? []) as string[]), receipt];

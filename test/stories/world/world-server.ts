@@ -44,6 +44,7 @@ export class WorldServer {
     const world = this.worlds.get(space);
     if (world === undefined) return sendError(response, 404, "the story is over");
     if (route === "pay") return world.pay(JSON.parse(body), response);
+    if (route === "overlap") world.overlaps++;
     if (route === "undo") return world.bank.undo(JSON.parse(body), response);
     response.end(JSON.stringify(world.setup));
   }

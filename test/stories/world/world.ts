@@ -16,6 +16,8 @@ export class World {
   readonly gate = new Gate();
   readonly model: SimulatedModel;
   readonly bank: Bank;
+  /** How many repeats have begun beside a call that still ran. */
+  overlaps = 0;
   private readonly tools: Story["tools"];
   private mcp: McpHttpServer | undefined;
 

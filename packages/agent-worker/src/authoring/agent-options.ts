@@ -60,10 +60,18 @@ export interface CommonAgentOptions {
    */
   readonly contextTokens?: number;
   /**
-   * The time limit for one attempt of a step. A wait for a person does not count. Default: 300,000
-   * for each round, or 60,000 for your own `step`.
+   * How long a step may go without a result, and the limit of each call that has none of its own.
+   * Waits for people, subagents and rate limits don't count. Before `defaults: "0.8"`, it limits the
+   * whole step. Default: 300,000.
    */
   readonly timeoutMs?: number;
+  /** The most model calls in one step, so that a faulty loop ends. Default: 1,000. */
+  readonly modelCallsMax?: number;
+  /**
+   * What a chat page gets beside the text and the tool calls. Default: neither thoughts nor the
+   * work of subagents.
+   */
+  readonly show?: Show;
   /**
    * How often a step that throws is tried in all, and the first pause between the attempts.
    * Default: `{ attempts: 3, backoffMs: 200 }`.
@@ -134,11 +142,6 @@ export interface AgentOptions<Tools = ToolTable>
    * @example output: z.object({ urgent: z.boolean() })
    */
   readonly output?: AnswerSchema<unknown> | SdkOutput;
-  /**
-   * What a chat page gets beside the text and the tool calls. Default: neither thoughts nor the
-   * work of subagents.
-   */
-  readonly show?: Show;
   /**
    * How often models are asked in one task. In the last round, the model must answer. Default: the
    * team's, else 100.

@@ -54,6 +54,7 @@ export interface DeclaredModel {
 interface LoopFields extends LoopHooks, Guardrails {
   readonly roundsMax?: number;
   readonly repeatsMax?: number;
+  readonly modelCallsMax?: number;
   readonly show?: Show;
   readonly instructions?: Instructions;
   readonly output?: AnswerSchema<unknown>;
@@ -159,6 +160,7 @@ export const AGENT_FIELDS: Schemas<AgentFields> = {
   handoffInputs: z.exactOptional(z.record(z.string(), aSchema)),
   output: z.exactOptional(aSchema),
   internal: z.exactOptional(z.boolean()),
+  modelCallsMax: z.exactOptional(z.number().int().min(1)),
   show: z.exactOptional(
     z.strictObject({
       reasoning: z.exactOptional(z.boolean()),
@@ -231,6 +233,8 @@ export function withDefaults(config: unknown, problems: string[]): unknown {
   const shared = Object.fromEntries(
     Object.entries({ price, limits: modelLimits }).filter(([, value]) => value !== undefined),
   );
+  const defaults = DEFAULTS_VERSIONS.find((version) => version === config["defaults"]);
+  const { stepTimeoutMs } = getDefaults({ defaults });
   const agents = config["agents"].map((declared: unknown) => {
     if (!isObject(declared)) return declared;
     const { agent: given, problems: own } = translateAgent(inFullForm(declared));
@@ -238,10 +242,11 @@ export function withDefaults(config: unknown, problems: string[]): unknown {
     const agent = moveModelFunction(
       given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given,
     );
-    if (agent["instructions"] === undefined) return agent;
+    const { timeoutMs = stepTimeoutMs } = agent;
+    if (agent["instructions"] === undefined) return { ...agent, timeoutMs };
     return {
       prompt: { template: PROMPT },
-      ...(agent["step"] === undefined ? ROUND_DEFAULTS : {}),
+      ...(agent["step"] === undefined ? ROUND_DEFAULTS : { timeoutMs }),
       ...agent,
       step: agent["step"] ?? oneRound,
     };
@@ -411,7 +416,6 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
     "prepareStep",
     "stopWhen",
     "guardrails",
-    "show",
   ] as const) {
     if (agent[field] !== undefined && !isLoop)
       problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);

@@ -84,11 +84,7 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
   for (const flag of ["once", "userMayEdit"] as const)
     if (tool[flag] !== undefined && typeof tool[flag] !== "boolean")
       return `${has} a \`${flag}\` that is neither true nor false`;
-  if (
-    timeoutMs !== undefined &&
-    !(Number.isInteger(timeoutMs) && timeoutMs > 0 && timeoutMs <= limits.TIMEOUT_MS_MAX)
-  )
-    return `${has} a \`timeoutMs\` that is no whole number from 1 to ${limits.TIMEOUT_MS_MAX}`;
+  if (!isTimeLimit(timeoutMs)) return `${has} ${BAD_TIME_LIMIT}`;
   if (effect === false && (once === true || timeoutMs !== undefined))
     return `${has} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
   return undefined;
@@ -102,3 +98,8 @@ export function omitAbsentTools<T>(
     Object.entries(tools).filter((entry): entry is [string, T] => entry[1] !== undefined),
   );
 }
+
+export const BAD_TIME_LIMIT: string = `a \`timeoutMs\` that is no whole number from 1 to ${limits.CALL_TIMEOUT_MS_MAX}`;
+
+export const isTimeLimit = (ms: number | undefined): boolean =>
+  ms === undefined || (Number.isInteger(ms) && ms > 0 && ms <= limits.CALL_TIMEOUT_MS_MAX);

@@ -73,7 +73,7 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   ) => unknown;
   /**
    * After this time, `abortSignal` fires, and the model reads that the outcome is unknown. Default:
-   * only the agent's `timeoutMs` holds.
+   * the agent's `timeoutMs`.
    */
   readonly timeoutMs?: number | undefined;
   /**

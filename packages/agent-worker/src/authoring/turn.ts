@@ -312,6 +312,11 @@ export interface EffectOptions {
    * count it as an action, and makes it with `--live-reads`. Default: false.
    */
   readonly readOnly?: boolean;
+  /**
+   * After this time, the call's outcome is unknown, and `turn.signal` fires inside it. Default: the
+   * agent's `timeoutMs`.
+   */
+  readonly timeoutMs?: number;
 }
 
 /**

@@ -5,6 +5,7 @@
 import type { CommandResult } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
+import { CallTimeout } from "./call-clocks.ts";
 import { recordIntent, recordIntentAlone } from "./call-intent.ts";
 import { orderedCall } from "./call-order.ts";
 import type { CallResults } from "./call-results.ts";
@@ -18,7 +19,6 @@ import {
   type StepJournal,
 } from "./effect-call.ts";
 import type { ReadInput } from "./effect-input.ts";
-import { enclosingTool } from "./enclosing-tool.ts";
 import { type Ended, invokeCall } from "./invocation.ts";
 import { awaitEndOfSleep } from "./sleep-end.ts";
 import type { StepStart } from "./step-start.ts";
@@ -33,8 +33,6 @@ export interface PendingCall {
 export class CallMaker {
   /** The calls whose code runs, the oldest first. */
   readonly running: Set<EffectCall> = new Set();
-  /** A tool with a time limit has called an agent. Its clock would run on in a kept step. */
-  hasTimedWait = false;
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly journal: StepJournal;
@@ -110,7 +108,7 @@ export class CallMaker {
   private async runCode(
     { call, invoke }: PendingCall,
     n: number,
-    { effect, equalCall }: CommandResult,
+    { effect, equalCall, hasTimedOut }: CommandResult,
   ): Promise<Ended> {
     const { dispatch, attemptEnd, ports, phase, queue } = this.start;
     if (call.ordered !== undefined) {
@@ -122,10 +120,11 @@ export class CallMaker {
     const key = equalCall?.key ?? createEffectKey(dispatch, n, effect?.round ?? 0);
     // Level 6 can't store what the watch finds.
     const watches = isWatched(call) && !isDuplicate && (dispatch.level ?? 0) >= 7;
+    const code = hasTimedOut && call.endsAtTimeout ? throwTimedOut : () => invoke(key);
     this.running.add(call);
     attemptEnd.hasCalled = true;
     try {
-      return await invokeCall(call, isDuplicate ? throwDuplicate : () => invoke(key), {
+      return await invokeCall(call, isDuplicate ? throwDuplicate : code, {
         journal: this.journal,
         hasEarlierDoubt: watches && equalCall?.isInDoubt === true,
         watchedKey: watches ? key : undefined,
@@ -157,7 +156,6 @@ export class CallMaker {
     }
 
     if (!isAgentCall && call.kind !== "sleep") return waits.awaitQuestion(place.n);
-    this.hasTimedWait ||= enclosingTool.getStore()?.hasTimeLimit === true;
     const answer = await (isAgentCall
       ? waits.awaitAnswer(place.n)
       : waits.awaitSleep(place.n, awaitEndOfSleep(call, record?.until)));
@@ -182,4 +180,9 @@ function throwDuplicate(): never {
 
 function throwCutOff(): never {
   throw new OutcomeUnknown("its step was stopped during the call");
+}
+
+/** Its time ran out while it blocked its thread, so the earlier start could record nothing. */
+function throwTimedOut(): never {
+  throw new OutcomeUnknown(new CallTimeout("the tool did not end within its time limit"));
 }

@@ -20,8 +20,8 @@ export class DeliveredResults {
   toolResults = 0;
   /** How often the code has read `turn.now()`. */
   timeReads = 0;
-  /** Whether a result is new in this start. */
-  hasNew = false;
+  /** How many sleeps, answers and called agents the code has waited for. */
+  waits = 0;
   private seq: number;
   private readonly timeRule: ReturnType<typeof getTimeRule>;
 
@@ -35,15 +35,9 @@ export class DeliveredResults {
     return { waits: this.waitedAt, all: this.latestAt, none: undefined }[this.timeRule];
   }
 
-  /** Whether a model and its tools have been taking turns, also in this start. */
-  get isLoopAtWork(): boolean {
-    return this.hasNew && this.answers > 0 && this.answers + this.toolResults > 1;
-  }
-
   /** A kept step goes on as this start. */
   resume(start: number): void {
     this.seq = seqOfOwn(start);
-    this.hasNew = false;
   }
 
   /** The code gets a result. */
@@ -52,6 +46,7 @@ export class DeliveredResults {
     const { operation, endedBy } = getCallKind(call);
     if (operation === "chat") this.answers++;
     if (operation === "execute_tool") this.toolResults++;
+    if (endedBy !== "worker") this.waits++;
     if (at === 0) return;
     this.latestAt = Math.max(this.latestAt ?? 0, at);
     if (endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
@@ -59,7 +54,6 @@ export class DeliveredResults {
 
   /** The place and the time of a new result. */
   next(): Required<Delivery> {
-    this.hasNew = true;
     this.seq = advanceSeq(this.seq);
     return { seq: this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };
   }

@@ -90,6 +90,10 @@ export interface EffectCall {
   readonly equality?: EffectIntended["equality"];
   /** If it gets no answer, Triad does not make it again: neither at once, nor for its undo. */
   readonly isSingleTry?: boolean;
+  /** The same if it is cut off by a time limit. */
+  readonly endsAtTimeout?: boolean;
+  /** Its own limit. Its undo gets as much. */
+  readonly timeoutMs?: number | undefined;
   /**
    * Set if a person has approved one try of the call. After a try that may have happened, this asks
    * for another yes, and throws without one.
@@ -179,6 +183,9 @@ export interface JournalPorts {
   /** The team's default. */
   readonly throwsRecordedErrors?: boolean;
   readonly allowsLargeValues?: boolean;
+  readonly modelCallsMax?: number | undefined;
+  /** Called whenever the step's code gets a result. */
+  onResult?(): void;
   /** Absent if the step waits for no service. */
   readonly outages?: OutageWaits;
   /** @param asks see StepWaits, like `outage` */

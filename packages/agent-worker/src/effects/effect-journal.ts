@@ -21,7 +21,7 @@
  *   Before it is made again, a person must approve again.
  */
 
-import type { Dispatch, EffectOutcome, TriadError } from "@triad/protocol";
+import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import type { AttachedFiles } from "./attached-files.ts";
@@ -62,6 +62,8 @@ export class EffectJournal implements StepJournal {
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly maker: CallMaker;
+  /** Replayed ones too. */
+  private modelCalls = 0;
 
   constructor(dispatch: Dispatch, ports: JournalPorts) {
     this.start = new StepStart(dispatch, ports);
@@ -81,6 +83,7 @@ export class EffectJournal implements StepJournal {
     const { dispatch, ports, phase, matcher, activity, queue } = this.start;
     this.noteMove();
     checkCall(this, call);
+    if (getCallKind(call).operation === "chat") this.countModelCall();
     if (call.order === undefined) this.otherEffects++;
     const input = readInput(call, ports.begin);
     if (phase.isOver) return never();
@@ -133,6 +136,14 @@ export class EffectJournal implements StepJournal {
       case "askPerson":
         return this.askWhetherDone(pending, decision.candidates);
     }
+  }
+
+  /** The journal breaks, so that a loop which catches each error ends too. */
+  private countModelCall(): void {
+    const { modelCallsMax = Number.POSITIVE_INFINITY } = this.start.ports;
+    if (++this.modelCalls <= modelCallsMax || this.start.undoing !== undefined) return;
+    const message = `more than ${modelCallsMax} model calls in one step; if its loop is right, raise the agent's \`modelCallsMax\``;
+    throw this.log.break(new TriadError("TRIAD_EFFECTS_TOO_MANY", message, { modelCallsMax }));
   }
 
   private checkEncoding(call: EffectCall): void {
@@ -235,9 +246,7 @@ export class EffectJournal implements StepJournal {
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
     const isWide = waits.hasCalls && agentCalls.size > 1;
     const isLong = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
-    return (
-      isAtRest && (isWide || isLong) && hasReplayedAll && !this.maker.hasTimedWait && !this.broken
-    );
+    return isAtRest && (isWide || isLong) && hasReplayedAll && !this.broken;
   }
 
   /** Gives a kept step the new answers. Returns false if it must be replayed instead. */

@@ -11,8 +11,6 @@ export interface EnclosingTool {
   readonly input: Json;
   readonly toolCallId: string;
   readonly digest: string | undefined;
-  /** It has a `timeoutMs`, or a tool inside it has one. */
-  hasTimeLimit: boolean;
   /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
   applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
   /** An effect inside it has failed, and may have happened. */

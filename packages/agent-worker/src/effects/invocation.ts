@@ -6,6 +6,7 @@ import {
   judgeTry,
   type KeyUse,
 } from "@triad/protocol/internal";
+import { CallTimeout } from "./call-clocks.ts";
 import { type CallMarks, callMarks, createMarks } from "./call-marks.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "./effect-call.ts";
 import { RequestWatch } from "./request-watch.ts";
@@ -90,7 +91,10 @@ function judgeFailure(
   const failed: FailedTry = {
     requests: seen?.requests ?? [],
     error: classifyError(error),
-    certain: error instanceof OutcomeUnknown ? false : call.certain?.(error),
+    certain:
+      error instanceof OutcomeUnknown || error instanceof CallTimeout
+        ? false
+        : call.certain?.(error),
   };
   const isErrorInDoubt = !(failed.certain ?? failed.error !== "unanswered");
   const isWatchDoubt = !isErrorInDoubt && hasUnclearRequest(failed);
@@ -109,7 +113,8 @@ const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =
   writes.length === 0 ? { keyUse } : { keyUse, writes };
 
 /** With `sameKey`, a call that has ended without an answer is made once more. */
-function isRepeatedAtOnce(call: EffectCall, { isInDoubt, isWatchDoubt }: Threw): boolean {
+function isRepeatedAtOnce(call: EffectCall, { error, isInDoubt, isWatchDoubt }: Threw): boolean {
+  if (call.endsAtTimeout && error instanceof OutcomeUnknown) return false;
   const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
   return isInDoubt && !isWatchDoubt && mayRepeat && getCallKind(call).work !== "model";
 }

@@ -133,8 +133,8 @@ function keepAuthorFrames(stack: string): string {
     .join("\n");
 }
 
-const LOOP_AT_WORK =
-  ". Its model and tools were making progress. If the agent has `instructions` instead of a `step`, the limit holds for each round (docs/agents.md)";
+/** Why the watchdog has ended a thread. */
+export const BLOCKED_TOO_LONG = "it was blocked for longer than the step's timeout";
 
 /**
  * @param awaited the model that the step was waiting for. If that took nearly the whole time,
@@ -145,11 +145,10 @@ export function createTimeoutFailure(
   timeoutMs: number,
   awaited?: { readonly label: string; readonly isHopeless: boolean },
   call?: string,
-  isLoopAtWork: boolean = false,
 ): StepFailure {
   const of = awaited === undefined ? call && `"${call}"` : `the model ${awaited.label}`;
   const why = of === undefined ? "" : `: it was waiting for ${of}`;
-  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\`${isLoopAtWork ? LOOP_AT_WORK : ""}`;
+  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\``;
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
   return {
     cause: "timeout",
@@ -160,7 +159,12 @@ export function createTimeoutFailure(
 
 export function createKilledFailure(reason: string): StepFailure {
   const message = `the step ended or blocked its thread (${reason})`.slice(0, MESSAGE_LENGTH_MAX);
-  return { cause: "killed", terminal: false, error: { code: "TRIAD_STEP_KILLED", message } };
+  const details = reason.includes(BLOCKED_TOO_LONG) && { details: { isTimeout: true } };
+  return {
+    cause: "killed",
+    terminal: false,
+    error: { code: "TRIAD_STEP_KILLED", message, ...details },
+  };
 }
 
 /** By its code, not its class: a team file may use its own copy of this package. */

@@ -46,7 +46,10 @@ export class StepStart {
     this.delivered = new DeliveredResults(dispatch);
     this.undoing = dispatch.undoes === true ? new UndoWork(dispatch) : undefined;
     this.matcher = new EffectMatcher(records);
-    this.queue = new ResultQueue(records, () => this.activity.noteMove());
+    this.queue = new ResultQueue(records, () => {
+      this.activity.noteMove();
+      ports.onResult?.();
+    });
     // Once the approved try has a result, no start reaches such a question again.
     for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);

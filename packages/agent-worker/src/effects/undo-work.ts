@@ -8,7 +8,7 @@
  * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again
  *   with its key, which gives the result. With a new key it would happen twice, so a person is
  *   asked. So is one if only the watch of its requests has found the doubt.
- * - U3: Each try of an undo has the agent's time limit for itself.
+ * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
  */
 import { type Dispatch, hasOnlyAsked, limits, TriadError } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
@@ -151,9 +151,10 @@ export class UndoWork {
       delivered === undefined
         ? invoke(record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0))
         : delivered.result;
+    const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
     const undoOnce = async (key: string): Promise<null> => {
-      const result = await runWithRetries(obtainResult, timeoutMs);
-      await runWithRetries(() => undo(result as never, key), timeoutMs);
+      const result = await runWithRetries(obtainResult, limitMs);
+      await runWithRetries(() => undo(result as never, key), limitMs);
       return null;
     };
     const problem = await awaitProblem(run({ ...effect, place: call.place }, undoOnce), false);

@@ -149,6 +149,7 @@ async function requestResponse(
   ports: GenerationPorts,
 ): Promise<{ readonly response: ModelResponse; readonly record: ReadableFileList }> {
   const stream = options.stream === true && !ports.holdsText;
+  const showsThoughts = stream && ports.showsThoughts;
   let isCalled = false;
   const hashTools = (): Promise<string | undefined> =>
     hashSetup(toToolSpecs(options.tools ?? {}), ports.settings);
@@ -175,7 +176,8 @@ async function requestResponse(
         },
         stream,
         isLast,
-        recorded: { setup },
+        recorded: { setup, ...(showsThoughts && { show: { reasoning: true } }) },
+        onThought: showsThoughts ? (piece) => ports.emit(piece, "thoughts") : undefined,
       });
       const models = rotateModels(await ports.listModels(), skipped);
       return callModel({ models, tools: options.tools ?? {}, mayRepeat, buildOrder }, ports);

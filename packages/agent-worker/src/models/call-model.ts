@@ -45,6 +45,8 @@ export interface GenerationPorts extends ModelPorts {
   readonly contextTokens: number;
   /** A guardrail checks the answer first, so nothing is streamed. */
   readonly holdsText: boolean;
+  /** Pages get the thoughts of what a hand-written step streams. */
+  readonly showsThoughts: boolean;
   /** The attempt of the step, from 1. */
   readonly attempt: number;
   readonly ask: SdkPorts["ask"];

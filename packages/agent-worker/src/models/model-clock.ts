@@ -3,6 +3,8 @@
  * still because an endpoint was overloaded.
  */
 
+import { callClock } from "../effects/call-clocks.ts";
+
 /** If a call took this share of the step's time, another attempt is not expected to be faster. */
 const NEARLY_ALL = 0.8;
 
@@ -38,11 +40,14 @@ export class ModelClock {
   }
 
   /**
-   * Stops the step's clock until the returned function is called. Overlapping pauses count once.
+   * Stops the step's clock, and that of the running tool, until the returned function is called.
+   * Overlapping pauses count once.
    */
   pause(): () => void {
     if (this.pauses++ === 0) this.pausedAtMs = this.nowMs();
+    const resumeCall = callClock.getStore()?.pause();
     return () => {
+      resumeCall?.();
       if (--this.pauses === 0) this.pausedForMs += this.nowMs() - this.pausedAtMs;
     };
   }
@@ -64,6 +69,11 @@ export class ModelClock {
 
   get pausedMs(): number {
     return this.pausedForMs + (this.pauses === 0 ? 0 : this.nowMs() - this.pausedAtMs);
+  }
+
+  /** The `ownMs` at which the oldest open call of a model began. */
+  get waitsSinceMs(): number | undefined {
+    return this.open.values().next().value?.sinceMs;
   }
 
   /** The time without pauses. */

@@ -15,6 +15,7 @@ import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
 import { checkResult } from "../authoring/results/step-result.ts";
 import type { AgentTriple } from "../core/index.ts";
+import { BLOCKED_MS } from "../effects/call-clocks.ts";
 import type { Halt } from "../effects/effect-call.ts";
 import {
   createTimeoutFailure,
@@ -27,6 +28,7 @@ import { withCheckedMessage } from "./checked-message.ts";
 import { checkChoice } from "./joined-answers.ts";
 import { normalizeChoice } from "./judge-choice.ts";
 import type { KeptSteps } from "./kept-steps.ts";
+import { StepDeadline } from "./step-deadline.ts";
 import { StepTurn } from "./turn.ts";
 import type { TurnInTeam, TurnSurroundings } from "./turn-surroundings.ts";
 
@@ -52,9 +54,7 @@ interface Running {
   readonly dispatch: Dispatch;
   readonly turn: StepTurn;
   readonly startedAtMs: number;
-  readonly timeoutAtMs: number;
-  /** How long the clock had stood still in the earlier starts of a kept step. */
-  readonly pausedBeforeMs: number;
+  readonly deadline: StepDeadline;
   /** What the step's code threw while calls of it are still pending. */
   thrown?: { readonly error: unknown };
   /** Why the signal fired, and how long the step may still take to end. */
@@ -83,6 +83,7 @@ export class StepRunner {
     this.surroundings = {
       ...surroundings,
       warned: new Set(),
+      overdueCalls: surroundings.overdueCalls ?? new Map(),
       team: new Map(team.agents.map((agent) => [agent.name, agent])),
     };
     this.scorer = team.scorer;
@@ -163,20 +164,10 @@ export class StepRunner {
 
   private begin(dispatch: Dispatch, agent: AgentDefinition, turn: StepTurn): void {
     const { fence } = dispatch;
-    const pausedBeforeMs = turn.modelsSoFar?.clock.pausedMs ?? 0;
     const startedAtMs = this.clock.monotonicMs();
-    // Each call of an undo has the time limit for itself.
-    const timeoutAtMs =
-      dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
-    this.running.set(fence, {
-      dispatch,
-      turn,
-      startedAtMs,
-      timeoutAtMs,
-      pausedBeforeMs,
-      ending: undefined,
-    });
-    this.tickBy(timeoutAtMs);
+    const deadline = new StepDeadline(turn, agent, startedAtMs, dispatch.undoes === true);
+    this.running.set(fence, { dispatch, turn, startedAtMs, deadline, ending: undefined });
+    this.tickBy(deadline.atMs);
     this.events.started(fence);
   }
 
@@ -325,6 +316,7 @@ export class StepRunner {
         turn.defaults.allowsLargeValues,
       );
       if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
+      if (dispatch.undoes !== true) turn.warnOfUnawaitedCalls();
       const output = normalizeChoice(said, dispatch);
       checkChoice(output, dispatch);
       const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
@@ -364,33 +356,25 @@ export class StepRunner {
   }
 
   private tick(): void {
-    this.timer = undefined;
     const nowMs = this.clock.monotonicMs();
+    const lateMs = nowMs - (this.timer?.atMs ?? nowMs);
+    this.timer = undefined;
     for (const [fence, held] of this.running) {
+      const { deadline, turn } = held;
+      if (lateMs >= BLOCKED_MS) deadline.excuse(lateMs);
       if (held.ending !== undefined) {
         if (nowMs >= held.ending.giveUpAtMs) this.close(fence, this.forcedOutcome(held));
-      } else if (nowMs >= computeDeadline(held)) {
-        const timeoutMs = Math.round(held.timeoutAtMs - held.startedAtMs);
-        if (held.turn.modelsSoFar?.clock.cutSilentRequests(timeoutMs) === true) continue;
-        const awaited = held.turn.modelsSoFar?.clock.awaited(timeoutMs);
-        const journal = held.turn.effectsSoFar;
-        const isByHand = this.surroundings.team.get(held.dispatch.agent)?.instructed !== "rounds";
-        const failure = createTimeoutFailure(
-          timeoutMs,
-          awaited,
-          journal?.runningCall,
-          isByHand && journal?.delivered.isLoopAtWork,
-        );
+      } else if (nowMs >= deadline.atMs && !deadline.tryToGoOn()) {
+        const { timeoutMs } = deadline;
+        const awaited = turn.modelsSoFar?.clock.awaited(timeoutMs);
+        const failure = createTimeoutFailure(timeoutMs, awaited, turn.effectsSoFar?.runningCall);
         this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));
       }
     }
-    for (const held of this.running.values()) this.tickBy(computeDeadline(held));
+    for (const { ending, deadline } of this.running.values())
+      this.tickBy(ending?.giveUpAtMs ?? deadline.atMs);
   }
 }
-
-/** It only moves to a later time, unless the step is ended. */
-const computeDeadline = ({ ending, timeoutAtMs, pausedBeforeMs, turn }: Running): number =>
-  ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0) - pausedBeforeMs;
 
 /**
  * Each step changes the conversation, and with it the context. So a triple is not kept for the next

@@ -9,17 +9,21 @@ import {
   type Requirements,
   spoken,
   type TranscriptEvent,
+  TriadError,
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
+import { BAD_TIME_LIMIT, isTimeLimit } from "../authoring/tool-fields.ts";
 import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
+import { CallClocks } from "../effects/call-clocks.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
 import type { EffectCall, JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { drawnSoFar } from "../effects/guesses/randomness.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import { hashJson, serializeInput } from "../effects/input-digest.ts";
 import { markOutage, OutageWaits } from "../effects/outages.ts";
 import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
@@ -40,6 +44,8 @@ export abstract class TurnBase {
   readonly conversation: string;
   readonly attempt: number;
   readonly user: string | undefined;
+  /** Undefined before the step's first call. */
+  callClocksSoFar: CallClocks | undefined;
   protected readonly dispatch: Dispatch;
   protected readonly definition: AgentDefinition;
   protected readonly triple: AgentTriple;
@@ -161,7 +167,12 @@ export abstract class TurnBase {
     return this.contextVector;
   }
 
+  /** Inside a call, it also fires at that call's time limit. */
   get signal(): AbortSignal {
+    return this.callClocksSoFar?.findSignal() ?? this.stepSignal;
+  }
+
+  protected get stepSignal(): AbortSignal {
     if (this.controller === undefined) {
       this.controller = new AbortController();
       if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
@@ -191,6 +202,21 @@ export abstract class TurnBase {
     this.abortReason ??= reason;
     this.controller?.abort(reason);
     this.journal?.abort(reason);
+  }
+
+  /** How long the step's clock has stood still, as for a rate limit. */
+  abstract get pausedMs(): number;
+
+  protected get callClocks(): CallClocks {
+    const { definition, surroundings } = this;
+    this.callClocksSoFar ??= new CallClocks({
+      agentTimeoutMs: definition.timeoutMs,
+      timesEachCall: getDefaults(definition).timesEachCall,
+      overdue: surroundings.overdueCalls,
+      deadlines: surroundings.deadlines,
+      ownMs: () => surroundings.nowMs() - this.pausedMs,
+    });
+    return this.callClocksSoFar;
   }
 
   /** The journal of effects. Undefined if the step has not called any. */
@@ -239,6 +265,8 @@ export abstract class TurnBase {
       begin,
       halt,
       outages: this.outages,
+      modelCallsMax: this.definition.modelCallsMax ?? getDefaults(this.definition).modelCallsMax,
+      onResult: () => this.callClocks.noteProgress(),
       throwsRecordedErrors: getDefaults(this.definition).throwsRecordedErrors,
       allowsLargeValues: getDefaults(this.definition).allowsLargeValues,
       nowMs: () => surroundings.nowMs(),
@@ -287,7 +315,9 @@ export abstract class TurnBase {
     options: EffectOptions = {},
   ): Promise<T> {
     this.randomness.beginBranch(name);
-    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
+    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs } = options;
+    if (!isTimeLimit(timeoutMs))
+      throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${BAD_TIME_LIMIT}`);
     const place =
       limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
     const call: EffectCall = {
@@ -299,10 +329,19 @@ export abstract class TurnBase {
       undo,
       place,
       readOnly,
+      timeoutMs,
       ...(id === undefined ? {} : { id }),
     };
     const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
-    return (await this.effects.run(inTool ?? call, run)) as T;
+    const runTimed = (key: string): Promise<unknown> => {
+      const listIdentities = (): string[] => [
+        key,
+        `${this.task} ${name} ${id ?? hashJson(serializeInput(name, input).value)}`,
+      ];
+      const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
+      return this.callClocks.run({ kind: "effect", ...timed }, () => run(key));
+    };
+    return (await this.effects.run(inTool ?? call, runTimed)) as T;
   }
 
   now(): number {

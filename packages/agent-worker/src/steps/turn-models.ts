@@ -22,6 +22,7 @@ import type {
   ToolGroup,
   Turn,
 } from "../authoring/turn.ts";
+import type { CallClocks } from "../effects/call-clocks.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { OutageWaits } from "../effects/outages.ts";
 import { recordPaid } from "../effects/paid-call.ts";
@@ -81,6 +82,7 @@ export interface TurnModelsPorts {
   readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly stepTurn: Turn;
   readonly outages: OutageWaits;
+  readonly callClocks: CallClocks;
   readonly recorder: EffectRecorder;
   readonly reader: TranscriptReader;
   readonly wholeFile: ShownFiles["whole"];
@@ -160,6 +162,7 @@ export class TurnModels {
       settings: definition.settings,
       contextTokens: getContextTokens(definition),
       holdsText: holdsText(definition, dispatch),
+      showsThoughts: definition.show?.reasoning === true && definition.instructed !== "rounds",
       attempt: dispatch.attempt,
       ask: this.ports.sdk.ask,
       emit: (text, event) => live.emit(text, event),
@@ -305,6 +308,7 @@ export class TurnModels {
     const { dispatch, definition, turnAtModel } = ports;
     return {
       effects: ports.effects(),
+      callClocks: ports.callClocks,
       toolFacts: this.toolFacts,
       equalCalls: this.equalCalls,
       observeCall: createCallObserver(ports),

@@ -3,6 +3,7 @@ import type { RuntimeContext } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../authoring/turn.ts";
+import type { DeadlineBoard } from "../effects/call-clocks.ts";
 import type { JournalPorts } from "../effects/effect-call.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { Model } from "../model.ts";
@@ -32,6 +33,10 @@ export interface TurnSurroundings {
    * Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON.
    */
   readonly openContext?: (sealed: string) => RuntimeContext;
+  /** Absent outside of a worker's thread. */
+  readonly deadlines?: DeadlineBoard;
+  /** For a test, whose steps have a runner each. */
+  readonly overdueCalls?: TurnInTeam["overdueCalls"];
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;
   /** Pauses before a service is asked again. Default: a timer. */
@@ -49,4 +54,6 @@ export interface TurnInTeam extends TurnSurroundings {
   readonly team: ReadonlyMap<string, AgentDefinition>;
   /** Warnings that this thread has given, with their agents. Each is given once. */
   readonly warned: Set<string>;
+  /** The calls of this thread that were cut off and still run. */
+  readonly overdueCalls: Map<string, Promise<unknown>>;
 }

@@ -16,6 +16,7 @@ import {
   type TranscriptEvent,
   type ViewReport,
 } from "@triad/protocol";
+import { SHOW_CALLS_NOTE } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
@@ -60,7 +61,7 @@ import { orderFileFields } from "./event-order.ts";
 import { fetchLessons } from "./fetch-lessons.ts";
 import { loadMemberAnswers } from "./joined-answers.ts";
 import { createChoiceSchema } from "./judge-choice.ts";
-import { LiveOutput } from "./live-output.ts";
+import { holdsText, LiveOutput } from "./live-output.ts";
 import { loadRequest } from "./load-request.ts";
 import { createPageWriter } from "./page-writer.ts";
 import { StepFiles } from "./step-files.ts";
@@ -87,6 +88,8 @@ const UNCHANGED_IN_KEPT_STEP = [
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
   private callCount: CallPorts["callCount"] | undefined;
+  /** Calls of agents that have not ended, each with the number of waits that had ended before. */
+  private readonly openCalls = new Map<Promise<unknown>, number>();
   private modelsMade: TurnModels | undefined;
   private viewMade: TurnView | undefined;
   private workspaceMade: StepWorkspace | undefined;
@@ -184,6 +187,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   /** Undefined if the step has not used a model yet. */
+  get pausedMs(): number {
+    return this.modelsMade?.clock.pausedMs ?? 0;
+  }
+
   get modelsSoFar(): TurnModels | undefined {
     return this.modelsMade;
   }
@@ -220,12 +227,13 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       stepTurn: this,
       outages: this.outages,
       reader: surroundings.memory.reader,
+      callClocks: this.callClocks,
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,
       storeResultFile: (content, name) => this.storeResultFile(content, name),
       effects: () => this.effects,
-      signal: () => this.signal,
+      signal: () => this.stepSignal,
       log: () => this.log,
       live: this.live,
     });
@@ -491,7 +499,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
     // The type follows from the schema, which has been checked.
-    return (await callAgent(callee, options, this.callPorts("call"))) as never;
+    return (await this.trackCall(callAgent(callee, options, this.callPorts("call")))) as never;
   }
 
   async fanOut(
@@ -499,10 +507,31 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     options: FanOutOptions & Typed<unknown> = {},
   ): Promise<never> {
     // The type follows from the options.
-    return (await fanOut(calls, options, this.callPorts("fanOut"))) as never;
+    return (await this.trackCall(fanOut(calls, options, this.callPorts("fanOut")))) as never;
+  }
+
+  private trackCall<T>(call: Promise<T>): Promise<T> {
+    const forget = (): void => void this.openCalls.delete(call);
+    this.openCalls.set(call, this.effects.delivered.waits);
+    // The caller gets the same promise, and with it the error.
+    call.then(forget, forget);
+    return call;
+  }
+
+  /** If the step has got the result of another wait since, the call may have lost a race. */
+  warnOfUnawaitedCalls(): void {
+    if (![...this.openCalls.values()].includes(this.effectsSoFar?.delivered.waits ?? 0)) return;
+    this.log.warn(
+      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, submit a task of its own (docs/workflows.md#run-a-job-in-the-background)",
+    );
   }
 
   private callPorts(what: string): CallPorts {
+    const { definition, dispatch } = this;
+    // A round records this with its model's answer.
+    const showsCalls = definition.show?.calls && definition.instructed !== "rounds";
+    if (showsCalls && this.callCount === undefined && !holdsText(definition, dispatch))
+      this.effects.note(SHOW_CALLS_NOTE, () => true);
     this.callCount ??= { planned: 0, ...getCountLimits(this.dispatch) };
     return {
       callCount: this.callCount,
@@ -510,8 +539,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       countOtherEffects: () => this.effects.otherEffects,
       journal: this.callEffects(what),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
-      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),
-      signal: () => this.signal,
+      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.stepSignal),
+      signal: () => this.stepSignal,
       pauseClock: () => this.models.clock.pause(),
     };
   }

@@ -74,6 +74,7 @@ const manifests = new WeakMap<TeamDefinition, TeamManifest>();
 
 export class MemoryCluster {
   readonly leader: MemoryLeader;
+  private readonly overdueCalls = new Map<string, Promise<unknown>>();
   private readonly team: TeamDefinition;
   private readonly owner: ClusterOwner;
   private readonly memory: ConversationMemory;
@@ -172,7 +173,13 @@ export class MemoryCluster {
     kept?: KeptSteps,
   ): StepStart {
     const { team = this.team, ...own } = this.owner.surroundings(dispatch);
-    const surroundings = { ...own, memory: this.memory, effects, log: this.logger(warn) };
+    const surroundings = {
+      ...own,
+      memory: this.memory,
+      effects,
+      log: this.logger(warn),
+      overdueCalls: this.overdueCalls,
+    };
     return startStep(team, dispatch, surroundings, kept);
   }
 

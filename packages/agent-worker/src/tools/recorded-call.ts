@@ -1,13 +1,14 @@
 /** Runs a tool as an effect. A tool that asks a person runs again, as another effect. */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
+import { CallTimeout } from "../effects/call-clocks.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import { isServerCall } from "../effects/outages.ts";
 import { addDoubt } from "../effects/uncertain-outcome.ts";
 import { createCallLimiter } from "./call-limits.ts";
 import type { CallFacts } from "./tool-facts.ts";
 import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
-import { explainUnknownOutcome, judgeError } from "./tool-timeout.ts";
+import { explainUnknownOutcome } from "./tool-timeout.ts";
 import {
   createSecondApproval,
   digestUse,
@@ -28,8 +29,8 @@ export async function callAsEffect(
   const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
   const common = { ...describeEffect(use, ports), facts };
   const explain = (error: unknown): never => {
-    const isForModel =
-      reportsDoubt(tool, ports) && !ports.signal().aborted && !endsStep(error, ports);
+    const isReported = error instanceof CallTimeout ? !tool.readOnly : reportsDoubt(tool, ports);
+    const isForModel = isReported && !ports.signal().aborted && !endsStep(error, ports);
     throw isForModel ? explainUnknownOutcome(tool, error) : error;
   };
 
@@ -92,10 +93,12 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     name: `${TOOL_PREFIX}${name}`,
     onDoubt: chosenPolicy ?? "sameKey",
     toolCall: toolCallId,
-    certain: (error) => judgeError(tool, error),
+    certain: (error) => tool.certain?.(error),
     addDoubt: (error) =>
       tool.onError === "fail" || endsStep(error, ports) ? error : addDoubt(error),
     isSingleTry,
+    endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,
+    timeoutMs: tool.timeoutMs,
     approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,
     equality: describeEquality(use),
     edit: use.edit,

@@ -20,7 +20,7 @@ import { applyApprovalRule, requestApproval } from "./approval.ts";
 import { callAsEffect, createUndo } from "./recorded-call.ts";
 import { storeResultFiles } from "./result-files.ts";
 import type { CallFacts } from "./tool-facts.ts";
-import { runWithin } from "./tool-timeout.ts";
+import { runWithinLimit } from "./tool-timeout.ts";
 import {
   addToOrder,
   createSecondApproval,
@@ -125,12 +125,11 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
 }
 
 async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
-  const { name, tool, input, known = input, options = {}, toolCallId } = use;
+  const { name, tool, input, known = input, toolCallId } = use;
   const { execute } = tool;
   const call = async (key: string): Promise<unknown> => {
-    const stepSignal = options.abortSignal ?? ports.signal();
     const result = await ports.observeCall(name, known, () =>
-      runWithin(tool.timeoutMs, stepSignal, (signal) => runExecute(key, signal)),
+      runWithinLimit(use, key, ports, (signal) => runExecute(key, signal)),
     );
     if (isResult(result)) ports.warn(DROPPED_RESULT);
     await use.modelOutput?.capture(input, result, (output) =>

@@ -27,7 +27,8 @@ interface ToolRun {
   readonly resumesCall: boolean;
   readonly followsServerQuestion: boolean;
   readonly isRepeat: boolean;
-  hasAsked?: true;
+  /** Resolves when it ends with a question. */
+  readonly asked: Promise<unknown>;
   endWith(question: EffectCall): void;
 }
 
@@ -49,7 +50,7 @@ function findAnswer({ words, isExact, sharing, signal }: Question): GivenAnswer 
 
 export const isInRecordedTool = (): boolean => toolRuns.getStore() !== undefined;
 
-export const hasEndedWithQuestion = (): boolean => toolRuns.getStore()?.hasAsked === true;
+export const findQuestionPromise = (): Promise<unknown> | undefined => toolRuns.getStore()?.asked;
 
 export const hasAnswer = (question: Question): boolean => findAnswer(question) !== undefined;
 
@@ -69,7 +70,6 @@ export function askFromTool(question: EffectCall): Promise<unknown> | undefined 
   if (run === undefined) return undefined;
   const answer = findAnswer(question);
   if (answer === undefined) {
-    run.hasAsked = true;
     run.endWith(question);
     return never();
   }
@@ -94,6 +94,7 @@ export function runUntilQuestion(
     resumesCall: !isRepeat && given.at(-1)?.question.sharing?.leavesCallRunning === true,
     followsServerQuestion: given.some(({ question }) => question.sharing !== undefined),
     isRepeat,
+    asked: asked.promise,
     endWith: (question) => asked.resolve({ [ASKED]: question, key }),
   };
   return Promise.race([asked.promise, toolRuns.run(run, async () => call(key))]);

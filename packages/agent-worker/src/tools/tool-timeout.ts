@@ -1,42 +1,31 @@
-/** A tool's own time limit, and the error of a call that got no answer. */
+/** A tool's time limit, and the error of a call that got no answer. */
 
 import type { Tool } from "../authoring/turn.ts";
-import { createCallController } from "../effects/call-controller.ts";
+import { CallTimeout } from "../effects/call-clocks.ts";
 import { isUncertain, OutcomeUnknown } from "../effects/uncertain-outcome.ts";
-import { hasEndedWithQuestion } from "./tool-question.ts";
+import { findQuestionPromise } from "./tool-question.ts";
+import { digestUse, type ToolPorts, type ToolUse } from "./tool-use.ts";
 
-class ToolTimeout extends Error {
-  override readonly name = "TimeoutError";
-}
-
-/** The tool may ignore its signal and go on. Its late result or error then counts for nothing. */
-export async function runWithin(
-  timeoutMs: number | undefined,
-  stepSignal: AbortSignal,
+/** A tool with `effect: false` has no limit. The calls inside it have theirs. */
+export function runWithinLimit(
+  use: ToolUse,
+  key: string,
+  ports: ToolPorts,
   run: (signal: AbortSignal) => Promise<unknown>,
 ): Promise<unknown> {
-  if (timeoutMs === undefined) return run(stepSignal);
-  const limit = createCallController(stepSignal);
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    if (hasEndedWithQuestion()) return;
-    const error = new ToolTimeout(`the tool did not end within ${timeoutMs} ms`);
-    late.reject(error);
-    limit.abort(error);
-  }, timeoutMs);
-  try {
-    return await Promise.race([late.promise, run(limit.signal)]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** As the tool's `certain`, which knows nothing of our time limit. */
-export function judgeError(tool: Tool, error: unknown): boolean | undefined {
-  return error instanceof ToolTimeout ? false : tool.certain?.(error);
+  const { name, tool, options } = use;
+  const signal = options?.abortSignal ?? ports.signal();
+  if (tool.effect === false) return run(signal);
+  const listIdentities = (): string[] => [key, `${ports.stepTurn.task} ${digestUse(use)}`];
+  const { timeoutMs } = tool;
+  const asked = findQuestionPromise();
+  const call = { name, timeoutMs, listIdentities, signal, asked };
+  return ports.callClocks.run({ kind: "tool", ...call }, run);
 }
 
 export function explainUnknownOutcome(tool: Tool, error: unknown): unknown {
-  if (!isUncertain({ certain: (thrown) => judgeError(tool, thrown) }, error)) return error;
-  return new OutcomeUnknown(error);
+  const isUnknown =
+    error instanceof CallTimeout ||
+    isUncertain({ certain: (thrown) => tool.certain?.(thrown) }, error);
+  return isUnknown ? new OutcomeUnknown(error) : error;
 }

@@ -2,6 +2,7 @@
 import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
+import type { CallClocks } from "../effects/call-clocks.ts";
 import type { CallOrder, OrderedCall } from "../effects/call-order.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
@@ -14,6 +15,7 @@ import type { ToolFacts } from "./tool-facts.ts";
 
 export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly effects: StepJournal;
+  readonly callClocks: CallClocks;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
   /** The team's defaults. */

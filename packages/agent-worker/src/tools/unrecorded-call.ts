@@ -29,12 +29,7 @@ export async function runUnrecorded(
   { reportsDoubt, approveAgain, endsStep }: InnerRules,
 ): Promise<unknown> {
   // The effects of a nested tool count for the outermost one.
-  const outer = enclosingTool.getStore();
-  const hasTimeLimit = tool.timeoutMs !== undefined;
-  if (outer !== undefined) {
-    outer.hasTimeLimit ||= hasTimeLimit;
-    return execute();
-  }
+  if (enclosingTool.getStore() !== undefined) return execute();
   const digestEffect = (call: EffectCall): string =>
     digestCall(name, [known, call.name, call.id ?? serializeInput(call.name, call.input).value]);
   const enclosing: EnclosingTool = {
@@ -43,7 +38,6 @@ export async function runUnrecorded(
     toolCallId,
     digest: tool.needsApproval ? digestCall(name, known) : undefined,
     isInDoubt: false,
-    hasTimeLimit,
     applyRules(call, hasPolicy) {
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
         return { ...call, edit, isUnwatched: tool.readOnly === true };

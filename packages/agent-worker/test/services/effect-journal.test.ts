@@ -1009,17 +1009,17 @@ test("an attempt that could only repeat the previous failure says why", async ()
   expect(await starts.start()).toMatchObject({ error: { message } });
 });
 
-test("a step that times out names the call that it waited for and the setting for more time", async () => {
+test("an effect that times out is named, with the setting for more time", async () => {
   using _time = virtualTime();
   const starts = new StepStarts(async (turn) =>
     turn.finish({ output: await turn.effect("report", {}, () => new Promise(() => undefined)) }),
   );
   starts.timeoutMs = 50;
   const message =
-    'the step did not end within its 50 ms: it was waiting for "report"; to allow more time, raise the agent\'s `timeoutMs`';
+    'the effect "report" was not repeated, because its earlier try did not end within 50 ms; to allow more time, raise its `timeoutMs`';
   expect(await starts.start()).toMatchObject({
     kind: "failed",
-    error: { code: "TRIAD_STEP_TIMEOUT", message },
+    error: { code: "TRIAD_STEP_FAILED", message },
   });
 });
 

@@ -35,6 +35,8 @@ export const resultSchema = z.object({
       isInDoubt: optional(z.literal(true)),
     }),
   ),
+  /** For an intent: a time limit has ended the attempt during this call. From feature level 7. */
+  hasTimedOut: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });

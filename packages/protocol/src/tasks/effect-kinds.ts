@@ -327,3 +327,6 @@ export const ASKED = "triad:asked";
 /** @param value the recorded result of a tool */
 export const hasOnlyAsked = (value: string): boolean =>
   value.startsWith(`{"${ASKED}":`) || value.startsWith(`devalue [{"${ASKED}":`);
+
+/** The note by which a hand-written step lets pages see its subagents. */
+export const SHOW_CALLS_NOTE = "turn.showCalls";

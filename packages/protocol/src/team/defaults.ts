@@ -289,6 +289,27 @@ const ROWS = {
     ],
     without: [false, "the later change wins, and only the log warns"],
   }),
+  timesEachCall: defineRow({
+    "0.8": [
+      true,
+      "a tool or an effect [has its own clock](workflows.md#time-limits), and a step's `timeoutMs` counts from its last result. No repeat starts beside a call that still runs",
+    ],
+    without: [
+      false,
+      "the agent's `timeoutMs` limits a whole step or round, and cuts off its calls",
+    ],
+  }),
+  stepTimeoutMs: defineRow({
+    "0.8": [300_000, "the `timeoutMs` of a hand-written step is 5 minutes"],
+    without: [60_000, "it is 1 minute"],
+  }),
+  modelCallsMax: defineRow<number | undefined>({
+    "0.8": [
+      1_000,
+      "a step makes at most 1,000 model calls, unless it has [`modelCallsMax`](workflows.md#time-limits)",
+    ],
+    without: [undefined, "only its time and the limit of effects end it"],
+  }),
   ordersCalls: defineRow({
     "0.8": [
       true,

@@ -32,8 +32,8 @@ export interface ThreadStart {
   readonly port: MessagePort;
   readonly teamUrl: string;
   /**
-   * Two Int32: the `seq` of the last step begun, and the thread's id. Shared memory, because a
-   * blocked or dead thread can't send messages.
+   * Two Int32: the `seq` of the last step begun, and the thread's id. The rest belongs to
+   * call-deadlines.ts. Shared memory, because a blocked or dead thread can't send messages.
    */
   readonly begun: SharedArrayBuffer;
   readonly logLevel: string;

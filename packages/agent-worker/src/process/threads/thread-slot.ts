@@ -13,7 +13,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { DispatchItem } from "@triad/protocol";
 import { isBlocked, judgeDeath, restartBackoff, type Verdict } from "../../core/index.ts";
+import { BLOCKED_TOO_LONG } from "../../effects/step-failure.ts";
 import type { MemoryUse } from "../../ports.ts";
+import { type CallDeadline, readCallDeadline, SHARED_BYTES } from "./call-deadlines.ts";
 import { FrameChannel, type FromThread, type ToThread } from "./frames.ts";
 
 /** After this time without an answer, the thread's loop counts as blocked. */
@@ -73,6 +75,7 @@ export class ThreadSlot {
   /** Calls of `watch` since the last step. */
   private idleLooks = 0;
   private unansweredSinceMs: number | undefined;
+  private answeredAtMs: number = Number.NEGATIVE_INFINITY;
   private deathsInRow = 0;
   private notBeforeMs = 0;
   private killedBecause: string | undefined;
@@ -109,7 +112,7 @@ export class ThreadSlot {
   start(): void {
     if (this.phase.kind !== "down") return;
     const { port1, port2 } = new MessageChannel();
-    const begun = new SharedArrayBuffer(8);
+    const begun = new SharedArrayBuffer(SHARED_BYTES);
     const controller = new AbortController();
     const channel = new FrameChannel<ToThread, FromThread>(port1, (frame) => this.receive(frame));
     this.lastSeq = 0;
@@ -171,11 +174,8 @@ export class ThreadSlot {
       this.kill(`the team did not load within ${LOAD_MS_MAX / 1_000} s`);
       return;
     }
-    const overdueAtMs: number[] = [];
-    for (const step of this.held.values()) {
-      if (step.begunAtMs === undefined && this.hasBegun(step)) step.begunAtMs = nowMs;
-      if (step.begunAtMs !== undefined) overdueAtMs.push(step.begunAtMs + step.timeoutMs);
-    }
+    const call = readCallDeadline(this.phase.begun.buffer);
+    const overdueAtMs = this.listDeadlines(call, nowMs);
     if (
       isBlocked(
         { unansweredSinceMs: this.unansweredSinceMs, overdueAtMs },
@@ -184,7 +184,7 @@ export class ThreadSlot {
         STEP_GRACE_MS,
       )
     ) {
-      this.kill("it was blocked for longer than the step's timeout");
+      this.kill(BLOCKED_TOO_LONG);
       return;
     }
     const silentMs = nowMs - (this.unansweredSinceMs ?? nowMs);
@@ -198,6 +198,20 @@ export class ThreadSlot {
       return;
     this.unansweredSinceMs = nowMs;
     this.phase.channel.send({ kind: "ping", n: ++this.pings });
+  }
+
+  /** When each begun step is out of time, if the thread stays blocked. */
+  private listDeadlines({ untilMs, isKnown }: CallDeadline, nowMs: number): number[] {
+    const callEndsAtMs = nowMs + untilMs - Date.now();
+    const deadlines: number[] = [];
+    for (const step of this.held.values()) {
+      if (step.begunAtMs === undefined && this.hasBegun(step)) step.begunAtMs = nowMs;
+      if (step.begunAtMs === undefined) continue;
+      // While the thread answers, it keeps the limits itself, and a result may renew them.
+      const stepEndsAtMs = Math.max(step.begunAtMs, this.answeredAtMs) + step.timeoutMs;
+      deadlines.push(isKnown ? callEndsAtMs : Math.max(stepEndsAtMs, callEndsAtMs));
+    }
+    return deadlines;
   }
 
   /**
@@ -247,6 +261,7 @@ export class ThreadSlot {
   private receive(frame: FromThread): void {
     switch (frame.kind) {
       case "pong":
+        this.answeredAtMs = this.owner.nowMs();
         this.unansweredSinceMs = undefined;
         this.stateBytes = frame.stateBytes;
         this.use = frame.use;

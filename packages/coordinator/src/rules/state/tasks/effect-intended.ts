@@ -114,8 +114,23 @@ function handleEarlierRecord(
     case "intended":
       // An equal call had come first, so this one was not made.
       if (before.isSuperseded) return beginEffect(app, owner, command, before);
-      return handleDoubt(app, owner, before, command);
+      return {
+        ...handleDoubt(app, owner, before, command),
+        ...(hasTimedOut(app, command, before) && { hasTimedOut: true }),
+      };
   }
+}
+
+/** Whether the call's attempt has run out of time. A crash ends no attempt. */
+function hasTimedOut({ tx }: Application, place: JournalAddress, call: EffectRecord): boolean {
+  const { failures = 0 } = readJournal(tx, place);
+  const failure = tx.failure(place.task, place.step, place.member, failures);
+  if (failure?.attempt !== call.attempt || failure.endedAt < (call.startedAt ?? 0)) return false;
+  const { code, details } = failure.error;
+  return (
+    code === "TRIAD_STEP_TIMEOUT" ||
+    (code === "TRIAD_STEP_KILLED" && Object(details).isTimeout === true)
+  );
 }
 
 /** The receiver must not take this call for the earlier one. */

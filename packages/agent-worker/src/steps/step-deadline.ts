@@ -1,0 +1,57 @@
+/**
+ * When one start of a step is out of time. With `defaults: "0.8"`, its time counts from its last
+ * result, and stands still while a tool or an effect runs. For an older team, it counts from the
+ * start. A model's call never gets more than the agent's limit.
+ */
+import { getDefaults } from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/define.ts";
+import type { StepTurn } from "./turn.ts";
+
+/** The least time in which a step can record that its tool was cut off, and go on. */
+const AFTER_CUT_MS_MIN = 1_000;
+
+export class StepDeadline {
+  readonly timeoutMs: number;
+  private readonly turn: StepTurn;
+  private readonly timesEachCall: boolean;
+  /** Without the pauses of the step's clock, like all times that the turn reports. */
+  private countsFromMs: number;
+  private excusedMs = 0;
+
+  constructor(turn: StepTurn, agent: AgentDefinition, nowMs: number, isUndo: boolean) {
+    this.turn = turn;
+    // Each call of an undo has the time limit for itself.
+    this.timeoutMs = isUndo ? Number.POSITIVE_INFINITY : agent.timeoutMs;
+    this.timesEachCall = getDefaults(agent).timesEachCall;
+    this.countsFromMs = nowMs - turn.pausedMs;
+  }
+
+  get atMs(): number {
+    const fromMs = this.timesEachCall
+      ? Math.max(this.countsFromMs, this.progressAtMs)
+      : this.countsFromMs;
+    return fromMs + this.timeoutMs + this.excusedMs + this.turn.pausedMs;
+  }
+
+  private get progressAtMs(): number {
+    const { callClocksSoFar: calls, modelsSoFar: models } = this.turn;
+    const resultAtMs = calls?.hasRunningCalls ? Infinity : (calls?.progressAtMs ?? -Infinity);
+    return Math.min(resultAtMs, models?.clock.waitsSinceMs ?? Infinity);
+  }
+
+  /** Another step has blocked the thread. That may double this one's time. */
+  excuse(blockedMs: number): void {
+    if (this.timesEachCall) this.excusedMs = Math.min(this.timeoutMs, this.excusedMs + blockedMs);
+  }
+
+  /** Call this when the time is over. Cuts off what is late, and returns whether the step goes on. */
+  tryToGoOn(): boolean {
+    const { callClocksSoFar: calls, modelsSoFar: models } = this.turn;
+    if (models?.clock.cutSilentRequests(this.timeoutMs) === true) return true;
+    // A late model must not end a tool that runs beside it.
+    if (this.timesEachCall) return calls?.hasRunningCalls === true;
+    const ranMs = calls?.cutTools();
+    if (ranMs !== undefined) this.countsFromMs += Math.max(ranMs, AFTER_CUT_MS_MIN);
+    return ranMs !== undefined;
+  }
+}
