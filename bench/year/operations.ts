@@ -101,7 +101,7 @@ const OPERATIONS: Readonly<Record<string, (year: Year) => Promise<string>>> = {
     return "to one coordinator";
   },
 
-  async "new coordinator"({ cluster, client }) {
+  async coordinator({ cluster, client }) {
     const { leader } = await client.cluster();
     const id = leader === "c3" ? "c2" : "c3";
     await runTriad(cluster, "coordinators", "replace", id, "--data-dir", cluster.dataDir);
@@ -118,6 +118,8 @@ const OPERATIONS: Readonly<Record<string, (year: Year) => Promise<string>>> = {
     return `of the oldest ${removed.chats}`;
   },
 };
+
+export const PARTS: readonly string[] = Object.keys(OPERATIONS);
 
 /** Moves the folder of c1 to a disk that has room for one snapshot. */
 async function moveToOwnDisk(cluster: TestCluster): Promise<SmallDisk> {
@@ -137,6 +139,7 @@ async function moveToOwnDisk(cluster: TestCluster): Promise<SmallDisk> {
 export async function* playYear(
   chats: number,
   modelUrl: string,
+  parts: readonly string[],
 ): AsyncGenerator<readonly [string, Figures]> {
   await using disks = new AsyncDisposableStack();
   await using cluster = await TestCluster.start({
@@ -147,8 +150,8 @@ export async function* playYear(
       BENCH_MODEL_URL: modelUrl,
       TRIAD_DISK_RESERVE_BYTES: String(64 * MIB),
       TRIAD_LOG_TAIL_ENTRIES: "10",
-      TRIAD_LOG_TAIL_BYTES: "16384",
-      TRIAD_LOG_SEGMENT_BYTES: "65536",
+      TRIAD_LOG_TAIL_BYTES: "4096",
+      TRIAD_LOG_SEGMENT_BYTES: "8192",
     },
   });
   const client = await TriadClient.connect({ url: cluster.info.http[0] ?? "" });
@@ -182,5 +185,5 @@ export async function* playYear(
 
   const year = { cluster, client, chats, firstUseAt, disk };
   for (const [name, operate] of Object.entries(OPERATIONS))
-    yield [name, await measure(cluster, client, () => operate(year))];
+    if (parts.includes(name)) yield [name, await measure(cluster, client, () => operate(year))];
 }
