@@ -44,4 +44,20 @@ export async function checkAccounts(play: Play): Promise<void> {
   }
   // The view of a task that broke off is the most likely one to cause a 5xx.
   for (const { task, status } of tasks.rows) if (status !== "completed") await client.task(task);
+  await checkExport(play);
+}
+
+/** The export of chats has each token of their tasks once, whatever was retried, edited or undone. */
+async function checkExport({ client, trace }: Play): Promise<void> {
+  const messageTasks = new Set<string>();
+  const costs = new Map<string, number>();
+  for await (const line of client.chats.export()) {
+    if (line.type === "message") messageTasks.add(line.task);
+    if (line.type === "cost") costs.set(line.id, line.tokensOut);
+  }
+  const exported = [...costs.values()].reduce((sum, tokens) => sum + tokens, 0);
+  let used = 0;
+  for (const task of messageTasks) used += (await client.task(task)).usage?.tokensOut ?? 0;
+  if (exported !== used)
+    trace.fail("accounts/export-differs", `the export has ${exported} tokens, its tasks ${used}`);
 }
