@@ -13,7 +13,7 @@ import type { StepDetailView, TaskView } from "@triad/protocol";
 import { TestCluster } from "@triad/testkit";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
-import { anonymousMib } from "./shared/processes.ts";
+import { anonymousMib, cpuUs } from "./shared/processes.ts";
 import { median, medianAndRange } from "./shared/statistics.ts";
 
 const RATIO_MAX = 15;
@@ -73,16 +73,26 @@ async function countEffects(task: string, after = 0): Promise<number> {
   return effects.length + (next === undefined ? 0 : await countEffects(task, next));
 }
 
-const times: { readonly name: string; readonly size: number; readonly ms: number }[] = [];
+interface Trial {
+  readonly name: string;
+  readonly size: number;
+  readonly ms: number;
+  readonly cpuMs: number;
+}
+
+const times: Trial[] = [];
+const pids = cluster.processes();
+const readCpuMs = (): number => pids.reduce((sum, pid) => sum + cpuUs(pid) / 1_000, 0);
 
 async function runJobs(size: number): Promise<void> {
   const input = String(size);
   const measure = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
     const sinceMs = performance.now();
+    const cpuMsBefore = readCpuMs();
     const result = await work();
     const ms = performance.now() - sinceMs;
-    times.push({ name, size, ms });
-    console.error(`${name}, ${size}: ${Math.round(ms)} ms`);
+    times.push({ name, size, ms, cpuMs: readCpuMs() - cpuMsBefore });
+    console.error(`${name}, ${size}: ${Math.round(ms)} ms, growth ${describeGrowth()} MiB`);
     return result;
   };
   const { task, conversation } = await measure("effects", () => run("indexer", input));
@@ -128,6 +138,7 @@ const memory = coordinators.map(({ pid }) => ({ pid, before: anonymousMib(pid), 
 using _sampler = setInterval(() => {
   for (const one of memory) one.growth = Math.max(one.growth, anonymousMib(one.pid) - one.before);
 }, 50);
+const describeGrowth = (): string => memory.map(({ growth }) => Math.round(growth)).join(", ");
 const chatting = chat();
 // The first run only warms up. Cold code would flatter the ratios.
 await runJobs(small);
@@ -136,8 +147,7 @@ for (let repeat = 0; repeat < Number(values.repeats); repeat++) {
   await runJobs(small);
   await runJobs(large);
 }
-const describeGrowth = (): string => memory.map(({ growth }) => Math.round(growth)).join(", ");
-console.error(`growth so far: ${describeGrowth()} MiB`);
+
 const inputsMs = await submitLargeInputs();
 isOver = true;
 await chatting;
@@ -149,12 +159,14 @@ function report(name: string, figures: string, isMet = true): void {
 
 report("ms", `${small} → ${large}`);
 for (const [name, trials] of Map.groupBy(times, (time) => time.name)) {
-  const at = (size: number): number[] => trials.flatMap((one) => (one.size === size ? one.ms : []));
+  const at = (size: number, figure: "ms" | "cpuMs" = "ms"): number[] =>
+    trials.flatMap((one) => (one.size === size ? one[figure] : []));
   const ratio = median(at(large)) / median(at(small));
+  const cpuRatio = median(at(large, "cpuMs")) / median(at(small, "cpuMs"));
   const isJob = name !== "view" && name !== "deletion";
   report(
     name,
-    `${medianAndRange(at(small))} → ${medianAndRange(at(large))}, ${ratio.toFixed(1)} times`,
+    `${medianAndRange(at(small))} → ${medianAndRange(at(large))}, ${ratio.toFixed(1)} times (processor time: ${cpuRatio.toFixed(1)})`,
     !isJob || ratio <= RATIO_MAX,
   );
 }

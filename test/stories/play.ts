@@ -43,7 +43,8 @@ export class Play {
   /** The tasks that somebody has cancelled in time. */
   readonly cancelled = new Set<string>();
 
-  constructor(story: Story, defaults: Defaults, access: Access, trace: Trace) {
+  constructor(given: Story, defaults: Defaults, access: Access, trace: Trace) {
+    const story = defaults.allowsLargeValues ? given : { ...given, hasLargeValues: undefined };
     this.story = story;
     this.defaults = defaults;
     this.access = access;

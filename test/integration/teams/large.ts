@@ -42,7 +42,7 @@ const reader: AgentConfig = defineAgent({
   async step(turn): Promise<StepResult> {
     const event = turn.transcript.findLast(({ by }) => by === "author");
     if (event === undefined) return turn.finish({ output: "nothing" });
-    const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
+
     const recalled = (await turn.recall("line 7 grüße")).find(
       ({ event: { seq } }) => seq === event.seq,
     );
@@ -50,11 +50,34 @@ const reader: AgentConfig = defineAgent({
     return turn.finish({
       output: JSON.stringify({
         shown: event.text.length,
-        read: digest(await turn.read(event)),
-        recalled: digest(recalled?.event.text ?? ""),
+        read: sha256(await turn.read(event)),
+        recalled: sha256(recalled?.event.text ?? ""),
         prompted,
       }),
     });
+  },
+});
+
+const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+/** Answers with the digests of its input and of the earlier messages. */
+const echo: AgentConfig = defineAgent({
+  name: "echo",
+  prompt,
+  async step(turn): Promise<StepResult> {
+    const texts = await Promise.all(turn.transcript.slice(0, -1).map((event) => turn.read(event)));
+    return turn.finish({ output: [...texts, turn.input].map(sha256).join(" ") });
+  },
+});
+
+/** Asks its input as a question, waits for a signal, and answers with the digests of all three. */
+const asker: AgentConfig = defineAgent({
+  name: "asker",
+  prompt,
+  async step(turn): Promise<StepResult> {
+    const answer = await turn.ask(turn.input);
+    const data = await turn.waitFor(turn.task);
+    return turn.finish({ output: [turn.input, answer, String(data)].map(sha256).join(" ") });
   },
 });
 
@@ -71,6 +94,8 @@ const team: TeamDefinition = defineTestTeam({
   agents: [
     author,
     reader,
+    echo,
+    asker,
     voter("voter-a", "left"),
     voter("voter-b", "right"),
     voter("voter-c", "right"),

@@ -10,6 +10,7 @@ import { keepsWork } from "../task-list.ts";
 import type { Moment } from "../trace.ts";
 import { type Payment, stands } from "../world/bank.ts";
 import type { WireRequest } from "../world/chat-completions.ts";
+import { CUT_VALUE, PADDING } from "../world/contract.ts";
 import { type ModelRequest, SUMMARY } from "../world/model.ts";
 import { listResults, listStatements, readClaim, tellsOfLostChange } from "./reading.ts";
 
@@ -18,17 +19,21 @@ export function checkTruth(play: Play): void {
   for (const request of world.model.requests) {
     const problem = findInvalidPart(request.body);
     if (problem) trace.fail("truth/invalid-request", `line ${request.at}: ${problem}`);
+    if (request.text.includes(CUT_VALUE)) trace.fail("truth/value-cut", `line ${request.at}`);
     const row = tasks.known.get(request.task);
     if (row === undefined || request.move.content.startsWith(SUMMARY)) continue;
-    if (!request.text.includes(row.input))
+    if (!request.text.includes(restorePadding(row.input)))
       trace.fail("truth/own-message-missing", `line ${request.at}`);
     const steered = [...tasks.known.values()].find(({ steeredBy }) => steeredBy === row.task);
-    if (steered && isWhole(request) && !request.text.includes(steered.input))
+    if (steered && isWhole(request) && !request.text.includes(restorePadding(steered.input)))
       trace.fail("truth/steered-message-missing", `line ${request.at}`);
     for (const payment of world.bank.ledger)
       if (payment.at < request.at && !payment.traits.readOnly) checkPayment(play, request, payment);
   }
 }
+
+/** The list of tasks has only the beginning of a large message. */
+const restorePadding = (input: string): string => input.replace(/ <.*/s, PADDING.message);
 
 const isWhole = ({ text }: ModelRequest): boolean =>
   !text.includes(SUMMARY) && !text.includes("not shown");

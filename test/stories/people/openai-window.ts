@@ -49,7 +49,8 @@ export class OpenAiWindow implements Channel {
   /** Questions are the text of an answer, and the next message answers them. */
   async answer({ question = "" }: Question, isYes: boolean): Promise<boolean> {
     const { consents, trace } = this.play;
-    if (!this.isWhole || !this.history.at(-1)?.content.includes(question)) return false;
+    if (!this.isWhole || !this.history.at(-1)?.content.includes(question.split("… [")[0]!))
+      return false;
     const at = trace.note(`window: types ${isYes ? "yes" : "no"}`);
     if (isYes) consents.push({ at });
     await this.say(isYes ? "yes" : "no");

@@ -8,7 +8,7 @@ import {
   isPage,
   type Message,
 } from "../script/story.ts";
-import { FORBIDDEN } from "../world/contract.ts";
+import { FORBIDDEN, PADDING } from "../world/contract.ts";
 import { answerThroughApi } from "./answers.ts";
 import type { Channel } from "./channel.ts";
 import { ChatPage } from "./chat-page.ts";
@@ -80,8 +80,12 @@ export class People {
     }
   }
 
+  private get signalData(): string | undefined {
+    return this.play.story.hasLargeValues && PADDING.data;
+  }
+
   private write({ job, isForbidden }: Message): string {
-    const text = `Please do ${job.id} of ${this.play.access.space}.`;
+    const text = `Please do ${job.id} of ${this.play.access.space}.${this.play.story.hasLargeValues ? PADDING.message : ""}`;
     return isForbidden && this.play.story.isGuarded ? `${text} ${FORBIDDEN}` : text;
   }
 
@@ -107,7 +111,11 @@ export class People {
     const { story, client } = this.play;
     const names = Object.keys(story.tools).filter((name) => story.tools[name]?.awaitsSignal);
     const name = choose(names, which);
-    if (name) await Promise.all([client.signal(name), client.signal(name)]);
+    if (name)
+      await Promise.all([
+        client.signal(name, this.signalData),
+        client.signal(name, this.signalData),
+      ]);
   }
 
   private async cancel({ which }: ActionOptions): Promise<void> {
@@ -164,7 +172,7 @@ export class People {
       if (tasks.questions.length > 0) await this.answer({});
       else if (signal !== undefined) {
         trace.note(`signal: ${signal.name}`);
-        await client.signal(signal.name);
+        await client.signal(signal.name, this.signalData);
       }
       return false;
     });

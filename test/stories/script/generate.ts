@@ -108,7 +108,8 @@ class Generator {
     }
     if (this.flip(0.12)) actions.push({ do: "delete", at: this.drawMoment(0.5) });
     const repeats = this.flip(0.7) && random.pick(["atOnce", "later"] as const);
-    return tidy({ channel, isGuarded, isHandWritten, repeats, tools, actions });
+    const hasLargeValues = this.flip(0.1);
+    return tidy({ channel, isGuarded, isHandWritten, hasLargeValues, repeats, tools, actions });
   }
 
   private addAction(): void {

@@ -124,6 +124,8 @@ export interface Story
     isGuarded: true;
     /** Messages go to an agent with a hand-written step. */
     isHandWritten: true;
+    /** Messages, arguments, questions, signals and facts are too large for the log. */
+    hasLargeValues: true;
     /** The model repeats a call after any error: at once, or when the user writes again. */
     repeats: "atOnce" | "later";
   }> {

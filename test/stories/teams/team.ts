@@ -14,7 +14,9 @@ import {
 import { z } from "zod";
 import type { Traits } from "../script/story.ts";
 import {
+  CUT_VALUE,
   FORBIDDEN,
+  PADDING,
   type PaymentOrder,
   SENDER_TOOL,
   type Sender,
@@ -67,24 +69,26 @@ const addressTo = (side: Traits["asks"]) =>
 const requireApproval = ({ approval }: Traits) =>
   approval && { needsApproval: true, ...addressTo(approval) };
 
+/** Returns the data of the signal. */
 async function wait(
   turn: Turn,
   name: string,
   { sleeps, asks, awaitsSignal }: Traits,
-): Promise<void> {
+  isLarge: boolean,
+): Promise<unknown> {
   if (sleeps) await turn.sleep(200);
   if (asks) {
     const addressee = asks === "inChat" ? { inChat: true } : addressTo(asks);
-    await turn.ask(`Go on, question-for-${asks}?`, {
+    await turn.ask(`Go on, question-for-${asks}?${isLarge ? PADDING.question : ""}`, {
       id: name,
       choices: ["yes", "no"],
       ...addressee,
     });
   }
-  if (awaitsSignal) await turn.waitFor(name);
+  return awaitsSignal && turn.waitFor(name);
 }
 
-function createPayingTool(space: string, name: string, traits: Traits): Tool {
+function createPayingTool(space: string, name: string, traits: Traits, isLarge: boolean): Tool {
   const isWorkflow = traits.kind === "workflow";
   const undo = (result: string, key: string) => post(space, "undo", { result, key });
   const effectOptions = {
@@ -109,11 +113,17 @@ function createPayingTool(space: string, name: string, traits: Traits): Tool {
       let receipt = isWorkflow
         ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)
         : undefined;
-      await wait(turn, name, traits);
+      const data = await wait(turn, name, traits, isLarge);
       if (overdueKeys.has(key)) await post(space, "overlap");
       receipt ??= await pay(key);
       if (traits.isSlow) await overrunOnce(`${space} ${name}`, key, abortSignal);
+      const isWhole = (): boolean =>
+        (traits.isEdited || input.order.endsWith(PADDING.question)) &&
+        (!traits.awaitsSignal || data === PADDING.data) &&
+        (facts["rows"] ?? PADDING.data) === PADDING.data;
+      if (isLarge && !isWhole()) return `${receipt} ${CUT_VALUE}`;
       if (traits.setsFacts) {
+        if (isLarge) facts["rows"] = PADDING.data;
         facts[name] = receipt;
         facts["cart"] = [...((facts["cart"] ?? []) as string[]), receipt];
         facts["count"] = Number(facts["count"] ?? 0) + 1;
@@ -153,7 +163,7 @@ async function createTools(turn: Turn): Promise<Record<string, Tool>> {
   for (const [name, traits] of Object.entries(setup.tools)) {
     if (traits.kind === "mcp") tools[name] = { ...tools[name]!, ...requireApproval(traits) };
     else if (traits.kind === "browser") tools[name] = browserTool as Tool;
-    else tools[name] = createPayingTool(space, name, traits);
+    else tools[name] = createPayingTool(space, name, traits, setup.hasLargeValues);
   }
   return tools;
 }

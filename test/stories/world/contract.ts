@@ -22,6 +22,7 @@ export interface Sender {
 export interface Setup {
   readonly tools: Story["tools"];
   readonly mcpUrl: string | undefined;
+  readonly hasLargeValues: boolean;
 }
 
 export interface PaymentOrder {
@@ -35,3 +36,16 @@ export interface UndoOrder {
   readonly result: string;
   readonly key: string;
 }
+
+/** Blanks make a value large, but take hardly any of a model's context. */
+const createPadding = (length: number): string => ` <${" ".repeat(length)}>`;
+
+/** Each is above the size from which such a value is stored as a body. */
+export const PADDING: Readonly<Record<"message" | "data" | "question", string>> = {
+  message: createPadding(132_000),
+  data: createPadding(72_000),
+  question: createPadding(9_000),
+};
+
+/** A tool adds this to its result if it has not got a whole value. */
+export const CUT_VALUE = "value-was-cut";

@@ -13,7 +13,7 @@ import {
   type WireCall,
   type WireRequest,
 } from "./chat-completions.ts";
-import { type Sender, TOKENS_PER_RESPONSE } from "./contract.ts";
+import { PADDING, type Sender, TOKENS_PER_RESPONSE } from "./contract.ts";
 import type { Gate } from "./gate.ts";
 
 export const SUMMARY = "SUMMARY";
@@ -160,9 +160,10 @@ export class SimulatedModel {
 
   /** All calls of a tool are equal, unless an MCP server has to learn their id. */
   private createInput(call: Call, id: string, space: string): object {
-    if (typeof call !== "string") return { input: `Do ${call.id}.` };
+    const { message = "", question = "" } = this.story.hasLargeValues ? PADDING : {};
+    if (typeof call !== "string") return { input: `Do ${call.id}.${message}` };
     const traits = this.story.tools[call];
     if (traits === undefined) return {};
-    return { order: traits.kind === "mcp" ? id : space };
+    return { order: traits.kind === "mcp" ? id : space + question };
   }
 }

@@ -21,14 +21,17 @@ export class World {
   private readonly tools: Story["tools"];
   private mcp: McpHttpServer | undefined;
 
+  private readonly hasLargeValues: boolean;
+
   constructor(story: Story, trace: Trace) {
+    this.hasLargeValues = story.hasLargeValues === true;
     this.tools = story.tools;
     this.model = new SimulatedModel(story, trace, this.gate);
     this.bank = new Bank(story, trace, this.gate);
   }
 
   get setup(): Setup {
-    return { tools: this.tools, mcpUrl: this.mcp?.url };
+    return { tools: this.tools, mcpUrl: this.mcp?.url, hasLargeValues: this.hasLargeValues };
   }
 
   async start(): Promise<void> {

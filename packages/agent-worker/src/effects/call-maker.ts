@@ -3,7 +3,6 @@
  * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
  */
 import type { CommandResult } from "@triad/protocol";
-import type { Called } from "../authoring/turn.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { CallTimeout } from "./call-clocks.ts";
 import { recordIntent, recordIntentAlone } from "./call-intent.ts";

@@ -110,6 +110,9 @@ export function questionLines(
         ];
   return [
     `${agent === "" ? name : agent} asks: ${questionWords(waiting)}`,
+    ...(waiting.wholeAt === undefined
+      ? []
+      : [`  read all of it first: ${hint(`tasks show ${task}`)}`]),
     ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...how].map(
       (line) => `  ${line}`,
     ),

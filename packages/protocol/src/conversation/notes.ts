@@ -16,7 +16,7 @@ export interface PromptPart {
   readonly providerExecuted?: boolean;
 }
 
-const TAG_BEGIN = /<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu;
+const TAG_BEGIN = /<(?=[\s\p{Cf}]*(?:\/[\s\p{Cf}]*)?triad)/giu;
 
 export const escapeNoteTags = (text: string): string => text.replace(TAG_BEGIN, "&lt;");
 

@@ -86,7 +86,7 @@ const SUMMARY_SHARE = 0.25;
 const GOES_ON = "The work on an earlier message goes on.";
 
 const plain = (text: string): string =>
-  text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
+  text.replace(/<(?=[\s\p{Cf}]*(?:\/[\s\p{Cf}]*)?triad)/giu, "&lt;");
 
 const note = (text: string): ModelMessage => ({
   role: "user",

@@ -7,9 +7,8 @@ import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { OpenTask } from "../../leader/live/open-index.ts";
 import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
-import { keys } from "../../rules/state/records/keys.ts";
-import type { EffectRecord } from "../../rules/state/records/records.ts";
 import type { ListedQuestion } from "../../rules/state/records/rest-records.ts";
+import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listInboxQuestions } from "../../rules/state/tasks/resting.ts";
 import { Pace } from "../views/pace.ts";
@@ -107,11 +106,11 @@ export class Inbox {
 
   /** The task, and the unfinished ones that it waits for, at any depth. */
   private withCalled(id: string): readonly OpenTask[] {
-    const effects = [...this.state.list(keys.allEffects(id)).values()] as EffectRecord[];
+    const { step } = this.state.task(id) ?? {};
     const called = new Set(
-      effects.flatMap(({ call, outcome }) =>
-        call === undefined || outcome !== null ? [] : [call],
-      ),
+      step?.members.flatMap(({ member }) => [
+        ...readOpenCalls(this.state, { task: id, step: step.n, member }),
+      ]),
     );
     return [
       this.index.open.get(id) ?? [],

@@ -10,9 +10,14 @@
  * is one run of the step's code, and its fence (fencing token) identifies it.
  */
 
-import { type CommandResult, type EffectIntended, isAgentsDeed, limits } from "@triad/protocol";
+import {
+  type CommandResult,
+  type EffectIntended,
+  isAgentsDeed,
+  isSleep,
+  limits,
+} from "@triad/protocol";
 import { noteActingTask } from "../conversations/acting-tasks.ts";
-import { getOpenStatus } from "../conversations/conversation-order.ts";
 import type { EffectRecord, Member } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../store/journal.ts";
@@ -143,7 +148,7 @@ export function waitForAnswer(
     : task;
   const isParked = command.more !== true;
   if (isParked) parkStep(app, announced, member, command);
-  else app.putTask({ ...announced, status: getOpenStatus(app.tx, announced) });
+  else app.putTask({ ...announced, status: isSleep(open) ? announced.status : "waiting" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: isParked } };
 }
 
