@@ -5,7 +5,9 @@
 import { type DeclaredContext, type FactChanges, TriadError } from "@triad/protocol/words";
 import { notCoordinator } from "./answer.ts";
 import { backOffMs } from "./back-off.ts";
-import { maskPart } from "./chat-errors.ts";
+import { type ChatError, maskChunkErrors, streamInputs } from "./chat-calls.ts";
+import { addMetadata, type ChatMetadataPart } from "./chat-metadata.ts";
+import { applyTransforms, type ChatTransform } from "./chat-transform.ts";
 import { withFileIds } from "./chat-uploads.ts";
 import { type Chunk, ChunkJoiner } from "./chunk-joiner.ts";
 import { EMPTY_STREAMS_MAX, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
@@ -23,15 +25,30 @@ export interface ChatAnswerOptions {
   /** The id of the answer. Default: `createUIMessageStream` makes one, or else the page. */
   readonly messageId?: string | undefined;
   /** Returns what the page reads of an error. Default: "An error occurred.", as with the AI SDK. */
-  readonly onError?: ((error: Error) => string) | undefined;
+  readonly onError?: ((error: ChatError) => string) | undefined;
+  /**
+   * Returns the answer's metadata, as in the AI SDK. It gets the usage, and the model that has
+   * answered. Default: none.
+   * @example messageMetadata: ({ part }) => (part.type === "finish" ? part.totalUsage : undefined)
+   */
+  readonly messageMetadata?: ((event: { readonly part: ChatMetadataPart }) => unknown) | undefined;
+  /** Changes the stream on its way to the page, such as `smoothStream()`. Default: none. */
+  readonly experimental_transform?: ChatTransform | readonly ChatTransform[] | undefined;
   /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. Default: none. */
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Returns a text part, or nothing to leave the part out. */
+// biome-ignore lint/suspicious/noExplicitAny: each application has its own types of data
+export type DataPartConverter = (part: any) => { type: string; text?: string } | undefined;
+
 export interface StreamChatOptions extends ChatAnswerOptions {
   /** The id of the chat. */
   readonly id: string;
-  /** The chat's `UIMessage`s. The last one is the user's, or has their clicks and results. */
+  /**
+   * The `UIMessage`s that the model reads. You may prune, cut or summarize them. The last one is
+   * the user's, or has their clicks and results.
+   */
   readonly messages: readonly {
     readonly id: string;
     readonly role: string;
@@ -39,10 +56,20 @@ export interface StreamChatOptions extends ChatAnswerOptions {
   }[];
   /** The agent that answers. Default: the team chooses. */
   readonly agent?: string | undefined;
-  /** Set with a new message. Instructions, `prepareStep` and tools read them. Default: none. */
+  /**
+   * They are set with a new message, and `undefined` removes one. Instructions, hooks and tools
+   * read them. Default: none.
+   */
   readonly facts?: FactChanges<object> | undefined;
   /** Secrets for the tools, such as the user's token. Default: none. */
   readonly runtimeContext?: DeclaredContext<object> | undefined;
+  /**
+   * Turns a `data-*` part of a message into a text for the model, as in `convertToModelMessages`.
+   * Default: the model gets no such part.
+   */
+  readonly convertDataPart?: DataPartConverter | undefined;
+  /** Is told of each part of the messages that the model does not get. Default: `console.warn`. */
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 export interface ResumeChatOptions extends ChatAnswerOptions {
@@ -73,6 +100,10 @@ const OPTIONS: readonly string[] = [
   "runtimeContext",
   "messageId",
   "onError",
+  "onWarning",
+  "messageMetadata",
+  "convertDataPart",
+  "experimental_transform",
   "signal",
 ] satisfies readonly (keyof StreamChatOptions)[];
 
@@ -82,6 +113,42 @@ function checkOptionNames(options: StreamChatOptions): void {
   if (unknown === undefined) return;
   const message = `streamChat has no option "${unknown}". It takes ${OPTIONS.join(", ")}.`;
   throw new TriadError("TRIAD_BAD_REQUEST", message);
+}
+
+function warn({ onWarning = console.warn }: Partial<StreamChatOptions>, problem: string): void {
+  onWarning(`streamChat: ${problem}`);
+}
+
+/** A page may have written a system message, so that is no instruction. */
+function prepareMessages(options: StreamChatOptions): StreamChatOptions["messages"] {
+  const { messages, convertDataPart } = options;
+  const problems = new Set<string>();
+  const convert = (part: object, role: string): object => {
+    const { type } = Object(part);
+    const isData = String(type).startsWith("data-");
+    const converted = isData ? convertDataPart?.(part) : undefined;
+    if (converted?.type === "text") return { type: "text", text: `\n${converted.text}\n` };
+    const isRead = type === "text" || type === "file" || type === "step-start";
+    if (converted !== undefined || (role === "user" && !isRead && !(isData && convertDataPart)))
+      problems.add(
+        `the model does not get the part ${JSON.stringify(type)}; make it a text with \`convertDataPart\`, or pass it in \`facts\``,
+      );
+    return part;
+  };
+  // The coordinator says what is wrong with a message of another form.
+  const spoken = messages
+    .filter((message) => message?.role !== "system")
+    .map((message) =>
+      Array.isArray(message?.parts)
+        ? { ...message, parts: message.parts.map((part) => convert(part, message.role)) }
+        : message,
+    );
+  if (spoken.length < messages.length)
+    problems.add(
+      "the model gets no system message; pass a summary as a message of the user, and other values in `facts`",
+    );
+  for (const problem of problems) warn(options, problem);
+  return spoken;
 }
 
 export async function streamChat(
@@ -100,9 +167,14 @@ export async function streamChat(
     const sent = { headers: sender, body: new Blob([bytes]), ...(signal && { signal }) };
     return (await requests.open("/v1/files", sent, "POST")).response;
   };
-  // A page may have written them, so they are no instructions.
-  const spoken = messages.filter((message) => message?.role !== "system");
-  const page = await withFileIds(JSON.stringify({ id, messages: spoken, model: agent }), upload);
+  const undefinedFacts = Object.entries(facts ?? {}).flatMap(([name, value]) =>
+    value === undefined ? name : [],
+  );
+  const spoken = prepareMessages(options);
+  const page = await withFileIds(
+    JSON.stringify({ id, messages: spoken, model: agent, routeDetails: { undefinedFacts } }),
+    upload,
+  );
   const route = { request: crypto.randomUUID(), answerId: messageId, hasBegun: false };
   const body = { page: JSON.parse(String(page)), facts, route };
   const context = runtimeContext && {
@@ -126,7 +198,7 @@ export function resumeChat(
 ): Promise<ChatStream | undefined> {
   const resume = { answerTo: options.answerTo };
   const body = {
-    page: { id },
+    page: { id, routeDetails: {} },
     route: { request: crypto.randomUUID(), answerId: options.messageId, resume },
   };
   return openAnswer(async (signal) => {
@@ -139,22 +211,29 @@ export function resumeChat(
 
 async function openAnswer(
   open: Open,
-  { signal: given, onError = () => "An error occurred." }: ChatAnswerOptions,
+  options: Partial<StreamChatOptions>,
 ): Promise<ChatStream | undefined> {
+  const { signal: given, onError = () => "An error occurred.", messages = [] } = options;
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, ...(given === undefined ? [] : [given])]);
   const first = await open(signal);
   if (first.response.status === NO_CONTENT) return undefined;
-  const chunks = followAnswer(first, open, signal);
-  const mask = (text: string): string => String(onError(new Error(text)));
-  return new ReadableStream({
+  const warnings = decodeURIComponent(first.response.headers.get("triad-warnings") ?? "[]");
+  for (const problem of JSON.parse(warnings)) warn(options, problem);
+  const answer = streamInputs(followAnswer(first, open, signal));
+  const masked = maskChunkErrors(answer, messages.at(-1)?.parts ?? [], onError);
+  const chunks = addMetadata(masked, options.messageMetadata);
+  const stream = new ReadableStream<Chunk>({
     async pull(controller) {
       const { done, value } = await chunks.next();
       if (done) controller.close();
-      else controller.enqueue(value.type === "abort" ? { type: "abort" } : maskPart(value, mask));
+      else controller.enqueue(value);
     },
     cancel: () => closing.abort(),
   });
+  return applyTransforms(stream, [options.experimental_transform ?? []].flat(), () =>
+    closing.abort(),
+  );
 }
 
 async function* followAnswer(

@@ -6,6 +6,15 @@
 export type { FreeKey } from "./commands/free-key.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
+export {
+  type EventRange,
+  encodeMarker,
+  HiddenEvents,
+  type HistoryShape,
+  omitHiddenEvents,
+  readMarker,
+} from "./conversation/hidden-events.ts";
 export { findOmissions } from "./conversation/left-out.ts";
 export {
   OMITTED_CALLS_LENGTH_MAX,
@@ -13,7 +22,7 @@ export {
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
-export type { AnyLivePart } from "./conversation/shown.ts";
+export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";

@@ -3,7 +3,9 @@
  * `client.streamChat`. The model answers with what it has read, so equal parts mean equal requests.
  * docs/existing-app.md lists the differences that this leaves out.
  */
+
 import { existsSync, readFileSync } from "node:fs";
+import type { StreamChatOptions } from "@triad/client";
 import {
   convertToModelMessages,
   createUIMessageStream,
@@ -11,25 +13,51 @@ import {
   isStepCount,
   isToolUIPart,
   streamText,
+  type TextStreamPart,
+  type ToolSet,
   type UIMessage,
   validateUIMessages,
 } from "ai";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { createTools, settings } from "../teams/sdk-shop.ts";
+import { SHAPES } from "../../history-shapes.ts";
+import { createModel, createTools, settings } from "../teams/sdk-shop.ts";
 import { type Route, RoutePage } from "./route-page.ts";
+
+type MetadataPart = Parameters<NonNullable<StreamChatOptions["messageMetadata"]>>[0]["part"];
+
+function describeUsage({ part }: { part: MetadataPart | TextStreamPart<ToolSet> }): unknown {
+  if (part.type === "finish-step")
+    return { model: part.response.modelId, step: part.usage.totalTokens };
+  return part.type === "finish"
+    ? { input: part.totalUsage.inputTokenDetails, total: part.totalUsage.totalTokens }
+    : undefined;
+}
+
+/** What a route does for a message that ends with `shape=NAME model=NAME`. */
+export function chooseForRequest(messages: UIMessage[]) {
+  const last = JSON.stringify(messages.findLast(({ role }) => role === "user"));
+  const [, shape = "whole", model] = /shape=(\w+) model=(\w+)/.exec(last) ?? [];
+  return {
+    messages: SHAPES[shape as keyof typeof SHAPES](messages),
+    facts: { model },
+    messageMetadata: describeUsage,
+  };
+}
 
 export const sdkRoute: Route = async (request) => {
   const messages = await validateUIMessages(await request.json());
   const stream = createUIMessageStream({
     originalMessages: messages,
     async execute({ writer }) {
+      const { messages: shaped, facts, messageMetadata } = chooseForRequest(messages);
       const call = { ...settings, tools: createTools(writer), stopWhen: isStepCount(5) };
       writer.merge(
         streamText({
           ...call,
-          messages: await convertToModelMessages(messages),
-        }).toUIMessageStream(),
+          model: createModel(facts.model ?? "plain"),
+          messages: await convertToModelMessages(shaped),
+        }).toUIMessageStream({ messageMetadata }),
       );
     },
   });
@@ -71,6 +99,8 @@ const actSchema = fc.record({
   wish: fc.constantFrom(...WISHES),
   decides: fc.constantFrom("yes", "yes", "no", "no, later", "nothing"),
   at: fc.nat(),
+  shape: fc.constantFrom("whole", ...Object.keys(SHAPES)),
+  model: fc.constantFrom("plain", "plain", "dear"),
 });
 type Act = typeof actSchema extends fc.Arbitrary<infer Value> ? Value : never;
 
@@ -110,8 +140,8 @@ async function play(
 }
 
 /** Without ids, and with the parts of a step in one order. Triad also warns of a repeated call. */
-function describeSteps({ parts }: UIMessage): readonly string[][] {
-  const steps: string[][] = [[]];
+function describeSteps({ parts, metadata }: UIMessage): readonly string[][] {
+  const steps: string[][] = [[JSON.stringify(metadata)]];
   for (const part of parts) {
     const text = JSON.stringify(part, (name, value) => {
       if (name === "id" || name === "toolCallId") return undefined;
@@ -135,9 +165,13 @@ export async function compareWithSdk(triadRoute: Route, createLog: () => string)
       let [sdk, triad] = [new RoutePage(sdkRoute), new RoutePage(triadRoute)];
       for (const page of [sdk, triad]) await page.sendMessage({ text: "hello" });
       for (const [n, act] of acts.entries()) {
-        const text = `${act.wish} ${log} ${n}`;
+        const text = `${act.wish} ${log} ${n} shape=${act.shape} model=${act.model}`;
         // A team with guardrails imports no reason.
-        const reason = acts.slice(n + 1).some(({ does }) => does === "copy") ? undefined : "COSTLY";
+        const later = acts.slice(n + 1);
+        const isImported =
+          later.some(({ does }) => does === "copy") ||
+          (act.decides === "no, later" && later[0]?.shape === "withNotes");
+        const reason = isImported ? undefined : "COSTLY";
         sdk = await play(sdk, sdkRoute, act, text, reason);
         triad = await play(triad, triadRoute, act, text, reason);
         expect([sdk.error, triad.error]).toEqual([undefined, undefined]);

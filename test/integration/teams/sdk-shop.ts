@@ -2,6 +2,7 @@
  * The settings of one agent, for the plain AI SDK and for Triad. Its simulated model calls the tools
  * that the user's message names, and then answers with all that it has read.
  */
+
 import { hash } from "node:crypto";
 import { appendFileSync, existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,6 +17,7 @@ import {
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 import { defineTestTeam } from "../../test-team.ts";
+import { READERS } from "./history-readers.ts";
 
 type Prompt = Parameters<MockLanguageModelV4["doStream"]>[0]["prompt"];
 
@@ -40,54 +42,79 @@ function describePrompt(prompt: Prompt): readonly string[] {
 }
 
 /** A message has the form `TOOL+TOOL LOG MORE`. The tools append their runs to the file LOG. */
-const model = new MockLanguageModelV4({
-  supportedUrls: { "image/*": [/^http:\/\/127\.0\.0\.1/] },
-  async doStream({ prompt, tools = [] }) {
-    const read = describePrompt(prompt);
-    const [, wanted = "", log = ""] =
-      read.findLast((line) => line.startsWith("user"))?.split(" ") ?? [];
-    const asked = prompt.findLastIndex((message) =>
-      describePrompt([message]).some((line) => line.startsWith("user")),
-    );
-    const hasCalled = prompt.slice(asked).some(({ role }) => role === "tool");
-    const calls = wanted
-      .split("+")
-      .filter(
-        (name) => !hasCalled && tools.some((one) => one.name === name && one.type === "function"),
-      )
-      .map(
-        (toolName) =>
-          ({
-            type: "tool-call",
-            toolCallId: crypto.randomUUID(),
-            toolName,
-            input: JSON.stringify({ log }),
-          }) as const,
+export const createModel = (modelId: string): MockLanguageModelV4 =>
+  new MockLanguageModelV4({
+    modelId,
+    supportedUrls: { "image/*": [/^http:\/\/127\.0\.0\.1/] },
+    async doStream({ prompt, tools = [] }) {
+      const read = describePrompt(prompt);
+      const [, wanted = "", log = ""] =
+        read.findLast((line) => line.startsWith("user"))?.split(" ") ?? [];
+      const asked = prompt.findLastIndex((message) =>
+        describePrompt([message]).some((line) => line.startsWith("user")),
       );
-    const search = { toolCallId: crypto.randomUUID(), toolName: "search", providerExecuted: true };
-    const searched = [
-      { type: "tool-call", ...search, input: "{}" },
-      { type: "tool-result", ...search, result: { hits: 3 } },
-    ] as const;
-    const text = [
-      { type: "text-start", id: "t" },
-      { type: "text-delta", id: "t", delta: calls.length > 0 ? "One moment." : read.join("\n") },
-      { type: "text-end", id: "t" },
-    ] as const;
-    const finish = {
-      type: "finish",
-      finishReason: { unified: calls.length > 0 ? "tool-calls" : "stop", raw: undefined },
-      usage: {
-        inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
-        outputTokens: { total: 1, text: 1, reasoning: 0 },
-      },
-    } as const;
-    const chunks = [...(wanted === "search" ? searched : []), ...text, ...calls, finish];
-    return {
-      stream: simulateReadableStream({ chunks, initialDelayInMs: null, chunkDelayInMs: null }),
-    };
-  },
-});
+      const hasCalled = prompt.slice(asked).some(({ role }) => role === "tool");
+      const calls = wanted
+        .split("+")
+        .filter(
+          (name) => !hasCalled && tools.some((one) => one.name === name && one.type === "function"),
+        )
+        .map(
+          (toolName) =>
+            ({
+              type: "tool-call",
+              toolCallId: crypto.randomUUID(),
+              toolName,
+              input: JSON.stringify({ log }),
+            }) as const,
+        );
+      const search = {
+        toolCallId: crypto.randomUUID(),
+        toolName: "search",
+        providerExecuted: true,
+      };
+      const searched = [
+        { type: "tool-call", ...search, input: "{}" },
+        { type: "tool-result", ...search, result: { hits: 3 } },
+      ] as const;
+      const text = [
+        { type: "text-start", id: "t" },
+        { type: "text-delta", id: "t", delta: calls.length > 0 ? "One moment." : read.join("\n") },
+        { type: "text-end", id: "t" },
+      ] as const;
+      const finish = {
+        type: "finish",
+        finishReason: { unified: calls.length > 0 ? "tool-calls" : "stop", raw: undefined },
+        usage: {
+          inputTokens: {
+            total: read.length + 3,
+            noCache: read.length,
+            cacheRead: 3,
+            cacheWrite: 0,
+          },
+          outputTokens: { total: 1, text: 1, reasoning: 0 },
+        },
+      } as const;
+      const inputs = calls.flatMap(
+        ({ toolCallId: id, toolName, input }) =>
+          [
+            { type: "tool-input-start", id, toolName },
+            { type: "tool-input-delta", id, delta: input },
+            { type: "tool-input-end", id },
+          ] as const,
+      );
+      const chunks = [
+        ...(wanted === "search" ? searched : []),
+        ...text,
+        ...inputs,
+        ...calls,
+        finish,
+      ];
+      return {
+        stream: simulateReadableStream({ chunks, initialDelayInMs: null, chunkDelayInMs: null }),
+      };
+    },
+  });
 
 const inputSchema = z.object({ log: z.string() });
 
@@ -145,7 +172,7 @@ export const createTools = (writer: UIMessageStreamWriter): ToolSet => ({
 });
 
 export const settings = {
-  model,
+  model: createModel("plain"),
   instructions: "Help.",
   toolApproval: {
     refund: { type: "user-approval", reason: "It is money." },
@@ -177,10 +204,14 @@ export default defineTestTeam({
     ({ input }) =>
       input.includes("FORBIDDEN") ? "Not that." : { text: input.replaceAll(/CARD\d+/g, "HIDDEN") },
   ],
+  memory: true,
+  entry: "assistant",
   agents: [
+    ...READERS,
     defineAgent({
       name: "assistant",
       ...settings,
+      model: ({ facts }) => createModel(String(facts["model"] ?? "plain")),
       tools: (turn): ToolSet => ({ ...createTools(turn.writer), ...ofTriad }),
     }),
   ],

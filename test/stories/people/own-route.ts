@@ -1,8 +1,15 @@
 /** A route of an application that keeps its chats itself, and gets answers from `streamChat`. */
+
 import { createUIMessageStream, createUIMessageStreamResponse, type UIMessage } from "ai";
+import { SHAPES } from "../../history-shapes.ts";
 import { CHAT, type Play, USER } from "../play.ts";
 
-export function createOwnRoute({ client, story }: Play): (request: Request) => Promise<Response> {
+export function createOwnRoute({
+  client,
+  story,
+  defaults,
+}: Play): (request: Request) => Promise<Response> {
+  const shape = SHAPES[(defaults.routeOwnsHistory && story.shape) || "whole"];
   let originalMessages: UIMessage[] = [];
   /** With another id, the page would show a resumed answer twice. */
   let messageId: string | undefined;
@@ -17,7 +24,7 @@ export function createOwnRoute({ client, story }: Play): (request: Request) => P
     const agent = story.isHandWritten && "scribe";
     return client.streamChat({
       id: CHAT,
-      messages: originalMessages,
+      messages: shape(originalMessages),
       agent,
       messageId,
       ...options,

@@ -109,7 +109,19 @@ class Generator {
     if (this.flip(0.12)) actions.push({ do: "delete", at: this.drawMoment(0.5) });
     const repeats = this.flip(0.7) && random.pick(["atOnce", "later"] as const);
     const hasLargeValues = this.flip(0.1);
-    return tidy({ channel, isGuarded, isHandWritten, hasLargeValues, repeats, tools, actions });
+    const shape =
+      this.flip(channel === "ownRoute" ? 0.6 : 0) &&
+      random.pick(["onlyTexts", "withNotes", "window", "summarized"] as const);
+    return tidy({
+      shape,
+      channel,
+      isGuarded,
+      isHandWritten,
+      hasLargeValues,
+      repeats,
+      tools,
+      actions,
+    });
   }
 
   private addAction(): void {

@@ -124,6 +124,8 @@ export interface Story
     isGuarded: true;
     /** Messages go to an agent with a hand-written step. */
     isHandWritten: true;
+    /** What a route of its own does to the history. */
+    shape: "onlyTexts" | "withNotes" | "window" | "summarized";
     /** Messages, arguments, questions, signals and facts are too large for the log. */
     hasLargeValues: true;
     /** The model repeats a call after any error: at once, or when the user writes again. */

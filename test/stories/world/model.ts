@@ -152,7 +152,9 @@ export class SimulatedModel {
   ): WireCall | undefined {
     const tool = offered.find((name) => name.startsWith(typeof call === "string" ? call : "ask_"));
     if (tool === undefined) return undefined;
-    const id = `call${this.calls.size + 1}`;
+    // Behind a route, Triad replaces short ids. The invariants find results by these.
+    const suffix = this.story.channel === "ownRoute" ? "-of-the-routes-chat" : "";
+    const id = `call${this.calls.size + 1}${suffix}`;
     this.calls.set(id, { ...sender, id, tool, order: order ?? id });
     const input = this.createInput(call, id, sender.space);
     return { id, function: { name: tool, arguments: JSON.stringify(input) } };

@@ -6,6 +6,7 @@
  *   a cached one.
  * - H2: A thread that ran the round before needs no request.
  */
+
 import {
   type DecodedEvent,
   type Dispatch,
@@ -19,6 +20,7 @@ import {
   type StoredBody,
   type TranscriptEvent,
 } from "@triad/protocol";
+import { type EventRange, HiddenEvents, readMarker } from "@triad/protocol/internal";
 import { countTokens, PinnedCache } from "../core/index.ts";
 import { countMessageTokens, FILE_TOKENS } from "../models/output-size.ts";
 import { estimateFileTokens } from "../models/shown-files.ts";
@@ -29,6 +31,10 @@ export interface Entry
     Pick<TranscriptEvent, "id" | "prev" | "text" | "files"> {
   readonly tokens: number;
   readonly bytes: number;
+  /** Set for a marker (hidden-events.ts). */
+  readonly hides?: readonly EventRange[] | undefined;
+  /** The event is hidden, so its content was not read. */
+  readonly isUnread?: true;
 }
 
 export interface History {
@@ -37,6 +43,8 @@ export interface History {
   readonly entries: readonly Entry[];
   /** There are earlier events that no summary covers. */
   readonly isCut: boolean;
+  /** Set if a route has removed events: the first one that is neither summarized nor cut. */
+  readonly hiddenFrom?: number;
 }
 
 export interface EventSource {
@@ -92,36 +100,45 @@ export class Histories {
     let page = events;
     let summary: History["summary"];
     let [seq, id, tokens, bytes] = [eventsTotal, root, 0, 0];
-    // No summary covers the results of an ensemble's members, so they alone may exceed the limit.
-    let needsOwnMessage = Boolean(ensemble);
-    for (; seq >= (summary?.from ?? 1) && (tokens <= tokensMax || needsOwnMessage); seq--) {
-      let entry = findBySeq(cached, seq);
-      if (entry?.id !== id) {
-        if (findBySeq(page, seq)?.id !== id)
-          page = await this.source.readBefore(
-            conversation,
-            seq + 1,
-            id,
-            Math.min(PAGE_EVENTS, seq + 1 - (summary?.from ?? 1)),
-          );
-        entry = await this.loadEntry(findBySeq(page, seq) as TranscriptEvent);
+    const hidden = new HiddenEvents(task);
+    const chain: Entry[] = [];
+    let hasOwnMessage = false;
+    const getFirst = (): number =>
+      Math.max(summary?.from ?? 1, hasOwnMessage ? hidden.allUpTo + 1 : 1);
+    const readEvent = async (): Promise<TranscriptEvent> => {
+      if (findBySeq(page, seq)?.id !== id) {
+        const most = Math.min(PAGE_EVENTS, seq + 1 - getFirst());
+        page = await this.source.readBefore(conversation, seq + 1, id, most);
       }
+      return findBySeq(page, seq) as TranscriptEvent;
+    };
+    // No summary covers the results of an ensemble's members, so they alone may exceed the limit.
+    for (; seq >= getFirst() && (tokens <= tokensMax || (ensemble && !hasOwnMessage)); seq--) {
+      let entry = findBySeq(cached, seq);
+      if (entry?.id !== id) entry = createUnreadEntry(await readEvent());
+      const head = { seq, type: entry.type, task: entry.task, step: entry.step };
+      const isShown = hidden.shows(head, entry.hides);
+      if (isShown && entry.isUnread) entry = await this.loadEntry(await readEvent());
+      chain.push(entry);
+      id = entry.prev;
+      bytes += entry.bytes;
+      if (!isShown) continue;
       entries.push(entry);
       summary ??= findNewestSummary([entry]);
-      if (entry.type === "opened" && entry.task === task) needsOwnMessage = false;
-      id = entry.prev;
+      if (entry.type === "opened" && entry.task === task) hasOwnMessage = true;
       // A model gets only the beginning of a huge message, so that must not hide all before it.
       const isHuge = entry.type === "opened" && entry.text.length > limits.INLINE_BODY_BYTES_MAX;
       tokens += isHuge ? Math.min(entry.tokens, tokensMax / 2) : entry.tokens;
-      bytes += entry.bytes;
     }
     entries.reverse();
-    this.cache.set(conversation, entries, bytes);
+    this.cache.set(conversation, chain.reverse(), bytes);
+    const isCut = seq >= getFirst();
     const shown = redactForUser(entries, user);
     return {
       summary: findNewestSummary(shown),
       entries: shown,
-      isCut: seq >= (summary?.from ?? 1),
+      isCut,
+      ...(hidden.hasMarker && { hiddenFrom: isCut ? seq + 1 : (summary?.from ?? 1) }),
     };
   }
 
@@ -138,6 +155,23 @@ function findBySeq<T extends { readonly seq: number }>(
   seq: number,
 ): T | undefined {
   return list[seq - (list[0]?.seq ?? 0)];
+}
+
+function createUnreadEntry(event: TranscriptEvent): Entry {
+  const { seq, id, prev, type, task, step, by } = event;
+  const content = { text: "", messages: [], tokens: 0, bytes: ENTRY_BYTES };
+  return {
+    seq,
+    id,
+    prev,
+    type,
+    task,
+    step,
+    by,
+    ...content,
+    hides: readMarker(event),
+    isUnread: true,
+  };
 }
 
 export function createEntry(event: TranscriptEvent, text: string): Entry {

@@ -3,6 +3,7 @@
  * prepared inside the effect. So a replay reads no history, and neither newer events nor edited
  * instructions can change a call that a person has approved.
  */
+
 import {
   decodeModelResponse,
   getCutShort,
@@ -23,6 +24,7 @@ import { isToolSearch } from "../tools/tool-search.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
+import { RouteCalls } from "./route-calls.ts";
 import { noteDynamicCalls, watchProviderCalls } from "./shown-calls.ts";
 import { SmallerRequests } from "./smaller-requests.ts";
 
@@ -47,6 +49,8 @@ export interface ModelCallResult {
 interface RoundCall extends Pick<RoundContext, "dispatch" | "agent" | "loadHistory"> {
   readonly turn: Pick<Turn, "file" | "log">;
   readonly tools: ToolSet;
+  /** Without those for other agents. */
+  readonly ownTools: ToolSet;
   readonly memberRound: number | undefined;
   /** Called at most once, and not at all if the response is recorded. */
   prepareRequest(): Promise<BuildRequest>;
@@ -146,7 +150,7 @@ async function createOrder(
   { request, plan, released, isAuthors, activeTools }: BuiltRequest,
   about: object,
   key: string,
-  { turn, dispatch, agent, tools, memberRound }: RoundCall,
+  { turn, dispatch, agent, tools, ownTools, memberRound, loadHistory }: RoundCall,
   generation: GenerationPorts,
 ): Promise<ModelOrder & Required<Pick<ModelOrder, "finish">>> {
   const fileName =
@@ -158,6 +162,13 @@ async function createOrder(
   const show = isSummary || generation.holdsText ? undefined : agent.show;
   // Another request must not have the key of the refused one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
+  const calls = dispatch.hasRoute && new RouteCalls(await loadHistory(), key);
+  const rename = (response: ModelResponse): ModelResponse =>
+    calls?.renameCalls(response) ?? response;
+  const showPart = (part: object): void => generation.emit(`${JSON.stringify(part)}\n`, "parts");
+  const showProviderCall = watchProviderCalls(showPart);
+  // The answer to a smaller request may be discarded, and a last round's calls are never made.
+  const streamsInput = plan.less === undefined && request.toolsOver !== true;
   return {
     request: {
       ...request,
@@ -174,17 +185,24 @@ async function createOrder(
     onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
     onPart:
       dispatch.hasPage &&
-      watchProviderCalls((part) => generation.emit(`${JSON.stringify(part)}\n`, "parts")),
+      ((part) => {
+        showProviderCall(part);
+        const piece = streamsInput && calls?.takePiece(part, ownTools);
+        if (piece) showPart(piece);
+      }),
     recorded: { ...plan, ...about, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
-    annotate: ({ text, toolCalls }) => ({
-      ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
-      ...noteDynamicCalls(toolCalls, tools),
-      ...(activeTools &&
-        toolCalls.some(({ name }) => isToolSearch(tools[name])) && { searchable: activeTools }),
-    }),
+    annotate(received) {
+      const { text, toolCalls } = rename(received);
+      return {
+        ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
+        ...noteDynamicCalls(toolCalls, tools),
+        ...(activeTools &&
+          toolCalls.some(({ name }) => isToolSearch(tools[name])) && { searchable: activeTools }),
+      };
+    },
     finish: (response) =>
-      storeGeneratedFiles(isSummary ? response : cutForgedNote(response), fileName, turn),
+      storeGeneratedFiles(isSummary ? response : cutForgedNote(rename(response)), fileName, turn),
   };
 }
 

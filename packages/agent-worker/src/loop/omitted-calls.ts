@@ -30,9 +30,14 @@ export function createOmittedCallsLoader(
 ): LoadOmittedCalls {
   return async (history, model, leftOut) => {
     const ranges = listOmittedRanges(history, model, leftOut);
-    if (ranges.length === 0) return undefined;
+    const { hiddenFrom } = history;
+    if (ranges.length === 0 && hiddenFrom === undefined) return undefined;
     const omitsOwnRounds = ranges.some(({ to }) => to > eventsTotal);
-    const omittedCalls = { ranges, ...(omitsOwnRounds && { member }) };
+    const omittedCalls = {
+      ranges,
+      ...(omitsOwnRounds && { member }),
+      ...(hiddenFrom !== undefined && { hiddenFrom }),
+    };
 
     // The conversation gets an event whenever an earlier call changes its state. So one reply
     // serves a task's rounds until something else happens.
@@ -52,7 +57,7 @@ export function createOmittedCallsLoader(
 }
 
 function listOmittedRanges(
-  { entries, summary, isCut }: History,
+  { entries, summary, isCut, hiddenFrom }: History,
   model: string,
   leftOut: readonly LeftOut[] | undefined,
 ): Ranges {
@@ -62,7 +67,8 @@ function listOmittedRanges(
   const bounded = refused.length < OMITTED_RANGES_MAX ? refused : joinRanges(refused);
   if (summary === undefined && !isCut) return bounded;
   // The history of an ensemble's member may have gaps.
-  const firstOfRest = entries.findLast(({ seq }, i) => entries[i - 1]?.seq !== seq - 1)?.seq ?? 1;
+  const firstOfRest =
+    hiddenFrom ?? entries.findLast(({ seq }, i) => entries[i - 1]?.seq !== seq - 1)?.seq ?? 1;
   return [{ from: 1, to: firstOfRest - 1, keepsCalls: false }, ...bounded];
 }
 

@@ -95,7 +95,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
 
   // 2. Call the model. If the history no longer fits, the request asks it for a summary instead.
   const modelCall = await callRoundModel(
-    { turn, dispatch, agent, tools, memberRound, prepareRequest, loadHistory },
+    { turn, dispatch, agent, tools, ownTools, memberRound, prepareRequest, loadHistory },
     generation,
   );
   const { response, record } = modelCall;
@@ -193,7 +193,7 @@ async function finishWithTools(
 
   const output = await parseStopResult(agent, stop.value);
   // Clients that have streamed a text would not show the output after it.
-  if (isStreamed(agent, generation) && response.text !== "")
+  if (isStreamed(agent, generation) && response.text !== "" && !dispatch.hasRoute)
     generation.emit(`\n\n${textOf(output as Json)}`);
   return { messages, next: { kind: "finish", output } };
 }

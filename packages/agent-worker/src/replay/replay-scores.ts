@@ -164,7 +164,7 @@ function taskOf(
   side: ReplaySide,
 ): ScoredTask {
   const { input, output, error, refusal, facts, agents, toolCalls, costUsd } = side;
-  const said = spoken(history).filter(
+  const said = spoken(history.map((event, index) => ({ ...event, seq: index + 1 }))).filter(
     ({ type, by, text }) => type !== "ended" && text !== "" && by !== CLUSTER_VOICE,
   );
   return {

@@ -11,6 +11,7 @@ import {
   type TranscriptEvent,
   TriadError,
 } from "@triad/protocol";
+import { omitHiddenEvents } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { BAD_TIME_LIMIT, isTimeLimit } from "../authoring/tool-fields.ts";
@@ -147,7 +148,9 @@ export abstract class TurnBase {
 
   get transcript(): readonly TranscriptEvent[] {
     this.traps.read("both");
-    this.events ??= spoken(this.dispatch.events).map(orderEventFields);
+    this.events ??= spoken(omitHiddenEvents(this.dispatch.events, this.dispatch.task)).map(
+      orderEventFields,
+    );
     const { answered } = this;
     return answered.length === 0
       ? this.events

@@ -9,6 +9,7 @@
  * - W3: No line of a text can pass for a line of another speaker. Steps that began under an earlier
  *   release keep their prompts.
  */
+
 import {
   CLUSTER_VOICE,
   type Dispatch,
@@ -21,6 +22,7 @@ import {
   type ViewReport,
   withFileLines,
 } from "@triad/protocol";
+import { omitHiddenEvents } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { PromptOptions } from "../authoring/turn.ts";
@@ -341,7 +343,8 @@ export class TurnView {
    */
   private get talk(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
-    const all = [...spoken(memory.atHand(dispatch)), ...this.ports.answered()];
+    const shown = omitHiddenEvents(memory.atHand(dispatch), dispatch.task);
+    const all = [...spoken(shown), ...this.ports.answered()];
     const events = all.filter(
       ({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task),
     );

@@ -1,6 +1,8 @@
 /** The commands about stored chats. From feature level 4. */
+
 import { z } from "zod";
 import { who } from "../api/access.ts";
+import { historyShapeSchema } from "../conversation/hidden-events.ts";
 import * as limits from "../limits.ts";
 import { storedBodySchema } from "../wire/body.ts";
 import { id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
@@ -35,6 +37,8 @@ export const chatPlaceSchema = z.object({
   head: optional(id),
   message: messageId,
   form,
+  /** Set if a route's messages are the history. From feature level 7. */
+  shape: optional(historyShapeSchema),
   /** What the person is told before the answer. */
   notice: optional(text(1_000)),
   /**

@@ -9,10 +9,14 @@ export const importedMessageSchema = z.object({
   shown: text(CHAT_IMPORT_BYTES_MAX),
   /** What it adds to the transcript. */
   events: list(
-    eventSchema.pick({ by: true, text: true, body: true, messages: true }),
+    eventSchema.pick({ by: true, text: true, body: true, messages: true, files: true }),
     CHAT_IMPORT_EVENTS_MAX,
   ),
   /** A user has written its one event, and no guardrail has read it. From feature level 6. */
   needsCheck: optional(z.literal(true)),
+  /** For one text or call of a route: the digest by which later requests find it. From level 7. */
+  key: optional(text(64)),
+  /** With `key`: the message before it in this list is also before it in the chat. */
+  follows: optional(z.literal(true)),
 });
 export interface ImportedMessage extends Shape<typeof importedMessageSchema> {}

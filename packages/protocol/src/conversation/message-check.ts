@@ -4,10 +4,10 @@
  */
 import { z } from "zod";
 import {
-  CHAT_IMPORT_CHECKS_MAX,
   FILES_MAX,
   HISTORY_PARTS_MAX,
   INLINE_BODY_BYTES_MAX,
+  SHAPED_CHECKS_MAX,
 } from "../limits.ts";
 import { storedObservationSchema } from "../tasks/task.ts";
 import { type StoredBody, storedBodySchema } from "../wire/body.ts";
@@ -19,7 +19,7 @@ import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wi
 export const CHECK_STEP = 0;
 
 /** From feature level 6, a check gets imported messages as further observations. */
-const PLACES_MAX = HISTORY_PARTS_MAX + CHAT_IMPORT_CHECKS_MAX;
+const PLACES_MAX = HISTORY_PARTS_MAX + SHAPED_CHECKS_MAX;
 
 const earlierMessage = z.object({
   observation: whole.max(PLACES_MAX),

@@ -14,6 +14,8 @@ export const omittedCallsQuerySchema = z.object({
   ranges: list(z.object({ from: whole, to: whole, keepsCalls: z.boolean() }), OMITTED_RANGES_MAX),
   /** This member of an ensemble leaves out rounds of its own, which are no events yet. */
   member: optional(whole),
+  /** Also the events from this one on that a route has removed. */
+  hiddenFrom: optional(whole),
 });
 export interface OmittedCallsQuery extends Shape<typeof omittedCallsQuerySchema> {}
 

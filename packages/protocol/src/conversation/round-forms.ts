@@ -2,7 +2,9 @@
  * The two forms in which a model gets the messages of a round: as its own, or as those of somebody
  * else. A call is a call in both, because models imitate what they see.
  */
+
 import type { Json } from "../text/json.ts";
+import { isCreatedCallId } from "./call-ids.ts";
 import { withFileLines } from "./file-lines.ts";
 import {
   type CallPart,
@@ -90,7 +92,7 @@ export function renderForeignRound(
       const call = calls.find(({ toolCallId }) => toolCallId === id);
       if (call === undefined) return [];
       const about = {
-        toolCallId: createPortableId(seq, count++),
+        toolCallId: isCreatedCallId(id) ? id : createPortableId(seq, count++),
         toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool",
       };
       assistantParts.push({

@@ -95,6 +95,17 @@ function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] 
     if (last === undefined && message.role !== "user") all.push(createNote(NOT_SHOWN));
     if (last?.role === "user" && message.role === "user")
       all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
+    // A route's text and the call after it are events of their own.
+    else if (
+      last?.role === "assistant" &&
+      typeof last.content === "string" &&
+      typeof message.content !== "string" &&
+      message.content[0]?.type === "tool-call"
+    )
+      all[all.length - 1] = {
+        ...message,
+        content: [{ type: "text", text: last.content }, ...message.content],
+      } as PromptMessage;
     else all.push(message);
   }
   return all;

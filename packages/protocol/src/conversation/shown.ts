@@ -25,9 +25,21 @@ export type LivePart =
   | (ShownData & { readonly type: "data" })
   | { readonly type: "progress"; readonly toolCall: string; readonly output: Json };
 
+/** A piece of the input of a call that the model is still writing. */
+export interface InputPiece {
+  readonly type: "input";
+  readonly toolCall: string;
+  readonly tool: string;
+  readonly dynamic?: true;
+  /** The length of the pieces before it. */
+  readonly at: number;
+  readonly text: string;
+}
+
 /** Or this: a provider has run a tool of its own. `toolCall` is the provider's id. */
 export type AnyLivePart =
   | LivePart
+  | InputPiece
   | {
       readonly type: "providerCall";
       readonly toolCall: string;

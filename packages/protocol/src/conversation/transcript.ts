@@ -3,6 +3,7 @@
  * canonical bytes, which include the id of the event before it. So the last id (the root) fixes the
  * whole history.
  */
+
 import { z } from "zod";
 import { fileSchema } from "../commands/files.ts";
 import {
@@ -22,6 +23,7 @@ import {
   text,
   whole,
 } from "../wire/schema-parts.ts";
+import { omitHiddenEvents } from "./hidden-events.ts";
 import { REFUSED } from "./index.ts";
 
 export const eventSchema = z.object({
@@ -91,11 +93,12 @@ export interface NoteShown extends Shape<typeof noteShown> {}
 
 /**
  * The events that are part of the talk: no rounds of models, and nothing of a task whose message a
- * guardrail has refused.
+ * guardrail has refused, or that a route has removed.
  */
 export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(
-  events: readonly E[],
+  all: readonly E[],
 ): readonly E[] {
+  const events = omitHiddenEvents(all);
   const refused = new Set(
     events.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
   );

@@ -156,6 +156,16 @@ const ROWS = {
       "the model of a hook is replaced by the listed one of that name, and the rest of the list are its fallbacks. `turn.model(other)` has the agent's price, and waits for the operator",
     ],
   }),
+  routeOwnsHistory: defineRow({
+    "0.8": [
+      true,
+      "with `streamChat`, [the route's messages are the history](existing-app.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed",
+    ],
+    without: [
+      false,
+      "the model reads Triad's copy, and any changed message of the user is an edit. The page gets other ids, whole inputs, and the last result as text. Such a fact stays",
+    ],
+  }),
   rememberKeepsCache: defineRow({
     "0.8": [true, "a new fact of [`remember`](memory.md) keeps the provider's cache"],
     without: [false, "it changes the beginning of the next request"],

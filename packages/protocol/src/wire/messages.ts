@@ -157,6 +157,8 @@ export const dispatchBodySchema = z.object({
   sessions: optional(mcpSessionsSchema),
   /** See OpenTask. */
   hasPage: optional(z.literal(true)),
+  /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
+  hasRoute: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. From feature level 4, like `checked`. */
   check: optional(checkSchema),
   /** Set in the first step if the message has passed its check. */

@@ -27,6 +27,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   abortSignal: "use `client.chats.stop` or `client.cancel`",
   headers: "use `headers` of the model's provider",
   context: "use `runtimeContext`",
+  transform: "pass `experimental_transform` to `client.streamChat`",
   toolOrder: "use the order of `tools`",
   toolCallConcurrency: "use `limits` of a tool",
   toolCallers: "use `workspace`, or the SDK's own agent in a `step` with `turn.model()`",

@@ -3,13 +3,14 @@
  * their events. A summary may forget a payment, and the model would then pay again.
  */
 import { CLUSTER_VOICE } from "@triad/protocol";
-import { readWatched } from "../../rules/state/conversations/watched-tasks.ts";
 import {
+  HiddenEvents,
   OMITTED_CALLS_LENGTH_MAX,
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "@triad/protocol/internal";
 import { toToolCall } from "../../rules/state/conversations/call-notes.ts";
+import { readWatched } from "../../rules/state/conversations/watched-tasks.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import {
@@ -30,7 +31,7 @@ const EVENTS_MAX = 4_096;
 export async function findOmittedCalls(
   state: StateReader,
   task: TaskRecord,
-  { ranges, member }: OmittedCallsQuery,
+  { ranges, member, hiddenFrom }: OmittedCallsQuery,
 ): Promise<OmittedCalls> {
   const found = new FoundSteps(state);
   const states = new ResultStates(state);
@@ -39,7 +40,8 @@ export async function findOmittedCalls(
 
   let eventsRead = 0;
   const lastEvent = state.conversation(task.conversation)?.events ?? 0;
-  for (const { from, to, keepsCalls } of ranges.toSorted((a, b) => b.to - a.to)) {
+  const removed = hiddenFrom === undefined ? [] : await listRemovedEvents(state, task, hiddenFrom);
+  for (const { from, to, keepsCalls } of [...ranges, ...removed].toSorted((a, b) => b.to - a.to)) {
     for (let seq = Math.min(to, lastEvent); seq >= from && eventsRead++ < EVENTS_MAX; seq--) {
       const event = state.event(task.conversation, seq);
       const owner = event && state.task(event.task);
@@ -52,6 +54,29 @@ export async function findOmittedCalls(
     }
   }
   return { summary: found.summarize(eventsRead <= EVENTS_MAX), states: states.words };
+}
+
+/** The events that a route has removed, unless a copy shows their step. */
+async function listRemovedEvents(
+  state: StateReader,
+  { id, conversation }: TaskRecord,
+  from: number,
+): Promise<OmittedCallsQuery["ranges"]> {
+  const hidden = new HiddenEvents(id);
+  const shownSteps = new Set<string>();
+  const removedSteps = new Map<string, number>();
+  const pace = new Pace();
+  for (let seq = state.conversation(conversation)?.events ?? 0; seq >= from; seq--) {
+    const event = state.eventRecord(conversation, seq);
+    if (event === undefined) break;
+    const step = `${event.task} ${event.type} ${event.step}`;
+    if (hidden.shows(event)) shownSteps.add(step);
+    else removedSteps.set(step, seq);
+    if (pace.took()) await pace.rest();
+  }
+  return [...removedSteps]
+    .filter(([step]) => !shownSteps.has(step) && !shownSteps.has(step.replace(" step ", " round ")))
+    .map(([, seq]) => ({ from: seq, to: seq, keepsCalls: false }));
 }
 
 /** The calls of several steps, the newest step first. */

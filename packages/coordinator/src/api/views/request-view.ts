@@ -1,4 +1,5 @@
 /** Builds the request of a round again, with the function that made it. */
+
 import {
   buildPrompt,
   type DecodedEvent,
@@ -13,6 +14,7 @@ import {
   type Selection,
   type StoredBody,
 } from "@triad/protocol";
+import { HiddenEvents } from "@triad/protocol/internal";
 import type { EffectRecord } from "../../rules/state/records/records.ts";
 import { readSentText } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -40,14 +42,16 @@ export async function requestView(
   if (own !== undefined) return { instructions, tools, settings, messages: own };
   const entries: DecodedEvent[] = [];
   const pace = new Pace();
-  for (let seq = selection.from; seq <= selection.to; seq++) {
+  const hidden = new HiddenEvents(selection.task);
+  for (let seq = selection.to; seq >= selection.from; seq--) {
     const event = state.event(conversation, seq);
     if (event === undefined) return undefined;
+    if (!hidden.shows(event)) continue;
     const text = event.body === undefined ? event.text : await readBody(event.body);
     entries.push({ ...event, messages: decodeEvent({ ...event, text }) });
     if (pace.took(text.length)) await pace.rest();
   }
-  const shown = redactForUser(entries, selection.user);
+  const shown = redactForUser(entries.reverse(), selection.user);
   const messages = buildPrompt(
     renderOpening(known, shown, selection),
     renderEvents(shown, selection),

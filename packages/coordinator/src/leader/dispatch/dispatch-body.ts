@@ -8,6 +8,7 @@
  */
 
 import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
+import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 import type { Member } from "../../rules/state/records/records.ts";
@@ -97,6 +98,7 @@ export function buildDispatch(
     ...(task.parent === undefined ? {} : { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...(task.hasPage && { hasPage: task.hasPage }),
+    ...(hasRoute(tx, task) && { hasRoute: true as const }),
 
     // What counts towards the task's limits.
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),

@@ -20,8 +20,9 @@ export async function findBranchPoint(
    */
   let isBefore = false;
   for (let seq = events; seq > 0 && !(isBefore && lastAgent !== undefined); seq--) {
-    const event = state.event(conversation, seq);
+    const event = state.eventRecord(conversation, seq);
     if (event === undefined) break;
+    if (event.copyOf !== undefined) continue;
     const task = state.task(event.task);
     if (task?.conversation === conversation && task.place > place)
       [events, lastAgent] = [seq - 1, undefined];

@@ -2,8 +2,11 @@
  * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
  * questions count, so a page can neither make up a call nor change one.
  */
+
 import { getDefaults, type Json, limits, TriadError } from "@triad/protocol";
+import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
+import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -114,7 +117,9 @@ export class PageAnswers {
     return this.tasks.flatMap((task) =>
       list(task).flatMap((question) => {
         const given =
-          answers.get(question.id) ?? answers.get(createPortableId(task.id, question.id));
+          answers.get(question.id) ??
+          answers.get(createPortableId(task.id, question.id)) ??
+          answers.get(findSharedId(this.session.ports.state, task, question));
         return given === undefined ? [] : [{ task: task.id, question, given }];
       }),
     );
@@ -134,6 +139,15 @@ export function isAboutCall(state: StateReader, question: Question): boolean {
   const { task, asked, member, n } = question;
   const { toolCall } = state.effect(task, asked, member, n) ?? {};
   return toolCall !== undefined && (isApproval(state, question) || isPageCall(state, question));
+}
+
+/** A route's page knows the call of its own tool by the model's id. */
+function findSharedId(state: StateReader, task: TaskRecord, question: Question): string {
+  const { kind, toolCall = "" } =
+    state.effect(question.task, question.asked, question.member, question.n) ?? {};
+  return kind === "browser" && hasRoute(state, task) && isUniqueCallId(toolCall)
+    ? toolCall
+    : question.id;
 }
 
 const isPageCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>

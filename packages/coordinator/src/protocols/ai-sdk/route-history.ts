@@ -1,6 +1,7 @@
 /**
  * Compares the messages that a route has passed to `client.streamChat` with Triad's copy of the
- * chat. The route's database is the truth, but its messages come from a page in the end.
+ * chat. The route's database is the truth, but its messages come from a page in the end. This is for
+ * teams before `defaults: "0.8"`. The folder `route` has today's rules.
  *
  * - H1: Only the user's messages are compared. A task fits if none on the way to it has changed. So
  *   a shortened history and a missing answer change nothing.
@@ -8,6 +9,7 @@
  *   the two is imported.
  * - H3: A call that Triad has recorded keeps its arguments and its result.
  */
+
 import { getDefaults, limits } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
@@ -23,6 +25,7 @@ import { importMessages } from "./imported-chat.ts";
 import { digestMessage, isSameMessage } from "./message-digest.ts";
 import { decodeMessageForm, type EarlierSaid, readUserMessage } from "./message-form.ts";
 import { createPortableId, createPortablePrefix, removeMark } from "./page-ids.ts";
+import { explainDenial } from "./route/pieces.ts";
 import type { StoredChat } from "./stored-chat.ts";
 import type { SentMessage } from "./ui-messages.ts";
 
@@ -130,18 +133,6 @@ export async function importLacking(
 }
 
 type Part = SentMessage["parts"][number];
-
-/** No guardrail reads an imported call. So it has what a user typed only in a team without any. */
-function explainDenial(part: Part, hasGuardrails: boolean): Part {
-  const { approval } = part;
-  if (approval?.approved !== false) return part;
-  const reason = hasGuardrails && approval["isAutomatic"] !== true ? undefined : approval.reason;
-  return {
-    ...part,
-    state: "output-denied",
-    ...(reason && { errorText: `The call was not approved: ${reason}` }),
-  };
-}
 
 /** Follows H3. Returns the calls by the ids that the route has. */
 async function readRecordedCalls(

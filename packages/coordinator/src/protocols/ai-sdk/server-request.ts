@@ -27,8 +27,17 @@ const schema = z.strictObject({
     .optional(),
 });
 
+/** These stand in `page`, where a coordinator of 0.7.0 passes over them. */
+const detailsSchema = z.object({
+  routeDetails: z.object({ undefinedFacts: z.array(z.string()).default([]) }).optional(),
+});
+
 /** @throws TriadError TRIAD_FORBIDDEN, TRIAD_BAD_REQUEST */
-export function readServerRequest(caller: Caller, body: unknown): ServerRequest {
+export function readServerRequest(
+  caller: Caller,
+  body: unknown,
+  removesFacts: boolean,
+): ServerRequest {
   const { user, subject } = caller;
   if (user !== undefined && subject !== undefined) throw notForUsers("this route after signing in");
   const request = parseBody(schema, body);
@@ -36,5 +45,15 @@ export function readServerRequest(caller: Caller, body: unknown): ServerRequest 
   const names = Object.keys(request.facts ?? {});
   if (user !== undefined && names.some((name) => name.startsWith(limits.USER_FACT_PREFIX)))
     throw notForUsers("setting the facts of a user's memory");
-  return request;
+  const { route, facts } = request;
+  const details = route && parseBody(detailsSchema, request.page).routeDetails;
+  if (route === undefined || details === undefined) return request;
+  const removed = details.undefinedFacts.filter(
+    (name) => removesFacts && !name.startsWith(limits.USER_FACT_PREFIX),
+  );
+  return {
+    ...request,
+    route: { ...route, wantsDetails: true },
+    facts: { ...Object.fromEntries(removed.map((name) => [name, null])), ...facts },
+  };
 }

@@ -9,13 +9,15 @@
  * - L3: A stream without a question never ends in a step that has an answer or a result. The page
  *   would send it again and again.
  */
+
 import type { AnyPart, QuestionPart } from "@triad/protocol";
 import type { PageCall, PagePart } from "../parts/page-parts.ts";
+import { INPUT_DATA, USAGE_DATA } from "../parts/page-parts.ts";
 
 /** `isLast`: nothing follows in this step. */
 export type LaidOutPart = PagePart | { readonly type: "nextStep"; readonly isLast: boolean };
 
-type Held = PageCall | QuestionPart;
+type Held = PageCall | (QuestionPart & Pick<PageCall, "place">);
 
 export class StepLayout {
   private readonly mayAnswer: (question: QuestionPart) => boolean;
@@ -26,6 +28,8 @@ export class StepLayout {
   /** What begins the next step. The calls of one round stay together. */
   private endsBefore: "words" | "anything" | undefined;
   private isEmpty = true;
+  /** It waits for the end of its round, because that round's step may not have begun yet. */
+  private readonly usage: PagePart[] = [];
 
   constructor(mayAnswer: (question: QuestionPart) => boolean) {
     this.mayAnswer = mayAnswer;
@@ -57,7 +61,15 @@ export class StepLayout {
         return yield part;
       case "answer":
         return yield* this.takeAnswer(part);
+      case "data":
+        if (part.name === USAGE_DATA) return void this.usage.push(part);
+        if (part.name === INPUT_DATA && Object(part.data).at === 0) {
+          if (this.endsBefore === "anything") yield* this.beginStep();
+          this.isEmpty = false;
+        }
+        return yield part;
       case "stepEnd":
+        yield* this.usage.splice(0);
         if (part.outcome === "handoff") this.endsBefore = "anything";
         return yield part;
       case "text":
@@ -83,9 +95,10 @@ export class StepLayout {
     const own = this.listOwn();
     if (own.length > 0 && this.running.size > 0) this.endsBefore = "anything";
     const placeOf = (part: Held): number =>
-      part.type === "call" ? (part.place ?? 0) : Number.MAX_SAFE_INTEGER;
+      part.place ?? (part.type === "call" ? 0 : Number.MAX_SAFE_INTEGER);
     yield* this.show(own.toSorted((a, b) => placeOf(a) - placeOf(b)));
     for (const { type, id } of own) if (type === "question") this.asked.add(id);
+    yield* this.usage.splice(0);
   }
 
   /** A later reader gets the same steps as one that has seen the task wait. */

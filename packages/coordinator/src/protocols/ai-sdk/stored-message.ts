@@ -12,8 +12,9 @@
  *   without a word (chats/regenerated.ts).
  * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
  *   takes the sent history, once.
- * - S6: A route has the history itself. Its messages say what a task follows (route-history.ts).
+ * - S6: A route has the history itself. Its messages say what a task follows (the folder route).
  */
+
 import { type ChatPlace, type ChatReply, getDefaults, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
@@ -51,6 +52,8 @@ import { isAboutCall, PageAnswers } from "./page-answer.ts";
 import { PageChat } from "./page-chat.ts";
 import { parseAnswerId } from "./page-ids.ts";
 import type { PageMessage } from "./page-message.ts";
+import { findRoutePlace, type RoutePlace } from "./route/known-messages.ts";
+import { planShape } from "./route/plan-shape.ts";
 import { compareHistory, importLacking } from "./route-history.ts";
 import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
 import {
@@ -61,7 +64,7 @@ import {
   type UiRequest,
 } from "./ui-messages.ts";
 
-export type Taken = ChatTask & PageMessage;
+export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
 
 /** What a new task follows. */
 interface Position {
@@ -70,6 +73,8 @@ interface Position {
   readonly history: readonly EarlierSaid[];
   /** A branch that is no edit cancels nothing. */
   readonly keepsOthers?: boolean;
+  /** Set if a route's messages are the history. */
+  readonly route?: RoutePlace | undefined;
 }
 
 /** A try fails if another message of the chat was faster. */
@@ -213,7 +218,13 @@ class StoredMessage {
     const { ports, chat, head, sent, asked } = this;
     const { state } = ports;
     const session = new Session(ports, this.caller);
-    const { repeated, after, lacking, isEdit } = await compareHistory(ports, chat, asked.messages);
+    const route = getDefaults(state.team()).routeOwnsHistory
+      ? await findRoutePlace(ports, chat, asked.messages)
+      : undefined;
+    const { repeated, after, lacking, isEdit } =
+      route === undefined
+        ? await compareHistory(ports, chat, asked.messages)
+        : { ...route, lacking: [] };
     const reply = readChatMessage(state, repeated?.id ?? "").replies?.find(
       ({ message }) => message === sent.id,
     );
@@ -236,14 +247,14 @@ class StoredMessage {
     }
 
     const history = await importLacking(ports, chat, lacking);
-    if (head !== undefined && after?.id === head.id) {
+    if (head !== undefined && after?.id === head.id && route?.isNext !== false) {
       const question = asked.hasClicked || lacking.length > 0 ? undefined : this.questionOf(head);
       if (question !== undefined && !isAboutCall(state, question))
         return this.reply(head, question);
       await new PageAnswers(session, chat.user, [head], asked).declineCalls();
     }
     return this.open(
-      { after, history, keepsOthers: !isEdit && repeated === undefined },
+      { after, history, route, keepsOthers: !isEdit && repeated === undefined },
       request,
       notice,
     );
@@ -364,7 +375,7 @@ class StoredMessage {
 
   /** Follows S2. */
   private async open(
-    { after, history, keepsOthers = false }: Position,
+    { after, history: lacking, route, keepsOthers = false }: Position,
     earlier?: string,
     notice?: string,
   ): Promise<Taken> {
@@ -372,16 +383,23 @@ class StoredMessage {
     const { chat, head, sent, said } = this;
     const goesOn =
       after !== undefined && state.conversation(after.conversation)?.opened === after.place;
+    const branchPoint =
+      after === undefined || goesOn ? undefined : await findBranchPoint(state, after);
+    const upTo = (branchPoint ?? (after && state.conversation(after.conversation)))?.events ?? 0;
+    const plan = route && (await planShape(this.ports, chat, this.asked.messages, route, upTo));
+    const history = plan?.imported.map(wrapImported) ?? lacking;
     const first = history.find(({ by }) => by === "user") ?? said;
     const place: ChatPlace = {
-      ...chat.names(getTaskInput([first.imported?.events[0] ?? first])),
+      ...chat.names(first.imported?.events[0]?.text ?? getTaskInput([first])),
       message: sent.id,
       form: encodeMessageForm(sent, said, history),
       ...(head === undefined ? {} : { head: head.id }),
       ...(notice === undefined ? {} : { notice }),
-      ...(after === undefined || goesOn ? {} : { after: await findBranchPoint(state, after) }),
+      ...(branchPoint && { after: branchPoint }),
+      ...(plan && { shape: plan.shape }),
     };
-    const steers = goesOn && after.phase !== "ended" && isInstructed(state, after);
+    const steers =
+      goesOn && route?.isNext !== false && after.phase !== "ended" && isInstructed(state, after);
     const where = goesOn
       ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
       : {};
@@ -396,14 +414,15 @@ class StoredMessage {
     });
     const task = await this.request(earlier, place, otherVersions).submit(
       where,
-      after === undefined ? history : [...this.toldAfter(after), ...history],
+      after === undefined || plan ? history : [...this.toldAfter(after), ...history],
       goesOn ? after.id : undefined,
     );
     // The conversation has taken the message as the answer to an earlier task's question with
     // `inChat`.
     const openBefore = asking.get(task) ?? [];
     const question = findAnswered(state, openBefore) ?? openBefore[0];
-    if (question === undefined) return { task, mark: "", notice, left: nothingLeft };
+    if (question === undefined)
+      return { task, mark: "", notice, warnings: plan?.warnings, left: nothingLeft };
     return this.noteReply(task, this.replyTo(question));
   }
 

@@ -19,6 +19,7 @@ import {
 } from "@triad/protocol";
 import type { ProviderMetadata, UIMessageChunk } from "ai";
 import type { PageCall, PageResult } from "../parts/page-parts.ts";
+import { describeThrown } from "../parts/page-parts.ts";
 import type { LaidOutPart } from "./step-layout.ts";
 
 /** The name of the tool that stands for a question. */
@@ -31,6 +32,8 @@ interface ChunkOptions {
   readonly marksCalls: boolean;
   /** Whether a reader gets the decision on an approval. `ai` 6 does not know that chunk. */
   readonly sendsDecisions: boolean;
+  /** The client of a route takes `thrown` out of the chunk again. */
+  readonly describesErrors?: boolean;
 }
 
 export class UiChunks {
@@ -162,7 +165,12 @@ export class UiChunks {
     const about = { toolCallId, ...this.describeRunner(result) };
     return error === undefined
       ? { type: "tool-output-available", ...about, output }
-      : { type: "tool-output-error", ...about, errorText: error };
+      : {
+          type: "tool-output-error",
+          ...about,
+          errorText: error,
+          ...(result.thrown && { thrown: result.thrown }),
+        };
   }
 
   private *answer(part: AnswerPart): Generator<UIMessageChunk> {
@@ -269,6 +277,7 @@ export class UiChunks {
       yield {
         type: "error",
         errorText: part.error?.message ?? `The task has ended: ${part.status}.`,
+        ...(this.options.describesErrors && part.error && { thrown: describeThrown(part.error) }),
       };
   }
 }

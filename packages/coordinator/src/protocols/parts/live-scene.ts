@@ -1,6 +1,12 @@
 /** Puts what a running start has emitted into the scene that the log has. Pure. */
 import type { Emitted } from "./live-text.ts";
-import { type PageDetail, showProviderPart } from "./page-parts.ts";
+import {
+  INPUT_DATA,
+  isLikeSdk,
+  type PageDetail,
+  showProviderPart,
+  USAGE_DATA,
+} from "./page-parts.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
 
@@ -18,9 +24,12 @@ export function buildLiveScene(
   const thoughts: Scene = hasThoughts
     ? []
     : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
+  const hasCalls = recorded.some((item) => typeof item !== "string" && "sharedId" in item);
   const parts = live.parts.flatMap((part, i): readonly Happening[] => {
     const id = `live-${live.fence}-${live.skipped + i}`;
     if (part.type === "data") return [{ ...part, step, id, transient: true }];
+    if (part.type === "input" && page === "route" && !hasCalls)
+      return [{ type: "data", name: INPUT_DATA, data: { ...part }, step, id, transient: true }];
     if (part.type !== "progress") return [];
     const call = callIds.get(part.toolCall);
     return call === undefined ? [] : [{ type: "progress", step, id, call, output: part.output }];
@@ -31,7 +40,9 @@ export function buildLiveScene(
     typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : [];
   const shown = scene.flatMap((item) => [...before(item), item]);
   // Once the answer is recorded, these are at their places in it.
-  const ofProvider = (page === "sdk" && recorded.length === 0 ? live.parts : [])
+  const ofProvider = (
+    isLikeSdk(page) && recorded.every((item) => Object(item).name === USAGE_DATA) ? live.parts : []
+  )
     .flatMap((part) => (part.type === "providerCall" ? part.parts : []))
     .flatMap((part) => showProviderPart(part, step));
   return [...thoughts, ...ofProvider, ...shown, ...parts];

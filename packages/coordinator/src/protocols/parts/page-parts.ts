@@ -1,15 +1,27 @@
 /** What a chat page is told of a call, beyond the parts that all readers get. */
+import type { TaskError } from "@triad/protocol";
 import { type AnyPart, type Json, type MessagePart, textOf } from "@triad/protocol";
 
-/** `sdk`: also which tools are dynamic, and the calls that a provider runs, as `streamText` does. */
-export type PageDetail = "basic" | "sdk";
+/**
+ * `sdk`: also which tools are dynamic, and the calls that a provider runs, as `streamText` does.
+ * `route`: also usage, the pieces of inputs, and the fields of errors, for `client.streamChat`.
+ */
+export type PageDetail = "basic" | "sdk" | "route";
+
+export const isLikeSdk = (page: PageDetail | undefined): boolean =>
+  page === "sdk" || page === "route";
 
 interface FromProvider {
   /** Set if the provider runs the tool: its own data. The id is the provider's too. */
   readonly provider?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
 }
 
-export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider {
+export interface SharedId {
+  /** The id that the model and the tool have, if a route's page gets it too. */
+  readonly sharedId?: string;
+}
+
+export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider, SharedId {
   readonly needsApproval?: true;
   /** Among the calls of its step, in the model's order. They may begin in another one. */
   readonly place?: number;
@@ -18,7 +30,10 @@ export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvid
   readonly verdict?: { readonly type: string; readonly reason?: string };
 }
 
-export interface PageResult extends Extract<AnyPart, { type: "result" }>, FromProvider {}
+export interface PageResult extends Extract<AnyPart, { type: "result" }>, FromProvider {
+  /** For the route: the name and the fields of what the tool has thrown. */
+  readonly thrown?: object;
+}
 
 export type PagePart = Exclude<AnyPart, { type: "call" | "result" }> | PageCall | PageResult;
 
@@ -59,4 +74,19 @@ export function withProviderCalls(
     }
   }
   return [...items, text.slice(from)];
+}
+
+/** Transient data for `client.streamChat` itself, which passes neither of them on. */
+export const USAGE_DATA = "triad-usage";
+export const INPUT_DATA = "triad-input";
+
+/** The fields for the error that a route's `onError` gets. */
+export function describeThrown({ code, details }: Pick<TaskError, "code" | "details">): object {
+  const { name = "TriadError", fields, status } = Object(details);
+  return {
+    name,
+    ...(name === "TriadError" && { code }),
+    ...(status && { statusCode: status }),
+    ...fields,
+  };
 }

@@ -89,3 +89,7 @@ export function dropChat(app: Application, chat: ChatRecord): void {
   unlistChat(app, chat);
   app.tx.remove(keys.chat(chat.key));
 }
+
+/** Whether a route's messages are the task's history. */
+export const hasRoute = (tx: StateReader, { id, chat }: TaskRecord): boolean =>
+  chat !== undefined && readChatMessage(tx, id).shape !== undefined;

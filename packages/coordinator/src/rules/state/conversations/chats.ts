@@ -125,10 +125,11 @@ export function enterChat(
       : (readChat(app.tx, place.key) ?? createChat(app, place, user));
   if (chat === undefined) return before;
   if (place !== undefined) {
-    const { message, form, notice } = place;
+    const { message, form, notice, shape } = place;
     app.tx.put(keys.chatMessage(task), {
       message,
       form,
+      ...(shape && { shape }),
       ...(notice === undefined ? {} : { notice }),
     });
   }

@@ -40,16 +40,19 @@ export function applyImportVerdicts(
   let place = observations.length - 1;
   let isRefused = false;
   return {
-    imported: imported.map(({ needsCheck, shown, events }) => {
-      if (needsCheck !== true)
-        return { shown, events: events.filter(({ by }) => !(isRefused && by === "assistant")) };
-      place++;
-      isRefused = dropped?.includes(place) === true;
-      const rewrite = rewritten?.find(({ observation }) => observation === place);
-      return {
-        shown,
-        events: isRefused ? [] : events.map((event) => applyRewrite(event, rewrite)),
-      };
+    imported: imported.map(({ needsCheck, follows, ...message }) => {
+      const { shown, events, key } = message;
+      const isOfUser = events[0]?.by === "user";
+      if (needsCheck) place++;
+      const isDropped = needsCheck === true && dropped?.includes(place) === true;
+      if (key !== undefined && (isOfUser || !follows)) isRefused = false;
+      if (needsCheck && isOfUser) isRefused = isDropped;
+      if (isDropped) return { ...message, events: [] };
+      // Without its key, because the same words may answer another message.
+      if (isRefused && events.some(({ by }) => by === "assistant"))
+        return { shown, events: events.filter(({ by }) => by !== "assistant") };
+      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === place);
+      return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
     }),
   };
 }

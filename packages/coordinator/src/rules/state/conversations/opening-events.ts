@@ -11,8 +11,10 @@ import { applyRewrite, getAgentInput, getAgentInputBody } from "../records/input
 import type { ConversationRecord, InputRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listEarlierTasks } from "./acting-tasks.ts";
+import { hasRoute } from "./chat-store.ts";
 import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
 import { readLinkedFiles } from "./linked-files.ts";
+import { applyShape } from "./shaped-history.ts";
 import { tellChanges } from "./told-calls.ts";
 import { announceToOtherBranches, watchTasks } from "./watched-tasks.ts";
 
@@ -28,7 +30,9 @@ export function appendHistory(
     inheritFilesAndAuthors(app, task, copiedEvents);
     conversation = appendCopies(app, conversation, copiedEvents.before);
   }
-  conversation = appendObservations(app, conversation, task, input);
+  conversation = hasRoute(app.tx, task)
+    ? applyShape(app, conversation, task.id, input.imported ?? [])
+    : appendObservations(app, conversation, task, input);
 
   // A note reports the tool calls that this history lacks: those for a message that was edited, or
   // those for a subagent's earlier requests (told-calls.ts).

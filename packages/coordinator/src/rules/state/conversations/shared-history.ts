@@ -6,6 +6,7 @@
  * For example, a desk calls a lawyer after 80 messages, and again after 82. The second call appends
  * two events. The first lawyer's conversation still ends its inherited part at 80.
  */
+
 import {
   CLUSTER_VOICE,
   type Heard,
@@ -14,6 +15,7 @@ import {
   spoken,
   type TranscriptEvent,
 } from "@triad/protocol";
+import { readMarker } from "@triad/protocol/internal";
 import type {
   Inheritance,
   LatestHistoryRecord,
@@ -48,7 +50,9 @@ export function inheritHistory(
   const latest = readHistory(tx, findLatestId(tx, source));
   const news = latest && latest.upTo <= view.sees ? readEvents(tx, view, latest.upTo) : undefined;
   const canExtend =
-    latest !== undefined && news?.isWhole === true && !news.events.some(takesBackMessages);
+    latest !== undefined &&
+    news?.isWhole === true &&
+    !news.events.some((event) => takesBackMessages(event, latest));
   const { events, isWhole } = canExtend ? news : readEvents(tx, view, 0);
   // No conversation has a blank in its id.
   let history = canExtend
@@ -94,8 +98,9 @@ function readEvents(
 }
 
 /** The shared history may have those messages already, so a new one is needed. */
-const takesBackMessages = ({ type, text }: TranscriptEvent): boolean =>
-  type === "ended" && text === REFUSED;
+const takesBackMessages = (event: TranscriptEvent, { upTo }: SharedHistoryRecord): boolean =>
+  (event.type === "ended" && event.text === REFUSED) ||
+  readMarker(event)?.some(([from]) => from <= upTo) === true;
 
 /** A caller that is a subagent itself does not pass on what it remembers of earlier calls. */
 function isRecalled(

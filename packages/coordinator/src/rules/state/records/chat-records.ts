@@ -2,7 +2,9 @@
  * Record types of stored chats, which users can list, reopen and edit. Each user message is a task.
  * Editing B in the chat A, B, C starts a second branch after A. From feature level 4 on.
  */
+
 import type { ChatReply } from "@triad/protocol";
+import type { HistoryShape } from "@triad/protocol/internal";
 
 export interface ChatBranch {
   readonly conversation: string;
@@ -53,6 +55,10 @@ export interface ChatMessageRecord {
   readonly form?: string;
   readonly notice?: string;
   readonly replies?: readonly ChatReply[];
+  /** Set if a route's messages are its history. Its lists are emptied when the task starts. */
+  readonly shape?: HistoryShape;
+  /** What the route no longer passes of this exchange. */
+  readonly removed?: HistoryShape["tasks"][number]["removed"];
   /** The task that writes the chat's title. */
   readonly titling?: string;
 }

@@ -5,6 +5,7 @@
 
 import { limits, type TranscriptEvent } from "@triad/protocol";
 import type { AccessKeyRecord, SpaceRecord } from "../records/access-records.ts";
+import type { EventRecord } from "../records/event-record.ts";
 import { keys } from "../records/keys.ts";
 import type {
   OutboxMessageRecord,
@@ -210,15 +211,23 @@ export abstract class StateReader implements StateSource {
     return this.get(keys.failure(task, step, member, k)) as FailureRecord | undefined;
   }
   event(conversation: string, seq: number): TranscriptEvent | undefined {
+    const stored = this.eventRecord(conversation, seq);
+    if (stored?.copyOf === undefined && stored?.importKey === undefined) return stored;
+    const { copyOf, importKey: _, ...event } = stored;
+    // While a conversation is being removed, the original may be gone.
+    const { text, messages } = (copyOf && this.eventRecord(conversation, copyOf)) || event;
+    return { ...event, text, ...(messages !== undefined && { messages }) };
+  }
+  eventRecord(conversation: string, seq: number): EventRecord | undefined {
     const own = this.get(keys.event(conversation, seq));
-    if (own !== undefined) return own as TranscriptEvent;
+    if (own !== undefined) return own as EventRecord;
     // A branch of a chat shares its first events, and so does a subagent's conversation.
     const { sources = [], inherits: { history } = {} } = this.conversation(conversation) ?? {};
     const [source] =
       history && seq <= history.events ? [history.id] : (findEventSource(sources, seq) ?? []);
     return source === undefined
       ? undefined
-      : (this.get(keys.event(source, seq)) as TranscriptEvent | undefined);
+      : (this.get(keys.event(source, seq)) as EventRecord | undefined);
   }
   /** The feature level. */
   level(): number {

@@ -9,6 +9,7 @@
  * - E3: Everything waits while an entry is applied. So the search and the copy have limits, and the
  *   oldest work is left out.
  */
+
 import {
   CLUSTER_VOICE,
   decodeEvent,
@@ -18,6 +19,7 @@ import {
   limits,
   type TranscriptEvent,
 } from "@triad/protocol";
+import { HiddenEvents } from "@triad/protocol/internal";
 import { appendCopies, type CopiedEvent, countEventBytes } from "../conversations/copied-events.ts";
 import type { PinnedView } from "../conversations/pinned-view.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
@@ -79,12 +81,15 @@ function* listEarlierSteps(
   const callingAgent = tx.agent(caller.step?.members[place.member]?.agent ?? "");
   if (caller.strategy.kind === "ensemble" && callingAgent?.manifest.instructed === "rounds")
     yield place;
+  const hidden = new HiddenEvents(caller.id);
   for (
     let seq = lastSeenEvent;
     seq > Math.max(0, lastSeenEvent - limits.RECALL_SEARCH_EVENTS);
     seq--
   ) {
-    const { task = "", step = 0 } = tx.event(conversation.id, seq) ?? {};
+    const event = tx.event(conversation.id, seq);
+    if (event === undefined || !hidden.shows(event)) continue;
+    const { task, step } = event;
     if (step > 0 && tx.task(task)?.strategy.kind === "single") yield { task, step, member: 0 };
   }
 }

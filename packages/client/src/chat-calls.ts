@@ -1,0 +1,85 @@
+/** Turns what a coordinator tells a route about calls and errors into the chunks of the AI SDK. */
+import { maskPart } from "./chat-errors.ts";
+import type { Chunk } from "./chunk-joiner.ts";
+
+/** It has the `name` and the JSON fields of what a tool has thrown, but not its class. */
+export interface ChatError extends Error {
+  /** Set if a tool has failed. */
+  readonly toolName?: string;
+  readonly toolCallId?: string;
+}
+
+interface StreamedCall {
+  readonly about: {
+    readonly toolCallId: string;
+    readonly toolName: string;
+    readonly dynamic?: true;
+  };
+  text: string;
+}
+
+/** A model that is asked again may make other calls. Those that it had begun end with an error. */
+export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunk, void> {
+  const open = new Map<unknown, StreamedCall>();
+  let start: Chunk = { type: "start" };
+  let hasUnmadeCall = false;
+  const whole = new Set<unknown>();
+  for await (const chunk of chunks) {
+    if (chunk.type === "data-triad-input") {
+      const { toolCall: toolCallId, tool: toolName, dynamic, at, text } = Object(chunk["data"]);
+      if (whole.has(toolCallId)) continue;
+      const call = open.get(toolCallId) ?? {
+        about: { toolCallId, toolName, ...(dynamic && { dynamic }) },
+        text: "",
+      };
+      if (!open.has(toolCallId)) yield { type: "tool-input-start", ...call.about };
+      open.set(toolCallId, call);
+      // A stream that has broken repeats its pieces.
+      if (at !== call.text.length || text === "") continue;
+      call.text += text;
+      yield { type: "tool-input-delta", toolCallId, inputTextDelta: text };
+      continue;
+    }
+    open.delete(chunk["toolCallId"]);
+    whole.add(chunk["toolCallId"]);
+    if (chunk.type === "start") start = chunk;
+    // A page finds a call only within its step.
+    if (chunk.type === "finish-step") {
+      hasUnmadeCall = open.size > 0;
+      for (const { about } of open.values())
+        yield {
+          type: "tool-input-error",
+          ...about,
+          input: {},
+          errorText: "This call was not made.",
+        };
+      open.clear();
+    }
+    // If the last step has only calls that have ended, a page may send the chat again by itself.
+    if (hasUnmadeCall && chunk.type === "finish" && chunk["finishReason"] !== "tool-calls")
+      yield* [{ type: "start-step" }, start, { type: "finish-step" }];
+    yield chunk;
+  }
+}
+
+/** @param earlier the parts that the page has. An approved call has begun in them */
+export async function* maskChunkErrors(
+  chunks: AsyncIterable<Chunk>,
+  earlier: readonly object[],
+  onError: (error: ChatError) => string,
+): AsyncGenerator<Chunk, void> {
+  const toolNames = new Map(
+    (earlier as readonly Chunk[]).map(({ toolCallId, toolName, type }) => [
+      toolCallId,
+      toolName ?? type.slice("tool-".length),
+    ]),
+  );
+  for await (const { thrown, ...chunk } of chunks) {
+    const { toolCallId, toolName = toolNames.get(toolCallId) } = chunk;
+    toolNames.set(toolCallId, String(toolName));
+    const call = typeof toolCallId === "string" ? { toolCallId, toolName: String(toolName) } : {};
+    const mask = (text: string): string =>
+      String(onError(Object.assign(new Error(text), call, thrown)));
+    yield chunk.type === "abort" ? { type: "abort" } : (maskPart(chunk, mask) as Chunk);
+  }
+}

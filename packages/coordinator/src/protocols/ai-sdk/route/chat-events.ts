@@ -1,0 +1,87 @@
+/** The events of a chat's conversation, sorted by what they stand for. */
+import { CLUSTER_VOICE, type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
+import { HiddenEvents, readMarker } from "@triad/protocol/internal";
+import { Pace } from "../../../api/views/pace.ts";
+import { isSummaryEvent } from "../../../rules/state/conversations/shaped-history.ts";
+import type { EventRecord } from "../../../rules/state/records/event-record.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+
+export interface TaskEvents {
+  /** The user's message, and what the guardrails of an agent have made of it. */
+  readonly message: EventRecord[];
+  readonly answer: EventRecord[];
+}
+
+/** All lists begin with the oldest. Only `shown` has copies. */
+export class ChatEvents {
+  readonly all: readonly EventRecord[];
+  /** What a model would read now, without the summaries. */
+  readonly shown: readonly EventRecord[];
+  readonly summaries: readonly EventRecord[];
+  /** What Triad has said about the states of calls. */
+  readonly notes: EventRecord[] = [];
+  readonly byTask: Map<string, TaskEvents> = new Map();
+  readonly byKey: Map<string, EventRecord> = new Map();
+
+  static async read(
+    { state }: AdapterPorts,
+    conversation: string,
+    upTo: number,
+  ): Promise<ChatEvents> {
+    const all: EventRecord[] = [];
+    const pace = new Pace();
+    for (let seq = 1; seq <= upTo; seq++) {
+      const event = state.eventRecord(conversation, seq);
+      if (event === undefined) break;
+      all.push(event);
+      if (pace.took(event.text.length)) await pace.rest();
+    }
+    return new ChatEvents(all);
+  }
+
+  private constructor(all: readonly EventRecord[]) {
+    const hidden = new HiddenEvents();
+    const shown = all
+      .toReversed()
+      .filter((event) => hidden.shows(event))
+      .reverse();
+    const summaries = new Set(all.filter(isSummaryEvent));
+    this.all = all;
+    this.shown = shown.filter((event) => !summaries.has(event));
+    this.summaries = shown.filter((event) => summaries.has(event));
+    for (const event of all)
+      if ((event.copyOf ?? readMarker(event)) === undefined && !summaries.has(event))
+        this.add(event);
+  }
+
+  /** The same for an event and its copies, and for equal imports. */
+  identify({ seq, copyOf = seq }: EventRecord): string | number {
+    return this.all[copyOf - 1]?.importKey ?? copyOf;
+  }
+
+  private add(event: EventRecord): void {
+    const { importKey, type, by, step, task, text, messages = "" } = event;
+    if (importKey !== undefined) this.byKey.set(importKey, event);
+    else if (by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"'))
+      this.notes.push(event);
+    // What an older team has imported has no key, so it is imported once more.
+    else if (type !== "observed" || step > 0) {
+      const own = this.byTask.get(task) ?? { message: [], answer: [] };
+      const isVerdict =
+        type === "ended" ? text === REFUSED : type === "round" && REWRITE.test(text);
+      (type === "opened" || isVerdict ? own.message : own.answer).push(event);
+      this.byTask.set(task, own);
+    }
+  }
+}
+
+const REWRITE = /^\{"messages":\[\{"role":"triad",[^[]*\[\{"type":"checked"/;
+
+export async function readMessages(
+  { readBody }: AdapterPorts,
+  event: EventRecord,
+): Promise<readonly ConversationMessage[]> {
+  return decodeEvent(
+    event.body === undefined ? event : { ...event, text: await readBody(event.body) },
+  );
+}

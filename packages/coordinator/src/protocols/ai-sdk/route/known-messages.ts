@@ -1,0 +1,73 @@
+/**
+ * Finds the tasks of the user's messages that a route has passed, and the task that a new one
+ * follows. Only a changed or repeated last message is an edit. Any other goes on in the chat's
+ * conversation, with its facts, whatever the route has done to the history.
+ */
+
+import { Pace } from "../../../api/views/pace.ts";
+import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { digestMessage, isSameMessage } from "../message-digest.ts";
+import { decodeMessageForm, readUserMessage } from "../message-form.ts";
+import type { StoredChat } from "../stored-chat.ts";
+import type { SentMessage } from "../ui-messages.ts";
+
+export interface KnownMessage {
+  readonly task: TaskRecord;
+  readonly isSame: boolean;
+  /** It was typed as the answer to a question of the task. */
+  readonly isReply: boolean;
+}
+
+export interface RoutePlace {
+  /** By the place of the message. */
+  readonly known: readonly (KnownMessage | undefined)[];
+  /** The task that the last message has opened before. */
+  readonly repeated: TaskRecord | undefined;
+  readonly after: TaskRecord | undefined;
+  readonly isEdit: boolean;
+  /** The last message follows the exchange of `after`. Only then can it answer or steer that task. */
+  readonly isNext: boolean;
+}
+
+/** @param messages end with one of the user */
+export async function findRoutePlace(
+  { state }: AdapterPorts,
+  chat: StoredChat,
+  messages: readonly SentMessage[],
+): Promise<RoutePlace> {
+  const places = new Map(
+    messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
+  );
+  const shownBranch = new Map([...chat.path(chat.head())].map((task) => [task.id, task]));
+  const others = [...chat.tasks()].filter(({ id }) => !shownBranch.has(id));
+  const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
+  const pace = new Pace();
+  let isEdit = false;
+  for (const task of [...shownBranch.values(), ...others].filter((one) => chat.shows(one))) {
+    const { replies = [] } = readChatMessage(state, task.id);
+    const typed = replies.map(({ message, form, text }) => decodeMessageForm(message, form, text));
+    for (const [n, first] of [readUserMessage(state, task.id), ...typed].entries()) {
+      const at = places.get(first.id) ?? -1;
+      const sent = messages[at];
+      if (sent === undefined || known[at]?.isSame) continue;
+      const isSame = isSameMessage(state, task.id, digestMessage(first), sent);
+      if (isSame || known[at] === undefined) known[at] = { task, isSame, isReply: n > 0 };
+      isEdit ||= !isSame && at === messages.length - 1;
+    }
+    if (pace.took()) await pace.rest();
+  }
+
+  const last = known.at(-1);
+  if (last !== undefined) {
+    const repeated = last.isSame ? last.task : undefined;
+    return { known, repeated, after: chat.parentOf(last.task), isEdit, isNext: false };
+  }
+  // The page may have gone back to another version of the chat.
+  const newest = known.findLast((one) => one !== undefined)?.task;
+  const after = newest === undefined || shownBranch.has(newest.id) ? chat.head() : newest;
+  const previous = messages.slice(0, -1).findLastIndex(({ role }) => role === "user");
+  const isNext = previous === -1 ? messages.length > 1 : known[previous]?.task.id === after?.id;
+  return { known, repeated: undefined, after, isEdit, isNext };
+}

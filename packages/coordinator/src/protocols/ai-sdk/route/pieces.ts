@@ -1,0 +1,159 @@
+/** A piece is one text or call of a route's history that no task has recorded in this form. */
+import { hash } from "node:crypto";
+import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
+import { isLinkedFile } from "../../../rules/state/conversations/linked-files.ts";
+import type { EventRecord } from "../../../rules/state/records/event-record.ts";
+import { importMessages } from "../imported-chat.ts";
+import type { SentMessage } from "../ui-messages.ts";
+import { isCall, type Part } from "./recorded-answer.ts";
+
+export interface Piece {
+  /** Equal for equal content, whatever the id of its message. */
+  readonly key: string;
+  readonly message: SentMessage;
+  readonly needsCheck: boolean;
+  readonly files: NonNullable<EventRecord["files"]>;
+}
+
+export type Wanted = EventRecord | Piece;
+
+const digest = (content: unknown): string => hash("sha256", JSON.stringify(content)).slice(0, 32);
+
+export function createPiece(
+  { id, role }: SentMessage,
+  parts: readonly Part[],
+  { needsCheck = false, files = [] }: Partial<Piece> = {},
+): Piece {
+  // The address of a file may be signed anew for each request.
+  const content = parts.map((part) =>
+    isCall(part) ? part : [part.text, part.filename, String(part.url).split("?")[0]],
+  );
+  return { key: digest([role, content, files]), message: { id, role, parts }, needsCheck, files };
+}
+
+const LEFT_OUT = "Earlier messages are left out, because the chat is too long.";
+/** The key of the note that stands for this piece and the new ones before it. */
+const getCutKey = ({ key, message }: Piece): string => digest(["cut", key, message.id]);
+
+interface Importing {
+  /** The pieces that the conversation has, by their keys. */
+  readonly stored: ReadonlyMap<string, EventRecord>;
+  readonly hasGuardrails: boolean;
+  /** Only the history of a chat's first task is shown when the chat is opened. */
+  readonly isShown: boolean;
+  readonly warnings: string[];
+}
+
+/** Replaces each piece by its stored event, or by what the request must import. */
+export function importPieces(
+  wanted: readonly Wanted[],
+  importing: Importing,
+): readonly (EventRecord | ImportedMessage)[] {
+  const { hasGuardrails, isShown, warnings } = importing;
+  const items = findStoredPieces(wanted, importing);
+  const fresh = items.filter((item) => "key" in item);
+  const firstChecked = hasGuardrails
+    ? fresh.filter(({ needsCheck }) => needsCheck).at(-limits.SHAPED_CHECKS_MAX)
+    : undefined;
+  const allowed = fresh.slice(firstChecked === undefined ? 0 : fresh.indexOf(firstChecked));
+  const messages = allowed.map(({ message }, n) => ({
+    ...message,
+    id: message.id === allowed[n - 1]?.message.id ? `${message.id}-${n}` : message.id,
+    parts: message.parts.map((part) => explainDenial(part, hasGuardrails)),
+  }));
+  const taken = importMessages(messages, { isFromRoute: true, allowsLargeValues: true }).filter(
+    ({ shown }, n) => n > 0 || JSON.parse(shown).id === messages[0]?.id,
+  );
+  const lost = fresh.length - taken.length;
+  if (lost > 0)
+    warnings.push(
+      `the history is too long to import, so the model lacks its oldest ${lost} texts and calls`,
+    );
+
+  let count = 0;
+  return items.flatMap((item, at): (EventRecord | ImportedMessage)[] => {
+    if (!("key" in item)) return [item];
+    const {
+      key,
+      message: { id, role },
+      needsCheck,
+      files,
+    } = item;
+    const imported = taken[count++ - lost];
+    const unshown = JSON.stringify({ id, role, parts: [] });
+    if (imported === undefined)
+      return count < lost
+        ? []
+        : [
+            {
+              key: getCutKey(item),
+              shown: unshown,
+              events: [{ by: CLUSTER_VOICE, text: LEFT_OUT }],
+            },
+          ];
+    const [event = { by: role, text: "" }] = imported.events;
+    warnings.push(...describeLosses(item, event));
+    return [
+      {
+        key,
+        shown: isShown ? imported.shown : unshown,
+        events: [{ ...event, ...(files.length > 0 && { files }) }],
+        ...(needsCheck && { needsCheck }),
+        ...("key" in (items[at - 1] ?? {}) && { follows: true }),
+      },
+    ];
+  });
+}
+
+/** Also leaves out what an earlier request has left out: a cut beginning, and refused exchanges. */
+function findStoredPieces(
+  wanted: readonly Wanted[],
+  { stored, warnings }: Importing,
+): readonly Wanted[] {
+  const cutAt = wanted.findLastIndex((item) => "key" in item && stored.has(getCutKey(item)));
+  let isRefused = false;
+  return wanted.flatMap((item, at) => {
+    if (!("key" in item)) {
+      isRefused = false;
+      return item;
+    }
+    if (at <= cutAt) return at === cutAt ? (stored.get(getCutKey(item)) ?? []) : [];
+    const { id, role, parts } = item.message;
+    const event = stored.get(item.key);
+    const isEmpty = event?.text === "" && (event.messages ?? event.files) === undefined;
+    if (isEmpty)
+      warnings.push(`a guardrail has refused a text of the message ${JSON.stringify(id)}`);
+    if (role === "user") isRefused = isEmpty;
+    else if (isRefused && !parts.some(isCall)) return [];
+    return event ?? item;
+  });
+}
+
+function describeLosses(
+  { message: { id, role, parts } }: Piece,
+  { text, messages = "" }: ImportedMessage["events"][number],
+): readonly string[] {
+  const name = `the earlier message ${JSON.stringify(id)}`;
+  const lacksFile = parts.some(
+    (part) => part.type === "file" && !(role === "user" && isLinkedFile(part)),
+  );
+  const isCut = /… \[\d+ more characters are not shown\]/.test(
+    parts.some(isCall) ? messages : text,
+  );
+  return [
+    ...(lacksFile ? [`the model gets only the name of a file in ${name}`] : []),
+    ...(isCut ? [`the model gets only the beginning of a long part of ${name}`] : []),
+  ];
+}
+
+/** No guardrail reads an imported call. So it has what a user typed only in a team without any. */
+export function explainDenial(part: Part, hasGuardrails: boolean): Part {
+  const { approval } = part;
+  if (approval?.approved !== false) return part;
+  const reason = hasGuardrails && approval["isAutomatic"] !== true ? undefined : approval.reason;
+  return {
+    ...part,
+    state: "output-denied",
+    ...(reason && { errorText: `The call was not approved: ${reason}` }),
+  };
+}

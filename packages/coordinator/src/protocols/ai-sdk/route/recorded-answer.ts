@@ -1,0 +1,96 @@
+/** Compares an answer that a route has passed with what Triad has sent for its task. */
+import type { Json } from "@triad/protocol";
+import { isSameJson } from "@triad/protocol/internal";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { removeNotices } from "../../chats/regenerated.ts";
+import { hideStaffQuestions } from "../../parts/staff-questions.ts";
+import { readTaskParts } from "../../parts/task-parts.ts";
+import { removeMark } from "../page-ids.ts";
+import { streamMessageChunks } from "../page-message.ts";
+import type { SentMessage } from "../ui-messages.ts";
+
+export type Part = SentMessage["parts"][number];
+
+export interface RecordedAnswer {
+  /** Without white space. */
+  readonly text: string;
+  /** By their ids in the page, with their true errors. */
+  readonly calls: ReadonlyMap<string, Part>;
+}
+
+export const condense = (text: string): string => text.replaceAll(/\s+/g, "");
+export const getCallId = ({ toolCallId = "" }: Part): string => removeMark(toolCallId);
+export const isCall = ({ type }: Part): boolean =>
+  type.startsWith("tool-") || type === "dynamic-tool";
+export const hasEnded = (call: Part): boolean =>
+  call.state?.startsWith("output-") === true && call["preliminary"] !== true;
+
+export const readText = (parts: readonly Part[]): string =>
+  condense(
+    parts.map(({ type, text = "" }) => (type === "text" ? removeNotices(text) : "")).join(""),
+  );
+
+export async function readRecordedAnswer(
+  ports: AdapterPorts,
+  task: string,
+): Promise<RecordedAnswer> {
+  const parts = hideStaffQuestions(readTaskParts(task, ports, "sdk"));
+  const reader = { route: {}, mayAnswer: () => false };
+  const calls = new Map<string, Part>();
+  let text = "";
+  for await (const chunk of streamMessageChunks(parts, { task, mark: "" }, reader)) {
+    if (chunk.type === "text-delta") text += chunk.delta;
+    if (!("toolCallId" in chunk)) continue;
+    const { type, toolCallId } = chunk;
+    calls.set(toolCallId, {
+      type: "toolName" in chunk ? `tool-${chunk.toolName}` : "",
+      toolCallId,
+      ...calls.get(toolCallId),
+      ...("input" in chunk && { input: chunk.input }),
+      ...("inputTextDelta" in chunk && { input: JSON.parse(chunk.inputTextDelta) }),
+      ...("output" in chunk && { output: chunk.output }),
+      ...("errorText" in chunk && { errorText: chunk.errorText }),
+      ...(type.startsWith("tool-output") && { state: type.slice("tool-".length) }),
+    });
+  }
+  return { text: condense(text), calls };
+}
+
+/** The model's stream has ended within its input, so Triad has no record of it. */
+export const isUnmade = ({ state, input }: Part): boolean =>
+  state === "input-streaming" ||
+  (state === "output-error" && Object.keys(input ?? {}).length === 0);
+
+/** A page may lack the end of a call, and it has the route's words for an error. */
+export function isSameCall(sent: Part, recorded: Part | undefined): boolean {
+  if (recorded === undefined) return false;
+  if (sent.state !== "output-available" || !hasEnded(sent) || !hasEnded(recorded)) return true;
+  const isSame = (field: string): boolean =>
+    isSameJson((sent[field] ?? null) as Json, (recorded[field] ?? null) as Json);
+  return recorded.state === sent.state && isSame("input") && isSame("output");
+}
+
+/** An answer that was saved before its task ended is unchanged if it is a beginning. */
+export function isSameAnswer(
+  parts: readonly Part[],
+  { text, calls }: RecordedAnswer,
+  { status }: TaskRecord,
+): boolean {
+  const sent = parts.filter(
+    (part) => isCall(part) && (calls.has(getCallId(part)) || !isUnmade(part)),
+  );
+  if (!sent.every((call) => isSameCall(call, calls.get(getCallId(call))))) return false;
+  const said = readText(parts);
+  const isAtWork = status === "running" || status === "queued";
+  // The user writes again before the route has saved the answer.
+  if (isAtWork && parts.length === 0) return true;
+  const ids = new Set(sent.map(getCallId));
+  const recorded = [...calls.keys()];
+  // A page with an open call can't have those that came later.
+  const isEarly = !sent.every(hasEnded);
+  const known = isEarly ? recorded.slice(0, ids.size) : recorded;
+  if (!known.every((id) => ids.has(id))) return false;
+  if (isEarly) return text.startsWith(said);
+  return said === text || (status !== "completed" && parts.length > 0 && text.startsWith(said));
+}

@@ -1,0 +1,353 @@
+/**
+ * Finds what a model is to read for the messages that a route has passed. They come from a page in
+ * the end, so Triad's record decides about calls.
+ *
+ * - H1: An unchanged message or answer stands for its events, with signed thoughts and true errors.
+ * - H2: Of a changed answer, the unchanged rounds stay. Other texts and calls are imported one by one.
+ * - H3: A recorded call can be dropped, but not changed. An answer of Triad gets no further calls.
+ * - H4: A text that Triad has not recorded passes the guardrails. A refused message stays out.
+ */
+import { findParts, joinTextParts, type MessagePart, nameIn, textOf } from "@triad/protocol";
+import type { HistoryShape } from "@triad/protocol/internal";
+import { Pace } from "../../../api/views/pace.ts";
+import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
+import type { EventRecord } from "../../../rules/state/records/event-record.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { removeNotices } from "../../chats/regenerated.ts";
+import type { StoredChat } from "../stored-chat.ts";
+import { readUiMessage, type SentMessage } from "../ui-messages.ts";
+import { type ChatEvents, readMessages } from "./chat-events.ts";
+import type { KnownMessage, RoutePlace } from "./known-messages.ts";
+import { createPiece, type Piece, type Wanted } from "./pieces.ts";
+import {
+  condense,
+  getCallId,
+  hasEnded,
+  isCall,
+  isSameAnswer,
+  isSameCall,
+  isUnmade,
+  type Part,
+  type RecordedAnswer,
+  readRecordedAnswer,
+  readText,
+} from "./recorded-answer.ts";
+
+/** A message of the user and what follows it. The first one may lack that message. */
+interface Exchange {
+  readonly message?: SentMessage;
+  readonly known?: KnownMessage | undefined;
+  readonly rest: SentMessage[];
+  /** How many of `rest` are unchanged typed answers to the task's questions. */
+  replies: number;
+}
+
+interface Round {
+  readonly event: EventRecord;
+  readonly text: string;
+  readonly calls: readonly Extract<MessagePart, { type: "tool-call" }>[];
+  readonly results: readonly Extract<MessagePart, { type: "tool-result" }>[];
+}
+
+export class WantedHistory {
+  readonly warnings: string[] = [];
+  private readonly items: Wanted[] = [];
+  /** The events of unchanged exchanges. Those of a task that has waited lie between later ones. */
+  private run: EventRecord[] = [];
+  private runPlace = 0;
+  private readonly passed = { message: new Set<string>(), answer: new Set<string>() };
+  private readonly answers = new Map<string, Promise<RecordedAnswer>>();
+  private allCalls: Map<string, Part> | undefined;
+  private readonly takenCalls = new Set<string>();
+  private readonly ports: AdapterPorts;
+  private readonly chat: StoredChat;
+  private readonly events: ChatEvents;
+  private readonly pace = new Pace();
+
+  constructor(ports: AdapterPorts, chat: StoredChat, events: ChatEvents) {
+    this.ports = ports;
+    this.chat = chat;
+    this.events = events;
+  }
+
+  /** @param messages those before the new one */
+  async collect(
+    messages: readonly SentMessage[],
+    { known, after }: RoutePlace,
+  ): Promise<readonly Wanted[]> {
+    const exchanges = groupExchanges(messages, known);
+    for (const [index, exchange] of exchanges.entries()) {
+      const next = exchanges[index + 1];
+      const previous =
+        next === undefined ? after : next.known && this.chat.parentOf(next.known.task);
+      await this.addExchange(exchange, previous, after);
+      if (this.pace.took()) await this.pace.rest();
+    }
+    this.endRun();
+    return this.items;
+  }
+
+  listRemoved(task: string): HistoryShape["tasks"][number]["removed"] {
+    return (["message", "answer"] as const).filter((what) => !this.passed[what].has(task));
+  }
+
+  /** @param previous the task before the next exchange. The route may have cut only its message */
+  private async addExchange(
+    { message, known, rest, replies }: Exchange,
+    previous: TaskRecord | undefined,
+    after: TaskRecord | undefined,
+  ): Promise<void> {
+    const others = [...rest];
+    if (known === undefined) {
+      if (message !== undefined) this.addUserMessage(message);
+    } else {
+      const { task, isSame } = known;
+      const answer = takeAnswer(others, replies);
+      const own = this.events.byTask.get(task.id);
+      const isComing = task.phase !== "ended" && task.conversation === after?.conversation;
+      if (isSame) this.passed.message.add(task.id);
+      if (isSame && isComing && own === undefined) this.passed.answer.add(task.id);
+      if (isSame && own?.message[0]?.type === "opened") this.addEvents(task, own.message);
+      else if (!isSame || !(isComing || task.refusal === "input"))
+        this.addUserMessage(message as SentMessage, own?.message[0]);
+
+      const hasReplies =
+        replies === (readChatMessage(this.ports.state, task.id).replies?.length ?? 0);
+      if (hasReplies && (await this.isUnchanged(task, answer))) await this.addAnswer(task);
+      else if (task.refusal !== "input") await this.addChangedAnswer(task, answer);
+    }
+    for (const other of others) {
+      const mayBeAnswer =
+        other === others.at(-1) &&
+        previous !== undefined &&
+        !this.passed.answer.has(previous.id) &&
+        previous.status === "completed";
+      if (mayBeAnswer && (await this.isUnchanged(previous, [other])))
+        await this.addAnswer(previous);
+      else await this.addOtherAnswer(other);
+    }
+  }
+
+  private async isUnchanged(task: TaskRecord, answer: readonly SentMessage[]): Promise<boolean> {
+    if (!this.events.byTask.has(task.id)) return false;
+    const parts = answer.flatMap(({ role, parts }) => (role === "assistant" ? parts : []));
+    return isSameAnswer(parts, await this.readAnswer(task.id), task);
+  }
+
+  /** H1 */
+  private async addAnswer(task: TaskRecord): Promise<void> {
+    const { text, calls } = await this.readAnswer(task.id);
+    for (const id of calls.keys()) this.takenCalls.add(id);
+    this.passed.answer.add(task.id);
+    // After a stop at a tool, the output only repeats the result.
+    const isUnsaid = (event: EventRecord): boolean =>
+      event.type === "step" &&
+      event.step === task.steps &&
+      task.status === "completed" &&
+      !text.includes(condense(event.text));
+    const { answer = [] } = this.events.byTask.get(task.id) ?? {};
+    this.addEvents(
+      task,
+      answer.filter((event) => !isUnsaid(event)),
+    );
+  }
+
+  /** H2 and H3 */
+  private async addChangedAnswer(task: TaskRecord, answer: readonly SentMessage[]): Promise<void> {
+    if (answer.length === 0) return;
+    const recorded = await this.readAnswer(task.id);
+    const { answer: events = [] } = this.events.byTask.get(task.id) ?? {};
+    const parts = answer.flatMap((message) => message.parts);
+    const kept = new Set(
+      parts
+        .filter((part) => isCall(part) && this.checkCall(part, recorded.calls.get(getCallId(part))))
+        .map(getCallId),
+    );
+    const rounds = kept.size === 0 ? [] : await this.readRounds(events);
+    const texts = new Set(parts.map((part) => readText([part])));
+    const whole = rounds.filter(
+      ({ calls, text }) => calls.every(({ toolCallId }) => kept.has(toolCallId)) && texts.has(text),
+    );
+    const ending = task.status === "completed" ? events.slice(-2) : [];
+    const output =
+      ending[0]?.type === "step"
+        ? condense(joinTextParts(await readMessages(this.ports, ending[0])))
+        : undefined;
+    if (output !== undefined && readText(parts).includes(output)) this.passed.answer.add(task.id);
+
+    const inRounds = whole.map(({ text }) => text);
+    for (const message of answer) {
+      if (message.role === "user") this.addUserMessage(message);
+      else
+        for (const part of this.splitAnswer(message)) {
+          const text = readText([part]);
+          if (isCall(part)) {
+            const id = getCallId(part);
+            const round = rounds.find(({ calls }) =>
+              calls.some(({ toolCallId }) => toolCallId === id),
+            );
+            if (kept.has(id))
+              this.addRecordedCall(message, recorded.calls.get(id) as Part, round, whole);
+          } else if (inRounds.includes(text)) inRounds.splice(inRounds.indexOf(text), 1);
+          else if (text === output && ending.length > 0) this.add(...ending.splice(0));
+          else
+            this.add(createPiece(message, [part], { needsCheck: !recorded.text.includes(text) }));
+        }
+    }
+  }
+
+  private addRecordedCall(
+    message: SentMessage,
+    call: Part,
+    round?: Round,
+    whole: readonly Round[] = [],
+  ): void {
+    const id = getCallId(call);
+    // The conversation is told of a call that is still open.
+    if (this.takenCalls.has(id) || !hasEnded(call)) return;
+    this.takenCalls.add(id);
+    if (round !== undefined && whole.includes(round)) {
+      for (const { toolCallId } of round.calls) this.takenCalls.add(toolCallId);
+      this.add(round.event);
+      return;
+    }
+    // The model reads what it has read before: an error's words, or what `toModelOutput` has made.
+    const { type, value = null } =
+      round?.results.find(({ toolCallId }) => toolCallId === id)?.output ?? {};
+    const end = type?.startsWith("error")
+      ? { state: "output-error", errorText: textOf(value) }
+      : { state: "output-available", output: value };
+    this.add(createPiece(message, [type === undefined ? call : { ...call, ...end }]));
+  }
+
+  /** An answer from before Triad, one that the route has written, or one without its message. */
+  private async addOtherAnswer(message: SentMessage): Promise<void> {
+    for (const part of this.splitAnswer(message)) {
+      const piece = createPiece(message, [part], { needsCheck: !isCall(part) });
+      const isNewCall = isCall(part) && !this.events.byKey.has(piece.key);
+      const recorded = isNewCall ? (await this.readAllCalls()).get(getCallId(part)) : undefined;
+      if (recorded === undefined) this.add(piece);
+      else if (this.checkCall(part, recorded)) this.addRecordedCall(message, recorded);
+    }
+  }
+
+  /** @param first the event of the message as it first arrived, whose files are stored */
+  private addUserMessage(message: SentMessage, first?: EventRecord): void {
+    const findStored = (part: Part): Piece["files"] => {
+      const [sent] = readUiMessage({ ...message, parts: [part] }).files ?? [];
+      return first?.files?.filter(({ id }) => nameIn(id) === sent?.hash) ?? [];
+    };
+    const files = message.parts.flatMap(findStored);
+    const parts = message.parts.filter((part) =>
+      part.type === "file" ? findStored(part).length === 0 : readText([part]) !== "",
+    );
+    if (parts.length + files.length > 0)
+      this.add(createPiece(message, parts, { needsCheck: true, files }));
+  }
+
+  /** Returns its calls, its files, and its texts. Neighbouring texts become one. */
+  private splitAnswer({ parts }: SentMessage): readonly Part[] {
+    const split: Part[] = [];
+    for (const part of parts) {
+      if (isCall(part) || part.type === "file") split.push(part);
+      if (readText([part]) === "") continue;
+      const before = split.at(-1)?.type === "text" ? `${split.pop()?.text}\n\n` : "";
+      split.push({ type: "text", text: before + removeNotices(part.text ?? "") });
+    }
+    return split;
+  }
+
+  /** H3 */
+  private checkCall(sent: Part, recorded: Part | undefined): boolean {
+    if (isSameCall(sent, recorded)) return true;
+    if (isUnmade(sent)) return false;
+    this.warnings.push(
+      `the call ${JSON.stringify(sent.toolCallId)} is not as Triad has recorded it, so the model does not get it`,
+    );
+    return false;
+  }
+
+  private addEvents({ place }: TaskRecord, events: readonly EventRecord[]): void {
+    if (place < this.runPlace) this.endRun();
+    this.runPlace = place;
+    for (const event of events) this.run.push(event);
+  }
+
+  private add(...items: readonly Wanted[]): void {
+    this.endRun();
+    this.items.push(...items);
+  }
+
+  private endRun(): void {
+    for (const event of this.run.sort((a, b) => a.seq - b.seq)) this.items.push(event);
+    this.run = [];
+  }
+
+  private readAnswer(task: string): Promise<RecordedAnswer> {
+    const answer = this.answers.get(task) ?? readRecordedAnswer(this.ports, task);
+    this.answers.set(task, answer);
+    return answer;
+  }
+
+  private async readAllCalls(): Promise<ReadonlyMap<string, Part>> {
+    if (this.allCalls !== undefined) return this.allCalls;
+    this.allCalls = new Map();
+    for (const task of this.chat.tasks()) {
+      if (!this.chat.shows(task)) continue;
+      for (const [id, call] of (await this.readAnswer(task.id)).calls) this.allCalls.set(id, call);
+      if (this.pace.took()) await this.pace.rest();
+    }
+    return this.allCalls;
+  }
+
+  /** Those in which tools of the agent have run. */
+  private async readRounds(events: readonly EventRecord[]): Promise<readonly Round[]> {
+    const rounds: Round[] = [];
+    for (const event of events.filter(({ type }) => type === "round")) {
+      const messages = await readMessages(this.ports, event);
+      if (!messages.some(({ role }) => role === "tool")) continue;
+      rounds.push({
+        event,
+        text: condense(joinTextParts(messages)),
+        calls: findParts(messages, "tool-call"),
+        results: findParts(messages, "tool-result"),
+      });
+    }
+    return rounds;
+  }
+}
+
+function groupExchanges(
+  messages: readonly SentMessage[],
+  known: RoutePlace["known"],
+): readonly Exchange[] {
+  const exchanges: Exchange[] = [{ rest: [], replies: 0 }];
+  for (const [at, message] of messages.entries()) {
+    const [last, own] = [exchanges.at(-1) as Exchange, known[at]];
+    const isReply = own?.isReply && own.isSame && own.task.id === last.known?.task.id;
+    if (isReply) last.replies++;
+    if (isReply || message.role === "assistant") last.rest.push(message);
+    else if (message.role === "user")
+      exchanges.push({ message, known: own?.isReply ? undefined : own, rest: [], replies: 0 });
+  }
+  return exchanges;
+}
+
+/**
+ * Takes the messages of the task's answer out of the list. A page that has resumed an answer under
+ * a new id has it twice, and the later one counts.
+ */
+function takeAnswer(rest: SentMessage[], replies: number): readonly SentMessage[] {
+  if (replies > 0) return rest.splice(0);
+  const isResumed = ([first, next]: readonly SentMessage[]): boolean => {
+    if (first === undefined || next === undefined) return false;
+    const ids = new Set(next.parts.map(getCallId));
+    return (
+      readText(next.parts).startsWith(readText(first.parts)) &&
+      first.parts.filter(isCall).every((call) => ids.has(getCallId(call)))
+    );
+  };
+  while (isResumed(rest)) rest.shift();
+  return rest.splice(0, 1);
+}

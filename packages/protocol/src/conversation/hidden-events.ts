@@ -1,0 +1,96 @@
+/**
+ * A route may prune, cut or summarize the history that it passes to `client.streamChat`. Events
+ * never change, so a marker event lists the earlier ones that no longer count. Whoever reads a
+ * conversation from its end meets the marker before them. From feature level 7.
+ */
+import { z } from "zod";
+import { SHAPED_EVENTS_MAX } from "../limits.ts";
+import { id, list, type Shape, whole } from "../wire/schema-parts.ts";
+
+/** The numbers of the first and the last event. */
+export type EventRange = readonly [from: number, to: number];
+
+export const historyShapeSchema = z.object({
+  /** The last event that the sender has compared with the route's messages. */
+  upTo: whole,
+  hidden: list(z.tuple([whole, whole]).readonly(), SHAPED_EVENTS_MAX),
+  /** What follows the events that stay: the copy of an event, or the next of `imported`. */
+  appended: list(z.union([whole, z.literal("imported")]), SHAPED_EVENTS_MAX),
+  /** The tasks for which `removed` of their chat message changes. */
+  tasks: list(
+    z.object({ task: id, removed: list(z.enum(["message", "answer"]), 2) }),
+    SHAPED_EVENTS_MAX,
+  ),
+});
+/** What turns a conversation into the history that a route has passed. */
+export interface HistoryShape extends Shape<typeof historyShapeSchema> {}
+
+interface Event {
+  readonly seq?: number;
+  readonly type: string;
+  readonly task: string;
+  readonly step?: number;
+  readonly messages?: string | undefined;
+}
+
+/** No request can set the `messages` of an event to this. */
+const MARKER_START = '[{"role":"triad","by":"[triad]","parts":[{"type":"hidden","events":';
+const MARKER_END = "}]}]";
+
+/** Returns the `messages` of a marker. */
+export const encodeMarker = (ranges: readonly EventRange[]): string =>
+  MARKER_START + JSON.stringify(ranges) + MARKER_END;
+
+/** Undefined for any other event. */
+export function readMarker({
+  messages,
+}: Pick<Event, "messages">): readonly EventRange[] | undefined {
+  return messages?.startsWith(MARKER_START)
+    ? JSON.parse(messages.slice(MARKER_START.length, -MARKER_END.length))
+    : undefined;
+}
+
+/** Tells which events count. It must get them from the newest to the oldest. */
+export class HiddenEvents {
+  /** No event up to this one counts, unless it is the reader's own. */
+  allUpTo = 0;
+  hasMarker = false;
+  /** Sorted by their ends. */
+  private ranges: EventRange[] = [];
+  private hiddenFrom = Number.POSITIVE_INFINITY;
+  private readonly ownSteps = new Set<string>();
+  private readonly reader: string | undefined;
+
+  /** @param reader a task that has waited still gets its own message and rounds, once */
+  constructor(reader?: string) {
+    this.reader = reader;
+  }
+
+  shows(event: Event, marker: readonly EventRange[] | undefined = readMarker(event)): boolean {
+    const { seq = 0, type, task, step } = event;
+    if (marker !== undefined) {
+      this.hasMarker = true;
+      this.ranges = [...this.ranges, ...marker].sort((a, b) => a[1] - b[1]);
+      for (const [from, to] of marker) if (from === 1) this.allUpTo = Math.max(this.allUpTo, to);
+      return false;
+    }
+    while ((this.ranges.at(-1)?.[1] ?? -1) >= seq)
+      this.hiddenFrom = Math.min(this.hiddenFrom, (this.ranges.pop() as EventRange)[0]);
+    const isShown = seq < this.hiddenFrom;
+    if (task !== this.reader || type === "observed") return isShown;
+    const known = this.ownSteps.size;
+    return this.ownSteps.add(`${type} ${step}`).size > known || isShown;
+  }
+}
+
+/** @param events in any order, which is kept */
+export function omitHiddenEvents<E extends Event>(
+  events: readonly E[],
+  reader?: string,
+): readonly E[] {
+  if (!events.some(({ messages }) => messages?.startsWith(MARKER_START))) return events;
+  const hidden = new HiddenEvents(reader);
+  const newestFirst = events.toSorted((a, b) => (b.seq ?? 0) - (a.seq ?? 0));
+  const shown = new Set(newestFirst.filter((event) => hidden.shows(event)));
+  return events.filter((event) => shown.has(event));
+}
