@@ -59,7 +59,7 @@ const MUTANTS: {
   },
   truth: {
     name: "a call is told as undone when its undo begins",
-    file: `${STATE}/tasks/call-states.ts`,
+    file: "packages/protocol/src/tasks/call-state.ts",
     find: "is being undone, and stands until that has ended",
     replace: "was undone",
     rule: "truth/told-as-undone",

@@ -118,7 +118,7 @@ describe.each(FORMS)("%s", (form) => {
     await starts.start();
     const { rounds = [] } = starts.requests.at(-1) as ModelRequest;
     expect(rounds[0]?.results).toEqual([
-      `[Earlier rounds (${20 - rounds.length}) are no longer shown.]\nok`,
+      `[Earlier rounds (${20 - rounds.length}) are no longer shown. Their calls: read (done, ${20 - rounds.length} times).]\nok`,
     ]);
     expect(rounds.map(({ calls }) => calls[0]?.input)).toEqual(
       rounds.map((_, i) => ({ n: 21 - rounds.length + i, text: fileOf(0) })),
@@ -190,7 +190,7 @@ describe.each(FORMS)("%s", (form) => {
   });
 
   test.each([0, 2])(
-    "names `instructions` at its time limit only if it had made progress: %i rounds",
+    "names the model at its time limit, after %i rounds",
     async (rounds) => {
       const loop = { form, rounds: 5 };
       const starts = new ToolLoop(loop, CONTEXT);
@@ -224,7 +224,7 @@ describe.each(FORMS)("%s", (form) => {
       await clock.advance(starts.timeoutMs + 1_000);
       const outcome = await ended.promise;
       expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_TIMEOUT" } });
-      expect(JSON.stringify(outcome).includes("`instructions`")).toBe(rounds > 0);
+      expect(JSON.stringify(outcome)).toContain("it was waiting for the model");
     },
   );
 });

@@ -25,7 +25,7 @@ export {
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
-export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
+export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export { SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export {
   addTry,

@@ -10,6 +10,7 @@
  *   fit by itself.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
+import { DROPPED_CALLS_TOKENS, describeDroppedCalls, type EndedCall } from "./dropped-calls.ts";
 import type { OutputContent } from "./output-size.ts";
 import { countResultTokens, truncateResults, truncateToMinimum } from "./shown-text.ts";
 
@@ -41,6 +42,8 @@ export interface ResponsePart {
 export interface SizedRound {
   /** The tokens of the model's answer. */
   readonly said: number;
+  /** Without those that are `readOnly`. */
+  readonly calls: readonly EndedCall[];
   readonly results: readonly OutputContent[];
 }
 
@@ -76,12 +79,13 @@ export function fitRounds(
     );
     shown.push(newest);
     tokens += newest.tokens;
-    if (tokens > room) tokens = cut(shown, placed, room);
+    const noteTokens = shown[0] === undefined ? DROPPED_CALLS_TOKENS : 0;
+    if (tokens + noteTokens > room) tokens = cut(shown, placed, room);
   }
   const first = shown.findIndex((round) => round !== undefined && round.results.length > 0);
   const missing = shown.findIndex((round) => round !== undefined);
   if (missing > 0 && first !== -1)
-    shown[first] = addOmissionNote(shown[first] as ShownRound, missing);
+    shown[first] = addOmissionNote(shown[first] as ShownRound, placed.slice(0, missing));
   return shown;
 }
 
@@ -138,8 +142,10 @@ function measureRound(
  * The note is a part of a result, because some providers refuse two messages of the same role in a
  * row.
  */
-function addOmissionNote(shown: ShownRound, missing: number): ShownRound {
+function addOmissionNote(shown: ShownRound, dropped: readonly PlacedRound[]): ShownRound {
+  const missing = dropped.length;
   return memoize(shown, `after ${missing}`, () => {
+    const calls = describeDroppedCalls(dropped.flatMap(({ round }) => round.calls));
     const [{ text, files }, ...others] = shown.results as readonly [
       OutputContent,
       ...OutputContent[],
@@ -147,7 +153,7 @@ function addOmissionNote(shown: ShownRound, missing: number): ShownRound {
     return {
       ...shown,
       results: [
-        { text: `[Earlier rounds (${missing}) are no longer shown.]\n${text}`, files },
+        { text: `[Earlier rounds (${missing}) are no longer shown.${calls}]\n${text}`, files },
         ...others,
       ],
     };

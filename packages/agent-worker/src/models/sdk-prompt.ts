@@ -24,6 +24,7 @@ import {
   type SizedRound,
   truncateParts,
 } from "./round-budget.ts";
+import type { EndedCall } from "./dropped-calls.ts";
 
 type Message = LanguageModelV4Message;
 
@@ -46,6 +47,8 @@ export interface ReadPrompt {
 }
 
 export class SdkPrompts {
+  /** The names of the tools that `turn.tools` has got with `readOnly`. */
+  readonly readOnlyTools: Set<string> = new Set();
   /** By their place in a prompt, the latest first. */
   private readonly known: KnownMessage[][] = [];
   private tools: { readonly copy: unknown; readonly tokens: number } = {
@@ -58,7 +61,7 @@ export class SdkPrompts {
     let shown: readonly (KnownMessage | undefined)[] | undefined;
     const within = (): readonly (KnownMessage | undefined)[] => {
       shown ??= messages.some(({ copy }) => copy.role === "tool")
-        ? fitMessages(messages, this.countToolTokens(options), tokensMax)
+        ? fitMessages(messages, this.countToolTokens(options), tokensMax, this.readOnlyTools)
         : messages;
       return shown;
     };
@@ -146,6 +149,7 @@ function fitMessages(
   messages: readonly KnownMessage[],
   toolTokens: number,
   tokensMax: number,
+  readOnlyTools: ReadonlySet<string>,
 ): readonly (KnownMessage | undefined)[] {
   const rounds: (PlacedRound & {
     fixed: number;
@@ -162,7 +166,7 @@ function fitMessages(
       rounds.push({
         from,
         own,
-        round: measureRound(own),
+        round: measureRound(own, readOnlyTools),
         fixed,
         resultTokens: Math.max(0, tokensMax - fixed),
       });
@@ -183,6 +187,15 @@ function fitMessages(
   return shown;
 }
 
+function readCalls({ copy }: KnownMessage): readonly EndedCall[] {
+  if (copy.role !== "tool") return [];
+  return copy.content.flatMap((part) => {
+    if (part.type !== "tool-result") return [];
+    const hasReturned = ["text", "json", "content"].includes(part.output.type);
+    return { name: part.toolName, error: hasReturned ? undefined : JSON.stringify(part.output) };
+  });
+}
+
 const readResults = ({ copy }: KnownMessage): readonly OutputContent[] =>
   copy.role === "tool"
     ? copy.content.flatMap((part) =>
@@ -190,7 +203,7 @@ const readResults = ({ copy }: KnownMessage): readonly OutputContent[] =>
       )
     : [];
 
-function measureRound(messages: readonly KnownMessage[]): SizedRound {
+function measureRound(messages: readonly KnownMessage[], readOnlyTools: ReadonlySet<string>): SizedRound {
   const last = messages.at(-1) as KnownMessage;
   if (
     last.ends?.messages.length !== messages.length ||
@@ -202,7 +215,7 @@ function measureRound(messages: readonly KnownMessage[]): SizedRound {
     );
     last.ends = {
       messages,
-      round: { said: responseTokens, results: messages.flatMap(readResults) },
+      round: { said: responseTokens, results: messages.flatMap(readResults), calls: messages.flatMap(readCalls).filter(({ name }) => !readOnlyTools.has(name)) },
     };
   }
   return last.ends.round;

@@ -253,6 +253,7 @@ export class TurnModels {
 
   private tool(name: string, tool: Tool): object {
     this.unrecorded.exempt(name);
+    if (tool?.readOnly === true) this.prompts.readOnlyTools.add(name);
     const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
     if (foreign !== undefined) return foreign;

@@ -10,6 +10,7 @@ import type { DecodedEvent } from "./event-messages.ts";
 import { type ConversationMessage, findParts, type MessagePart } from "./message.ts";
 
 const PRIVATE_RESULT = "[This call was made for another user, and is private.]";
+const PRIVATE_ERROR = "[This call for another user has ended with an error, and is private.]";
 const NO_SUMMARY = "Earlier messages are not shown.";
 
 /**
@@ -73,7 +74,7 @@ function redactMessages(messages: readonly ConversationMessage[]): readonly Conv
     return [
       part.type === "tool-call"
         ? { type: part.type, ...call, input: {} }
-        : { type: part.type, ...call, output: { type: "text", value: PRIVATE_RESULT } },
+        : { type: part.type, ...call, output: { type: "text", value: part.output.type.startsWith("error") ? PRIVATE_ERROR : PRIVATE_RESULT } },
     ];
   };
   return messages.map(({ memoryOf: _, hookData: _hookData, model, parts, ...message }) => {

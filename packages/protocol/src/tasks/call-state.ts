@@ -15,3 +15,17 @@ export const CALL_STATES = [
   "undone",
 ] as const;
 export type CallState = (typeof CALL_STATES)[number];
+
+const STATE_WORDS: Readonly<Record<CallState, string>> = {
+  waiting: "begun, and waits",
+  running: "begun, and waits",
+  done: "done",
+  failed: "failed",
+  refused: "not called",
+  unknown: "outcome unknown, it may have happened",
+  undoing: "is being undone, and stands until that has ended",
+  undone: "was undone",
+};
+
+export const describeState = (state: CallState): string => STATE_WORDS[state];
+

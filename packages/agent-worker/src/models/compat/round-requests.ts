@@ -196,7 +196,11 @@ export class RoundRequests {
         (sum, part) => sum + countPartTokens(part),
         countTokens(round.reply ?? ""),
       );
-      placed.push({ ...budget, round: { said, results: readResults(round) } });
+      const results = readResults(round);
+      const calls = round.calls
+        .map(({ name }, i) => ({ name, error: round.failed?.includes(i) ? results[i]?.text : undefined }))
+        .filter(({ name }) => this.options.tools?.[name]?.readOnly !== true);
+      placed.push({ ...budget, round: { said, results, calls } });
     }
     return fitRounds(placed, this.tokensMax).flatMap((shown, i) => {
       if (shown === undefined) return [];

@@ -10,11 +10,12 @@ const NOTE = /<triad>(.*?)<\/triad>/gs;
 const MEANINGFUL = /^Sum up|^\S+ said: .*/s;
 const IN_RESULTS = [
   /^A person was asked\. There is no answer.*/s,
-  /^\[(?:This call was made|The state of this call).*\]$/s,
+  /^\[(?:This call |The state of this call).*\]$/s,
   /A person changed the arguments\. The tool was called with .*?\}\.(?=\s|$)/gs,
   /The outcome is unknown\. The call [^:]*: /g,
   /This call has run\. A parallel call has changed the same facts.*/g,
   /The same call has already been made in this task.*/g,
+  /^\[Earlier rounds \(\d+\) are no longer shown\..*\]$/gm,
   /^\[triad\]: .*(?:\n- .*)*/gm,
 ];
 const OWN_ID = /\b[tc]-[0-9a-z]{26}\b/g;

@@ -40,18 +40,7 @@ export interface StepState {
   readonly effects: readonly EffectRecord[];
 }
 
-const STATE_WORDS: Readonly<Record<CallState, string>> = {
-  waiting: "begun, and waits",
-  running: "begun, and waits",
-  done: "done",
-  failed: "failed",
-  refused: "not called",
-  unknown: "outcome unknown, it may have happened",
-  undoing: "is being undone, and stands until that has ended",
-  undone: "was undone",
-};
-
-export const describeState = (state: CallState): string => STATE_WORDS[state];
+export { describeState } from "@triad/protocol/internal";
 
 /** Whether the call has happened, or still may. A model that does not know of it would repeat it. */
 export const isStanding = (state: CallState): boolean =>
