@@ -65,7 +65,8 @@ export const isUnmade = ({ state, input }: Part): boolean =>
 /** A page may lack the end of a call, and it has the route's words for an error. */
 export function isSameCall(sent: Part, recorded: Part | undefined): boolean {
   if (recorded === undefined) return false;
-  if (sent.state !== "output-available" || !hasEnded(sent) || !hasEnded(recorded)) return true;
+  if (!hasEnded(sent) || !hasEnded(recorded)) return true;
+  if (![sent.state, recorded.state].includes("output-available")) return true;
   const isSame = (field: string): boolean =>
     isSameJson((sent[field] ?? null) as Json, (recorded[field] ?? null) as Json);
   return recorded.state === sent.state && isSame("input") && isSame("output");
