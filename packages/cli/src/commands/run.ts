@@ -9,9 +9,10 @@ import type { TriadClient } from "@triad/client";
 import { messageOf, TriadError, withoutEchoes } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { watchAwaitedPeople } from "../run/awaited-people.ts";
-import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX, readBatch } from "../run/batch-file.ts";
+import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX } from "../run/batch-file.ts";
 import { type BatchProgress, batchProgress, doneOf } from "../run/batch-progress.ts";
 import { type BatchCounts, type BatchOptions, BatchRunner } from "../run/batch-runner.ts";
+import { checkBatch } from "../run/checked-batch.ts";
 import { runOnStdout } from "../run/earlier-run.ts";
 import { openResults, type Results, resultsOnStdout } from "../run/result-file.ts";
 import { isTable } from "../run/result-table.ts";
@@ -53,10 +54,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       "--retry-failed requires --out and can't be combined with --fresh",
     );
   const name = file === "-" ? "stdin" : file;
-  const { SUBMIT_FIELDS, submitRefusal } = await import("@triad/coordinator/submit-check");
-  // Tables of e-mails have a column Reply-To, which must stay a fact.
-  const columns = SUBMIT_FIELDS.filter((field) => field !== "replyTo");
-  const read = readBatch(name, await readInput(file), submitRefusal, columns);
+  const { batch: read, checkTeamLimits } = await checkBatch(name, await readInput(file));
   const batch = out === undefined || flags.fresh === true ? read : numberedAsBegun(out, read);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
   for (const warning of read.warnings.slice(0, PROBLEMS_SHOWN_MAX))
@@ -64,6 +62,7 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
   if (read.warnings.length > PROBLEMS_SHOWN_MAX)
     note(`warning: ${read.warnings.length} rows in all may be no tasks`);
   const client = await connectCluster(flags, PATIENCE);
+  await checkTeamLimits(client);
   const results =
     out === undefined
       ? resultsOnStdout(await runOnStdout(batch, client, flags.fresh === true))

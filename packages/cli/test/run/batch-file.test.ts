@@ -48,10 +48,6 @@ describe("readBatch", () => {
     ['{"input":"a","requires":{"x":-1}}', /line 1: requires\.x: /],
     ['{"input":"a","conversation":"a b"}', /line 1: conversation: must be an id/],
     ['{"input":"a","id":{}}', /line 1: id: must be a number, or a text/],
-    [
-      `{"input":"${"x".repeat(140_000)}"}`,
-      /line 1: Input, facts and observations have 14\d{4} bytes; .* allowed; nothing was submitted$/,
-    ],
     ['nonsense\n{"input":"a"}', /line 1: is not JSON/],
     ['{"input":"a"}\n[]', /line 2: is not a JSON object/],
     ["[]", /contains no tasks/],

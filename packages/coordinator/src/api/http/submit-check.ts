@@ -3,7 +3,7 @@
  * client that submits a whole file can find every bad line before submitting anything, with the
  * same schema as the route.
  */
-import { TriadError } from "@triad/protocol";
+import { DEFAULTS_VERSIONS, getDefaults, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
 import { checkOrderSize } from "../requests/value-limits.ts";
 import { badRequest, type Issue } from "./problems.ts";
@@ -13,7 +13,7 @@ import { submitFields } from "./shapes/requests.ts";
 export const checkSubmitSize = (body: SubmitRequest): void => checkOrderSize(body, true);
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
-export function submitRefusal(body: unknown): TriadError | undefined {
+export function submitRefusal(body: unknown, allowsLargeValues = true): TriadError | undefined {
   // The schema omits this one name, while the route's parser refuses it.
   if (Object.hasOwn((body as Partial<SubmitRequest> | null)?.facts ?? {}, "__proto__")) {
     return badRequest("body", [
@@ -24,12 +24,18 @@ export function submitRefusal(body: unknown): TriadError | undefined {
   if (!parsed.success)
     return badRequest("body", parsed.error.issues as readonly Issue[], submitFields);
   try {
-    checkSubmitSize(parsed.data);
+    checkOrderSize(parsed.data, allowsLargeValues);
     return undefined;
   } catch (error) {
     if (error instanceof TriadError) return error;
     throw error;
   }
+}
+
+/** Whether a team with these `defaults` has the lower limits. Unknown ones are of a newer release. */
+export function hasLowerLimits(defaults: string | undefined): boolean {
+  const known = DEFAULTS_VERSIONS.find((version) => version === defaults);
+  return known === defaults && !getDefaults({ defaults: known }).allowsLargeValues;
 }
 
 /** The names of the fields that a body may have. */
