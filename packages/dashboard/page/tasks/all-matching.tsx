@@ -57,13 +57,15 @@ interface Found {
   readonly error?: unknown;
 }
 
-function useFound(filter: Filter): Found {
+function useFound(filter: Filter, action: Action): Found {
   const signal = useClosed();
   const [found, setFound] = useState<Found>({ rows: [], isWhole: false });
   useEffect(() => {
     const rows: TaskRow[] = [];
     const read = async (after: string | undefined): Promise<void> => {
-      const { tasks, next } = await ask<TaskListView>(pathOf(filter, after, PAGE), { signal });
+      // The tasks of old chats can't be retried or cancelled.
+      const path = pathOf(filter, after, PAGE) + (action === "export" ? "" : "&oldChats=false");
+      const { tasks, next } = await ask<TaskListView>(path, { signal });
       rows.push(...tasks);
       setFound({ rows, isWhole: next === undefined });
       if (next !== undefined) await read(next);
@@ -154,7 +156,7 @@ function Download({ rows }: { readonly rows: readonly TaskRow[] }) {
 function Matching({ action, filter }: { readonly action: Action; readonly filter: Filter }) {
   const { agent, q, since = "" } = filter;
   const status = action === "export" ? filter.status : changeableAmong(action, filter.status);
-  const { rows, isWhole, error } = useFound({ ...filter, status });
+  const { rows, isWhole, error } = useFound({ ...filter, status }, action);
   const words = [
     status.join(", ") || "any status",
     ...(filter.refused === true ? ["only refused"] : []),
