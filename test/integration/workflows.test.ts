@@ -20,7 +20,7 @@ const SIZE =
   process.env["TRIAD_TEST_WORKFLOWS"] === "full"
     ? { topics: 200, documents: 9_000, drafts: 40, rewriteMs: 9_000, commandMs: 420_000 }
     : { topics: 20, documents: 300, drafts: 6, rewriteMs: 0, commandMs: 0 };
-const JOB_MS = 1_500_000;
+const JOB_MS = 240_000 + 3 * SIZE.commandMs;
 const LONG_TEXT = "The tenant pays the rent on the first day of each month. ".repeat(1_000);
 
 const root = resolve(import.meta.dirname, "../..");

@@ -189,44 +189,41 @@ describe.each(FORMS)("%s", (form) => {
     });
   });
 
-  test.each([0, 2])(
-    "names the model at its time limit, after %i rounds",
-    async (rounds) => {
-      const loop = { form, rounds: 5 };
-      const starts = new ToolLoop(loop, CONTEXT);
-      // With defaults, a silent model is an outage, and the step waits.
-      starts.team = WITHOUT_DEFAULTS;
-      const [clock, hung, ended] = [
-        new ManualClock(),
-        Promise.withResolvers<void>(),
-        Promise.withResolvers<StepOutcome>(),
-      ];
-      starts.starter = (team, dispatch, given) => {
-        const surroundings = {
-          nowMs: () => clock.monotonicMs(),
-          emit: () => undefined,
-          modelCalled: () => undefined,
-          ...given,
-        };
-        new StepRunner(team, clock, surroundings, {
-          started: () => undefined,
-          ended: (_, outcome) => ended.resolve(outcome),
-        }).run(dispatch);
-        return { outcome: ended.promise, abort: () => undefined, leave: () => undefined };
+  test.each([0, 2])("names the model at its time limit, after %i rounds", async (rounds) => {
+    const loop = { form, rounds: 5 };
+    const starts = new ToolLoop(loop, CONTEXT);
+    // With defaults, a silent model is an outage, and the step waits.
+    starts.team = WITHOUT_DEFAULTS;
+    const [clock, hung, ended] = [
+      new ManualClock(),
+      Promise.withResolvers<void>(),
+      Promise.withResolvers<StepOutcome>(),
+    ];
+    starts.starter = (team, dispatch, given) => {
+      const surroundings = {
+        nowMs: () => clock.monotonicMs(),
+        emit: () => undefined,
+        modelCalled: () => undefined,
+        ...given,
       };
-      starts.answer = (request) => {
-        if (roundIn(request) < rounds) return answerOf(loop, request);
-        hung.resolve();
-        return new Promise<string>(() => undefined);
-      };
-      starts.begin();
-      await hung.promise;
-      await clock.advance(starts.timeoutMs + 1_000);
-      const outcome = await ended.promise;
-      expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_TIMEOUT" } });
-      expect(JSON.stringify(outcome)).toContain("it was waiting for the model");
-    },
-  );
+      new StepRunner(team, clock, surroundings, {
+        started: () => undefined,
+        ended: (_, outcome) => ended.resolve(outcome),
+      }).run(dispatch);
+      return { outcome: ended.promise, abort: () => undefined, leave: () => undefined };
+    };
+    starts.answer = (request) => {
+      if (roundIn(request) < rounds) return answerOf(loop, request);
+      hung.resolve();
+      return new Promise<string>(() => undefined);
+    };
+    starts.begin();
+    await hung.promise;
+    await clock.advance(starts.timeoutMs + 1_000);
+    const outcome = await ended.promise;
+    expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_TIMEOUT" } });
+    expect(JSON.stringify(outcome)).toContain("it was waiting for the model");
+  });
 });
 
 test("turn.generate gives the model the same objects for earlier rounds, so nothing is cut twice", async () => {

@@ -17,7 +17,9 @@ export const DROPPED_CALLS_TOKENS = 96;
 function readState({ error }: EndedCall): CallState {
   if (error === undefined || error.includes("the tool has run, but")) return "done";
   if (error.includes("The outcome is unknown")) return "unknown";
-  return /did not allow this call|this call of .* is not allowed/.test(error) ? "refused" : "failed";
+  return /did not allow this call|this call of .* is not allowed/.test(error)
+    ? "refused"
+    : "failed";
 }
 
 /** Such as ` Their calls: refund (done), mail (failed, 2 times).` Empty without calls. */

@@ -7,6 +7,7 @@ import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk
 import { countTokens, garbledAt, textsIn } from "../core/index.ts";
 import type { InputPart } from "../effects/effect-call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
+import type { EndedCall } from "./dropped-calls.ts";
 import {
   FILE_TOKENS,
   type Output,
@@ -24,7 +25,6 @@ import {
   type SizedRound,
   truncateParts,
 } from "./round-budget.ts";
-import type { EndedCall } from "./dropped-calls.ts";
 
 type Message = LanguageModelV4Message;
 
@@ -203,7 +203,10 @@ const readResults = ({ copy }: KnownMessage): readonly OutputContent[] =>
       )
     : [];
 
-function measureRound(messages: readonly KnownMessage[], readOnlyTools: ReadonlySet<string>): SizedRound {
+function measureRound(
+  messages: readonly KnownMessage[],
+  readOnlyTools: ReadonlySet<string>,
+): SizedRound {
   const last = messages.at(-1) as KnownMessage;
   if (
     last.ends?.messages.length !== messages.length ||
@@ -215,7 +218,11 @@ function measureRound(messages: readonly KnownMessage[], readOnlyTools: Readonly
     );
     last.ends = {
       messages,
-      round: { said: responseTokens, results: messages.flatMap(readResults), calls: messages.flatMap(readCalls).filter(({ name }) => !readOnlyTools.has(name)) },
+      round: {
+        said: responseTokens,
+        results: messages.flatMap(readResults),
+        calls: messages.flatMap(readCalls).filter(({ name }) => !readOnlyTools.has(name)),
+      },
     };
   }
   return last.ends.round;

@@ -74,7 +74,14 @@ function redactMessages(messages: readonly ConversationMessage[]): readonly Conv
     return [
       part.type === "tool-call"
         ? { type: part.type, ...call, input: {} }
-        : { type: part.type, ...call, output: { type: "text", value: part.output.type.startsWith("error") ? PRIVATE_ERROR : PRIVATE_RESULT } },
+        : {
+            type: part.type,
+            ...call,
+            output: {
+              type: "text",
+              value: part.output.type.startsWith("error") ? PRIVATE_ERROR : PRIVATE_RESULT,
+            },
+          },
     ];
   };
   return messages.map(({ memoryOf: _, hookData: _hookData, model, parts, ...message }) => {

@@ -28,4 +28,3 @@ const STATE_WORDS: Readonly<Record<CallState, string>> = {
 };
 
 export const describeState = (state: CallState): string => STATE_WORDS[state];
-

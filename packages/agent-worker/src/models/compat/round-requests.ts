@@ -198,7 +198,10 @@ export class RoundRequests {
       );
       const results = readResults(round);
       const calls = round.calls
-        .map(({ name }, i) => ({ name, error: round.failed?.includes(i) ? results[i]?.text : undefined }))
+        .map(({ name }, i) => ({
+          name,
+          error: round.failed?.includes(i) ? results[i]?.text : undefined,
+        }))
         .filter(({ name }) => this.options.tools?.[name]?.readOnly !== true);
       placed.push({ ...budget, round: { said, results, calls } });
     }

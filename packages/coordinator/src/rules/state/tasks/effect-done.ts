@@ -104,7 +104,8 @@ function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
   // With the same idempotency key, a result is that of all tries. `repeat` uses a new key.
   const { outcome } = command;
   // A repeat that has only asked a person says nothing about the call whose key it has.
-  const hasResult = outcome.kind === "returned" && !(before.key !== undefined && hasOnlyAsked(outcome.value));
+  const hasResult =
+    outcome.kind === "returned" && !(before.key !== undefined && hasOnlyAsked(outcome.value));
   const coversAllTries = hasResult && before.onDoubt !== "repeat";
   return before.doubt === true && !coversAllTries;
 }

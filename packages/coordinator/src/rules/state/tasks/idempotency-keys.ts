@@ -41,7 +41,12 @@ export function chooseKey(
   if (runThatAsked !== undefined) {
     const { doubt, ...asked } = runThatAsked.effect;
     if (doubt) putEffect(app, { ...runThatAsked, effect: asked });
-    return { ...effect, ...readKeyHistory(asked), ...(doubt && { doubt }), key: getKey(app, runThatAsked) };
+    return {
+      ...effect,
+      ...readKeyHistory(asked),
+      ...(doubt && { doubt }),
+      key: getKey(app, runThatAsked),
+    };
   }
 
   const fitsEdit = (other: ListedCall): boolean =>
