@@ -3,7 +3,7 @@
  * know whether a call was made, because its input differs from the recorded one.
  */
 
-import { limits } from "@triad/protocol";
+import { cutWithMark, limits } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
 import { ASK_AGAIN } from "./effect-call.ts";
 import { recordToError } from "./thrown-error.ts";
@@ -27,7 +27,7 @@ export function writeDoubtQuestion(
     `Was the call "${name}" with the input ${shorten(input)} already made? ` +
     `An earlier start of this step called "${name}" with another input: ${listed.join("; ")}${more}. ` +
     "If it is the same call, say that it is done and what it returned. If it is another one, say that it must be made.";
-  return question.slice(0, limits.QUESTION_LENGTH_MAX);
+  return cutWithMark(question, limits.QUESTION_LENGTH_MAX);
 }
 
 /**

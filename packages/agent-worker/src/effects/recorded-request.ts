@@ -5,6 +5,7 @@
 import { hash } from "node:crypto";
 import {
   BoundedMap,
+  cutWithMark,
   type Dispatch,
   type RecordedRequest,
   SELECTION_LENGTH_MAX,
@@ -66,7 +67,11 @@ const lastTexts: HashedText[] = [];
 function hashText(whole: string, position: number): HashedText {
   const last = lastTexts[position];
   if (last?.whole === whole) return last;
-  const text = whole.slice(0, SENT_TEXT_LENGTH_MAX).toWellFormed();
+  // The instructions come first. The settings are JSON, whose beginning must stay readable.
+  const text =
+    position === 0
+      ? cutWithMark(whole, SENT_TEXT_LENGTH_MAX)
+      : whole.slice(0, SENT_TEXT_LENGTH_MAX).toWellFormed();
   const hashed = { whole, text, digest: hash("sha256", text, "hex").slice(0, SENT_DIGEST_LENGTH) };
   lastTexts[position] = hashed;
   return hashed;

@@ -10,7 +10,7 @@
  *   asked. So is one if only the watch of its requests has found the doubt.
  * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
  */
-import { type Dispatch, hasOnlyAsked, limits, TriadError } from "@triad/protocol";
+import { cutWithMark, type Dispatch, hasOnlyAsked, limits, TriadError } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
 import { createEffectKey, type EffectCall, type StepJournal } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
@@ -107,7 +107,7 @@ export class UndoWork {
         name: "undo by hand",
         input: n,
         id,
-        question: question.slice(0, limits.QUESTION_LENGTH_MAX),
+        question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
         onDoubt: "ask",
       });
     }

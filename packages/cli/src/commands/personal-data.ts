@@ -200,7 +200,7 @@ async function stepsOf(
     steps.map(({ n }) => client.step(task, n, { request: false, whole: true })),
   );
   try {
-    return [...found, await client.step(task, steps.length + 1)];
+    return [...found, await client.step(task, steps.length + 1, { whole: true })];
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND") return found;
     throw error;

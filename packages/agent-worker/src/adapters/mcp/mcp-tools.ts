@@ -4,7 +4,7 @@
  */
 import { hash } from "node:crypto";
 import type { Client, Tool as Definition } from "@modelcontextprotocol/client";
-import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
+import { cutWithMark, shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
 import { z } from "zod";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
@@ -128,7 +128,8 @@ async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const { tools, sessionId } = listed;
   const [first, ...others] = tools;
   if (first === undefined) return [];
-  const instructions = listed.instructions?.trim().slice(0, INSTRUCTIONS_LENGTH_MAX).toWellFormed();
+  const instructions =
+    listed.instructions && cutWithMark(listed.instructions.trim(), INSTRUCTIONS_LENGTH_MAX);
   const isLost =
     user?.tellsOfLoss === true &&
     sessionId !== undefined &&

@@ -3,7 +3,14 @@
  * answer: the text, the allowed answers and the deadline. For the approval of a tool call, such as
  * a refund, it adds a warning if the same call has already run.
  */
-import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
+import {
+  approvedCall,
+  cutWithMark,
+  isWholeInput,
+  type Json,
+  limits,
+  type WaitingView,
+} from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { RecentCall } from "../../rules/state/records/effect-records.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
@@ -98,7 +105,9 @@ export function buildWaitingView(
     ...(answer?.answeredBy && { answeredBy: answer.answeredBy }),
     ...(until === undefined ? {} : { until: iso(until) }),
     // The input of a question is the question itself.
-    ...(question !== null || input === undefined ? {} : { input }),
+    ...(question !== null || input === undefined
+      ? {}
+      : { input: cutWithMark(input, limits.INPUT_SHOWN_BYTES_MAX, !isWholeInput(input)) }),
   };
 }
 

@@ -2,8 +2,7 @@
  * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
  * questions count, so a page can neither make up a call nor change one.
  */
-
-import { getDefaults, type Json, limits, TriadError } from "@triad/protocol";
+import { getDefaults, type Json, limits, TriadError, cutWithMark } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
@@ -159,7 +158,7 @@ const isPageCall = (state: StateReader, { task, asked, member, n }: Question): b
  */
 function toAnswerValue(state: StateReader, question: Question, given: GivenAnswer): Json {
   if (given.kind === "click") {
-    const reason = given.reason.trim().slice(0, limits.REASON_LENGTH_MAX).toWellFormed();
+    const reason = cutWithMark(given.reason.trim(), limits.REASON_LENGTH_MAX);
     if (given.isApproved) return "yes";
     return reason !== "" && takesReason(state, question) ? { no: reason } : "no";
   }

@@ -8,7 +8,9 @@
  * deletes what is remembered of it.
  */
 import {
+  type Body,
   type CommandResult,
+  cutWithMark,
   type Exchange,
   limits,
   type SetUserFacts,
@@ -16,7 +18,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { toPersonKey } from "../accounts/person.ts";
-import { getAgentInput } from "../records/input-records.ts";
+import { getAgentInput, getAgentInputBody } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { TraceRecord, UserFact, UserRecord } from "../records/user-records.ts";
@@ -217,19 +219,24 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
     task.refusal === "input"
   )
     return;
-  const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
+  const output = task.output ?? "";
   for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
     addExchange(app, asked, agent, output);
 }
 
 /** Each message goes to its own user. */
-function addExchange(app: Application, task: TaskRecord, agent: string, output: string): void {
+function addExchange(app: Application, task: TaskRecord, agent: string, output: Body): void {
   const person = findTaskPerson(app.tx, task);
   if (person === undefined) return;
-  const cut = (text: string): string => text.slice(0, limits.REMEMBERED_LENGTH_MAX).toWellFormed();
+  const cut = (text: string, isBeginning: boolean): string =>
+    cutWithMark(text, limits.REMEMBERED_LENGTH_MAX, isBeginning);
   const user = touchUser(app, person, task);
   const { id, conversation } = task;
-  const texts = { input: cut(getAgentInput(app.tx.input(id))), output: cut(output) };
+  const request = app.tx.input(id);
+  const texts = {
+    input: cut(getAgentInput(request), getAgentInputBody(request) !== undefined),
+    output: typeof output === "string" ? cut(output, false) : cut(output.head, true),
+  };
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
   putTrace(app, conversation, person, exchange.n, true);

@@ -3,7 +3,7 @@
  * have left the team, or its code may crash each time. The question lists the calls and is added to
  * the step's journal. The step is suspended (parked) until somebody answers.
  */
-import { getDefaults, limits, type TaskError } from "@triad/protocol";
+import { cutWithMark, getDefaults, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -61,7 +61,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     name: "undo the step by hand",
     inputDigest: "",
     onDoubt: "ask",
-    question: question.slice(0, limits.QUESTION_LENGTH_MAX),
+    question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
     round: 0,
     fence: member.fence,
     attempt: member.attempt,
