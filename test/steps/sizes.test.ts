@@ -186,7 +186,7 @@ describe("a model", () => {
     await chat.say("I am Ann.");
     const { error } = await chat.say(writeText("Clause", 40_000));
     expect(error).toMatchObject({
-      code: "TRIAD_VIEW_BUDGET",
+      code: "TRIAD_MESSAGE_TOO_LARGE",
       message: expect.stringContaining("`contextTokens`"),
     });
     expect(chat.modelRequests).toHaveLength(1);

@@ -64,7 +64,7 @@ export function getContextTokens({ contextTokens, model }: AgentDefinition): num
 
 /**
  * A task's own message is never shortened. So a model that can't take it is not asked.
- * @throws TriadError TRIAD_VIEW_BUDGET
+ * @throws TriadError TRIAD_MESSAGE_TOO_LARGE
  */
 export function checkMessageFits(
   { input }: Dispatch,
@@ -75,7 +75,7 @@ export function checkMessageFits(
   const tokens = countTokens(input);
   if (tokens <= room) return;
   const message = `the message has about ${tokens} tokens, and the agent "${definition.name}" reads ${room}. Raise its \`contextTokens\` if its model has room, or send the text as a file, which it reads in pages`;
-  throw new TriadError("TRIAD_VIEW_BUDGET", message, { slot: "input", tokens, room });
+  throw new TriadError("TRIAD_MESSAGE_TOO_LARGE", message, { tokens, room });
 }
 
 /** Hardly a message is shorter, with its speaker's name, and hardly a token has more bytes. */

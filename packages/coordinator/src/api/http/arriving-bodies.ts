@@ -1,25 +1,31 @@
 /**
- * Bounds the memory of large JSON bodies that are still arriving. Spaces (tenants) share the limit, so
- * one of them can't keep the others out. Small requests are never refused here.
+ * Bounds the memory of large JSON bodies. Spaces (tenants) share the limit, so one of them can't keep
+ * the others out. Small requests pass at once.
+ *
+ * A body takes several times its size until it is stored. So a burst of them is read a few at a time,
+ * and the others wait in their senders' sockets.
  */
-
 import { finished } from "node:stream";
-import { hasShare, TriadError } from "@triad/protocol";
-import type { FastifyInstance } from "fastify";
+import { hasShare, limits, Semaphore, TriadError } from "@triad/protocol";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { BODY_BYTES_MAX } from "./http-limits.ts";
 
 const ARRIVING_BYTES_MAX = 256 * 1024 * 1024;
+const READ_AT_ONCE_BYTES = 2 * limits.VALUE_BYTES_MAX;
+/** After this time the next body is read anyway, so that a slow sender holds nobody up. */
+const TURN_MS = 2_000;
+/** A body that waited much longer would run into the time limit of requests. */
+const WAIT_MS_MAX = 20_000;
+
+interface Arrivals {
+  bytes: number;
+  readonly reading: Semaphore;
+}
 
 export function limitArrivingBodies(server: FastifyInstance): void {
-  const bySpace = new Map<string, number>();
+  const bySpace = new Map<string, Arrivals>();
   let total = 0;
-  const count = (space: string, bytes: number): void => {
-    const own = (bySpace.get(space) ?? 0) + bytes;
-    total += bytes;
-    if (own === 0) bySpace.delete(space);
-    else bySpace.set(space, own);
-  };
-  server.addHook("preParsing", (request, _reply, payload, done) => {
+  server.addHook("preParsing", (request, reply, payload, done) => {
     const bytes = Number(request.headers["content-length"] ?? 0);
     // A file is not held in memory, and a body above its route's limit is not read.
     if (
@@ -29,15 +35,38 @@ export function limitArrivingBodies(server: FastifyInstance): void {
     )
       return done(null, payload);
     const space = request.caller?.space ?? "";
-    if (!hasShare(bySpace.get(space) ?? 0, total, ARRIVING_BYTES_MAX))
-      return done(
-        new TriadError(
-          "TRIAD_OVERLOADED",
-          "Too many large requests are arriving at this coordinator. Repeat this one later.",
-        ),
-      );
-    count(space, bytes);
-    finished(request.raw, () => count(space, -bytes));
-    done(null, payload);
+    const own = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
+    if (!hasShare(own.bytes, total, ARRIVING_BYTES_MAX)) return done(createOverloadError());
+    bySpace.set(space, own);
+    own.bytes += bytes;
+    total += bytes;
+    finished(request.raw, () => {
+      own.bytes -= bytes;
+      total -= bytes;
+      if (own.bytes === 0) bySpace.delete(space);
+    });
+    if (!answersWhenStored(request)) return done(null, payload);
+    const sinceMs = performance.now();
+    void own.reading.run(async () => {
+      done(null, payload);
+      if (performance.now() - sinceMs < WAIT_MS_MAX) await awaitEndOfTurn(reply);
+    }, bytes);
   });
 }
+
+/** The other protocols answer only when the task has run. */
+const answersWhenStored = ({ routeOptions, url }: FastifyRequest): boolean =>
+  routeOptions.bodyLimit === limits.VALUE_REQUEST_BYTES_MAX && url.startsWith("/v1/");
+
+function awaitEndOfTurn({ raw }: FastifyReply): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const timer = setTimeout(resolve, TURN_MS);
+  finished(raw, () => resolve());
+  return promise.finally(() => clearTimeout(timer));
+}
+
+const createOverloadError = (): TriadError =>
+  new TriadError(
+    "TRIAD_OVERLOADED",
+    "Too many large requests are arriving at this coordinator. Repeat this one later.",
+  );

@@ -2,7 +2,7 @@
  * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
  * questions count, so a page can neither make up a call nor change one.
  */
-import { getDefaults, type Json, limits, TriadError, cutWithMark } from "@triad/protocol";
+import { cutWithMark, getDefaults, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
