@@ -330,6 +330,40 @@ describe("the questions on the overview", () => {
 });
 
 describe("the inbox", () => {
+  it("offers no answer until it has the whole of a long question", async () => {
+    await using desk = new Desk(1);
+    const { api } = desk.h;
+    const { questions, step } = api;
+    const whole = {
+      ...rowOf(1, "buttons").waitingFor!,
+      question: `${"A line. ".repeat(2_000)}The end.`,
+    };
+    const arrival = Promise.withResolvers<void>();
+    api.questions = async (query) => {
+      const list = await questions(query);
+      return {
+        ...list,
+        questions: list.questions.map((asked) => ({
+          ...asked,
+          waiting: { ...asked.waiting, wholeAt: "/v1/tasks/t-1/steps/1" },
+        })),
+      };
+    };
+    api.step = async (...asked) => {
+      await arrival.promise;
+      return { ...(await step(...asked)), waitingFor: [whole] };
+    };
+    await using one = await open(desk, WIDE, "#/inbox");
+    const card = one.page.getByRole("region", { name: "The chosen question" });
+    const yes = card.getByRole("button", { name: "yes" });
+    expect(await yes.count()).toBe(0);
+    arrival.resolve();
+    await card.getByRole("button", { name: /Show all/ }).click();
+    await card.getByText("The end.").waitFor();
+    await yes.waitFor();
+    expect(one.mistakes).toEqual([]);
+  });
+
   it("takes one answer after the other by keyboard, each for the question that is shown", async () => {
     await using desk = new Desk(60, "tool");
     await using one = await open(desk, WIDE, "#/inbox");
