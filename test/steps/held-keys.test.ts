@@ -49,3 +49,20 @@ test("the calls that a history leaves out have their true states, and no text of
   );
   expect(states).toMatchObject({ "2 hold": "was undone", "3 confirm": "not called" });
 });
+
+test.each([{}, { once: true }, { effect: false }])(
+  "two open approvals of a tool with %j both keep the key that they promise",
+  async (traits) => {
+    const shop = new Shop({ pay: { needsApproval: true, faults: ["timeout"], ...traits } });
+    await shop.order([["pay"], ["pay"]]);
+    await shop.answer("pay");
+    await shop.order([["pay"]]);
+    await shop.answer("has the same idempotency key");
+    await shop.answer("has the same idempotency key");
+    await shop.order([["pay"]]);
+    await shop.answer("pay");
+
+    const [first, ...later] = shop.getKeys("pay");
+    expect(later.map((key) => key === first)).toEqual([true, true, false]);
+  },
+);

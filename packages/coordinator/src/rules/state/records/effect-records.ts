@@ -130,6 +130,8 @@ export interface EffectRecord {
   readonly edit?: NonNullable<EffectIntended["edit"]>;
   /** For an approval: this user's last calls of its tool, and whether its question lists them. */
   readonly recent?: { readonly calls: readonly RecentCall[]; readonly isInQuestion: boolean };
+  /** For an approval: the idempotency keys of earlier calls that it has said its call will have. */
+  readonly promisedKeys?: readonly string[];
 }
 
 export type EffectAddress = readonly [task: string, step: number, member: number, n: number];

@@ -27,7 +27,7 @@ import {
 } from "./call-lists.ts";
 import { formatResult } from "./call-results.ts";
 import { isStanding } from "./call-states.ts";
-import { findKeyHolder } from "./idempotency-keys.ts";
+import { findKeyHolder, listKeys, usesKey } from "./idempotency-keys.ts";
 import {
   compareStarts,
   type ListedCall,
@@ -73,7 +73,7 @@ export function indexApproval(app: Application, asked: PlacedEffect, digest: str
   // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
   const isNewCall = asked.effect.toolCall !== undefined;
   const effect = isNewCall ? proposeEdit(asked.effect, holder?.effect.edit) : asked.effect;
-  return { ...addWarnings(tx, root, { ...asked, effect }), ...(isAskedTwice && { isAskedTwice }) };
+  return { ...addWarnings(app, root, { ...asked, effect }), ...(isAskedTwice && { isAskedTwice }) };
 }
 
 /** W3. A yes to this approval is stored as that edit (effect-resolved.ts). */
@@ -123,13 +123,17 @@ export function updateOpenApprovals(
   const root = findRootTask(tx, task);
   for (const conversation of listRelatedConversations(tx, root))
     for (const open of lists.flatMap((list) => readOpenApprovals(tx, root, list, conversation)))
-      putEffect(app, { ...open, effect: addWarnings(tx, findRootTask(tx, open.task), open) });
+      putEffect(app, { ...open, effect: addWarnings(app, findRootTask(tx, open.task), open) });
 }
 
-function addWarnings(tx: StateReader, root: TaskRecord, asked: PlacedEffect): EffectRecord {
-  const { earlierCalls: _earlier, recent: _recent, ...approval } = asked.effect;
+function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): EffectRecord {
+  const { tx } = app;
+  const { earlierCalls: _earlier, recent: _recent, promisedKeys, ...approval } = asked.effect;
   const equal = readEqualCallsOfChat(tx, root, (approval.edit ?? approval.equality)?.digest ?? "");
-  const holder = findKeyHolder(tx, asked, equal);
+  const usesPromisedKey = (call: ListedCall): boolean =>
+    usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
+  const holder =
+    findKeyHolder(tx, asked, equal) ?? (promisedKeys && equal.findLast(usesPromisedKey));
   const standing = equal.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
 
   const toolList = getToolList(approvedCall(approval)?.name ?? "");
@@ -140,6 +144,8 @@ function addWarnings(tx: StateReader, root: TaskRecord, asked: PlacedEffect): Ef
   const calls = [...equal, ...others]
     .sort(compareStarts)
     .filter((call, i, all) => call === holder || i >= all.length - CALLS_SHOWN);
+  // A repeat of a tool with `effect: false` takes over one key after the other.
+  const keys = [...(promisedKeys ?? []), ...(holder ? listKeys(app, holder) : [])];
   if (calls.length === 0) return approval;
 
   // The question of an older team keeps its words, unless something could be paid twice unnoticed.
@@ -148,6 +154,7 @@ function addWarnings(tx: StateReader, root: TaskRecord, asked: PlacedEffect): Ef
     state === "unknown" || (state === "failed" && effect.writes !== undefined);
   return {
     ...approval,
+    ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
     ...(standing.length > 0 && { earlierCalls: standing.map(toEarlierCall) }),
     recent: {
       calls: calls.map((call) => toRecentCall(call, call === holder, standing.includes(call))),

@@ -7,6 +7,8 @@
  * - K2: Later messages of the same user inherit a key for a day. That is judged when the model
  *   calls, because the approval may take much longer.
  * - K3: A key belongs to its arguments. If a person sets others, the call gets a new one.
+ * - K4: An approval that has said "the same key" keeps its word, also if another repeat is approved
+ *   first.
  */
 import { type EffectDone, encodeEffectKey, hasOnlyAsked, kindOf } from "@triad/protocol";
 import { addTry, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
@@ -19,6 +21,7 @@ import { hasAsked, isInUndo, isStanding } from "./call-states.ts";
 import type { ListedCall } from "./listed-calls.ts";
 
 const INHERITANCE_MS = 24 * 3_600_000;
+const PROMISED_KEYS_MAX = 64;
 
 /** @param others the equal calls in all versions of the chat, the oldest first */
 export function chooseKey(
@@ -51,9 +54,27 @@ export function chooseKey(
 
   const fitsEdit = (other: ListedCall): boolean =>
     effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
-  const holder =
-    effect.round > 0 ? undefined : findKeyHolder(app.tx, begun, others.filter(fitsEdit));
-  return holder === undefined ? effect : takeOverKey(app, effect, holder);
+  const fitting = effect.round > 0 ? [] : others.filter(fitsEdit);
+  if (fitting.length === 0) return effect;
+  const holder = findKeyHolder(app.tx, begun, fitting);
+  if (holder !== undefined) return takeOverKey(app, effect, holder);
+
+  // Only a tool that may need an approval is worth the search.
+  if (!effect.equality?.mayNeedApproval && effect.inTool?.digest === undefined) return effect;
+  const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
+  const user = fitting.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
+  if (user === undefined) return effect;
+  return shareKey(app, { ...begun, effect: { ...effect, key: getKey(app, user) } }, user); // K4
+}
+
+/** False if the provider would replay an error, or a payment that was taken back. */
+export const usesKey = ({ state, effect }: ListedCall): boolean =>
+  isStanding(state) && !isInUndo(state) && !effect.isKeyFreed;
+
+/** A tool with `effect: false` has a key for each of its effects. */
+export function listKeys(app: Application, listed: ListedCall): readonly string[] {
+  const effects = listed.call?.effects.slice(-PROMISED_KEYS_MAX) ?? [listed.effect];
+  return effects.map((effect) => getKey(app, { ...listed, effect }));
 }
 
 /** K1, K2. @param repeat a call, or its approval */
@@ -73,20 +94,28 @@ export function findKeyHolder(
 export const hasSameRoot = (tx: StateReader, a: PlacedEffect, b: PlacedEffect): boolean =>
   findRootTask(tx, a.task).id === findRootTask(tx, b.task).id;
 
-/** When the model made the call: the start of its first record since the model's answer. */
-function findCallTime(tx: StateReader, { place, effect }: PlacedEffect): number {
+/** When the model made the call. */
+function findCallTime(tx: StateReader, call: PlacedEffect): number {
+  const times = [call.effect, ...listRecordsOfCall(tx, call)].map((record) =>
+    isModelAnswer(record) ? record.endedAt : record.startedAt,
+  );
+  return times.findLast((time) => time !== undefined) ?? 0;
+}
+
+const isModelAnswer = (record: EffectRecord): boolean =>
+  kindOf(record) === "model" && record.inTool === undefined;
+
+/** The earlier records of a tool call, such as its approval, back to the model's answer. */
+function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): EffectRecord[] {
   const { toolCall } = effect.inTool ?? effect;
-  let calledAt = effect.startedAt ?? 0;
+  const records: EffectRecord[] = [];
   for (let n = effect.n - 1; n > 0; n--) {
     const earlier = tx.effect(place.task, place.step, place.member, n);
     if (earlier === undefined) continue;
-    const isOfCall = (earlier.inTool ?? earlier).toolCall === toolCall;
-    const isAnswer = kindOf(earlier) === "model" && earlier.inTool === undefined;
-    if (isAnswer || isOfCall)
-      calledAt = (isAnswer ? earlier.endedAt : earlier.startedAt) ?? calledAt;
-    if (isAnswer) break;
+    if (isModelAnswer(earlier)) return [...records, earlier];
+    if ((earlier.inTool ?? earlier).toolCall === toolCall) records.push(earlier);
   }
-  return calledAt;
+  return records;
 }
 
 /** A call that was made before keeps its key. A repeat may have taken that over meanwhile. */
@@ -101,11 +130,13 @@ function keepOwnKey(
   );
   if (repeat === undefined) return effect;
   if (repeat.holdsKey) return takeOverKey(app, effect, repeat);
-  // The provider would replay a payment that was taken back, or an error.
-  if (isInUndo(repeat.state) || !isStanding(repeat.state) || repeat.effect.isKeyFreed) {
-    const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
-    return { ...fresh, round: effect.round + 1 };
-  }
+  if (usesKey(repeat)) return shareKey(app, begun, repeat);
+  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
+  return { ...fresh, round: effect.round + 1 };
+}
+
+function shareKey(app: Application, begun: PlacedEffect, repeat: ListedCall): EffectRecord {
+  const { effect } = begun;
   if (hasSameRoot(app.tx, repeat, begun)) return supersede(effect);
   // `once` shares no result between tasks. So the provider gives it, and the repeat keeps the undo.
   const { undo: _undo, ...withoutUndo } = effect;
