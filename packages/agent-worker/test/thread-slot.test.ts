@@ -103,6 +103,22 @@ describe("the slot of a thread", () => {
     await b.slot.close();
   });
 
+  test("ends a thread at the limit of a call that hangs after an await, if its step is alone", async () => {
+    const b = bench();
+    b.slot.start();
+    b.slot.markReady();
+    b.slot.run(itemOf(1, "a", ""), 300_000);
+    b.begin(1);
+    b.slot.watch();
+    b.advance(5_000);
+    const deadlines = new CallDeadlines(b.threads[0]?.begun.buffer as SharedArrayBuffer);
+    const kill = vi.spyOn(b.slot, "kill");
+    deadlines.begin({ leftMs: -2_000 } as CallClock, () => undefined);
+    b.slot.watch();
+    expect(kill).toHaveBeenCalledOnce();
+    await b.slot.close();
+  });
+
   test("sends another ping before it ends a thread if the worker itself was paused", async () => {
     const b = bench();
     b.slot.start();

@@ -204,12 +204,14 @@ export class ThreadSlot {
   private listDeadlines({ untilMs, isKnown }: CallDeadline, nowMs: number): number[] {
     const callEndsAtMs = nowMs + untilMs - Date.now();
     const deadlines: number[] = [];
+    // A step that is alone on its thread waits for its calls, so it is one of them that blocks.
+    const isCallBlocking = isKnown || (untilMs > 0 && this.held.size === 1);
     for (const step of this.held.values()) {
       if (step.begunAtMs === undefined && this.hasBegun(step)) step.begunAtMs = nowMs;
       if (step.begunAtMs === undefined) continue;
       // While the thread answers, it keeps the limits itself, and a result may renew them.
       const stepEndsAtMs = Math.max(step.begunAtMs, this.answeredAtMs) + step.timeoutMs;
-      deadlines.push(isKnown ? callEndsAtMs : Math.max(stepEndsAtMs, callEndsAtMs));
+      deadlines.push(isCallBlocking ? callEndsAtMs : Math.max(stepEndsAtMs, callEndsAtMs));
     }
     return deadlines;
   }
