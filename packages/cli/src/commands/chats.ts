@@ -1,12 +1,14 @@
 /** `triad chats export` and `triad chats remove`: the stored chats of all users. */
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { plural, TriadError } from "@triad/protocol/words";
+import { plural, TriadError, toJsonLine } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { parseAgeMs } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { data, json, jsonLine, note } from "../terminal/output.ts";
+import { data, json, note } from "../terminal/output.ts";
 import { throttleProgress } from "../terminal/progress.ts";
+
+const CURSOR = /^(?:0|\d+\.[0-9a-f]{64})$/;
 
 interface ExportFlags extends ClusterFlags {
   readonly since?: string;
@@ -22,12 +24,17 @@ interface RemoveFlags extends ClusterFlags {
 }
 
 export async function runChatsExport(flags: ExportFlags): Promise<number> {
+  if (flags.since !== undefined && !CURSOR.test(flags.since))
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--since must be the cursor that an earlier export printed",
+    );
   const client = await connectCluster(flags);
   const report = throttleProgress(note);
   let chats = 0;
   let cutLines = 0;
   for await (const line of client.chats.export({ since: flags.since, space: flags.space })) {
-    jsonLine(line);
+    process.stdout.write(toJsonLine(line));
     if (process.stdout.writableNeedDrain) await once(process.stdout, "drain");
     if (line.type === "chat") chats++;
     if ("isCut" in line && line.isCut) cutLines++;

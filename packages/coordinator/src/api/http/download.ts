@@ -28,6 +28,8 @@ export async function sendDownload(
     });
     await pipeline(body, reply.raw, { signal });
   } catch (error) {
+    // The signal also fires when the connection closes after the last byte.
+    if (reply.raw.writableFinished) return;
     reply.raw.destroy();
     reply.log.warn({ error: String(error) }, `${name} was interrupted`);
   }

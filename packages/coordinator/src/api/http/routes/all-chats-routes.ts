@@ -1,6 +1,7 @@
 /** /v1/chats: the stored chats of all users, for the staff. */
 import { Readable } from "node:stream";
 import { type ExportLine, isSpace, TriadError } from "@triad/protocol";
+import { toJsonLine } from "@triad/protocol/words";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -118,7 +119,7 @@ export function registerAllChatsRoutes(
 async function* joinLines(lines: AsyncIterable<ExportLine>): AsyncGenerator<string> {
   let piece = "";
   for await (const line of lines) {
-    piece += `${JSON.stringify(line)}\n`;
+    piece += toJsonLine(line);
     if (piece.length < PIECE_LENGTH && line.type !== "cursor") continue;
     yield piece;
     piece = "";
