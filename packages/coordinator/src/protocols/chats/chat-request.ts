@@ -139,6 +139,11 @@ export class ChatDigests {
     ]);
   }
 
+  /** Of the chat's id, whatever its messages. Undefined if it has none. */
+  id(): string | undefined {
+    return this.names.chat === undefined ? undefined : this.owned("id", null);
+  }
+
   /** Of the user's messages alone. */
   asked(said: readonly Said[]): string {
     return this.owned("asked", trimMessages(said.filter(({ by }) => by === "user")));

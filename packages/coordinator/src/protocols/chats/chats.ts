@@ -13,6 +13,8 @@
  *   (unfinished-task.ts).
  * - C5: In a chat with an id, the same message after the same history asks for another answer. That
  *   never repeats a tool without a word (regenerated.ts).
+ * - C6: A new conversation of a chat with an id inherits the idempotency keys of the earlier ones.
+ *   So a client that shortens its history does not pay twice.
  */
 import { getDefaults, type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
@@ -81,7 +83,7 @@ export class ChatMessage {
   private readonly session: Session;
   private readonly digests: ChatDigests;
   readonly sender: RequestSender;
-  /** The last task of the same message. A new one inherits its idempotency keys. */
+  /** The last task of the same message or chat. A new one inherits its idempotency keys. */
   private regenerates: string | undefined;
   /** The place of the agent's last message, or -1. */
   private readonly lastAnswer: number;
@@ -266,9 +268,17 @@ export class ChatMessage {
     unsent: () => Promise<readonly Said[]> = async () => [],
   ): Promise<ChatTask> {
     const task = await this.continued(earlier, this.lastAnswer);
-    return this.opened(
-      task ?? (await this.submit({}, [...(await unsent()), ...this.request.said.slice(0, -1)])),
-    );
+    return this.opened(task ?? (await this.beginConversation(await unsent())));
+  }
+
+  /** Follows C6. */
+  private async beginConversation(unsent: readonly Said[]): Promise<string> {
+    const id = this.digests.id();
+    const latest = id === undefined ? undefined : findTasksByDigest(this.ports.state, id).at(-1);
+    this.regenerates = latest?.id ?? this.regenerates;
+    const task = await this.submit({}, [...unsent, ...this.request.said.slice(0, -1)]);
+    if (id !== undefined) await this.session.note(id, task);
+    return task;
   }
 
   private opened(task: string): ChatTask {
