@@ -51,7 +51,7 @@ export class Play {
     this.client = access.client;
     this.trace = trace;
     this.world = new World(story, trace);
-    this.tasks = new TaskList(access.client, trace, async () => "", access.urls.length > 1);
+    this.tasks = new TaskList(access.client, trace, access.urls.length > 1);
   }
 
   isInEnsemble(task: string): boolean {

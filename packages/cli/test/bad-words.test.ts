@@ -133,6 +133,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--model": "any",
   "--more-than": ["", "1", "-0.1", "1e-3", "half", "0,5", ".5", "50%", "NaN"],
   "--nats": [...ADDRESSES, "http://h", "nats://h,,nats://g", "nats://h,http://g"],
+  "--older-than": ["", "old", "30", "-1d", "0s", "9999d"],
   "--out": [""],
   "--per": ENUMS,
   "--question": "any",

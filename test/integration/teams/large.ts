@@ -77,7 +77,7 @@ const asker: AgentConfig = defineAgent({
   async step(turn): Promise<StepResult> {
     const answer = await turn.ask(turn.input);
     const data = await turn.waitFor(turn.task);
-    return turn.finish({ output: [turn.input, answer, String(data)].map(sha256).join(" ") });
+    return turn.finish({ output: [turn.input, answer, data].map(String).map(sha256).join(" ") });
   },
 });
 
