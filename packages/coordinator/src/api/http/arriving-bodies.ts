@@ -22,29 +22,56 @@ interface Arrivals {
   readonly reading: Semaphore;
 }
 
-export function limitArrivingBodies(server: FastifyInstance): void {
+interface Account {
+  add(bytes: number): Arrivals | undefined;
+}
+
+export function limitArrivingBodies(
+  server: FastifyInstance,
+  bytesMax: number = ARRIVING_BYTES_MAX,
+): void {
   const bySpace = new Map<string, Arrivals>();
   let total = 0;
-  server.addHook("preParsing", (request, reply, payload, done) => {
-    const bytes = Number(request.headers["content-length"] ?? 0);
-    // A file is not held in memory, and a body above its route's limit is not read.
-    if (
-      bytes <= BODY_BYTES_MAX ||
-      bytes > request.routeOptions.bodyLimit ||
-      request.url.startsWith("/v1/files")
-    )
-      return done(null, payload);
+
+  /** Counts bytes of a request until it has arrived. `add` returns undefined if they don't fit. */
+  const openAccount = (request: FastifyRequest, reply: FastifyReply): Account => {
     const space = request.caller?.space ?? "";
-    const own = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
-    if (!hasShare(own.bytes, total, ARRIVING_BYTES_MAX)) return done(createOverloadError());
-    bySpace.set(space, own);
-    own.bytes += bytes;
-    total += bytes;
-    finished(request.raw, () => {
-      own.bytes -= bytes;
-      total -= bytes;
+    let counted = 0;
+    const release = (): void => {
+      const own = bySpace.get(space);
+      if (own === undefined) return;
+      own.bytes -= counted;
+      total -= counted;
+      counted = 0;
       if (own.bytes === 0) bySpace.delete(space);
-    });
+    };
+    // A request that is refused midway never ends.
+    for (const { raw } of [request, reply]) finished(raw, release);
+    return {
+      add(bytes) {
+        const own = bySpace.get(space) ?? { bytes: 0, reading: new Semaphore(READ_AT_ONCE_BYTES) };
+        if (!hasShare(own.bytes, total, bytesMax)) return undefined;
+        bySpace.set(space, own);
+        own.bytes += bytes;
+        total += bytes;
+        counted += bytes;
+        return own;
+      },
+    };
+  };
+
+  server.addHook("preParsing", (request, reply, payload, done) => {
+    const { bodyLimit } = request.routeOptions;
+    // A file is not held in memory.
+    if (bodyLimit <= BODY_BYTES_MAX || request.url.startsWith("/v1/files"))
+      return done(null, payload);
+    if (request.headers["transfer-encoding"] !== undefined)
+      countChunks(request, reply, openAccount(request, reply));
+    const bytes = Number(request.headers["content-length"] ?? 0);
+    // A body above its route's limit is not read.
+    if (bytes <= BODY_BYTES_MAX || bytes > bodyLimit) return done(null, payload);
+    const own = openAccount(request, reply).add(bytes);
+    if (own === undefined) return done(createOverloadError());
     if (!answersWhenStored(request)) return done(null, payload);
     const sinceMs = performance.now();
     void own.reading.run(async () => {
@@ -52,6 +79,20 @@ export function limitArrivingBodies(server: FastifyInstance): void {
       if (performance.now() - sinceMs < WAIT_MS_MAX) await awaitEndOfTurn(reply);
     }, bytes);
   });
+}
+
+/** A body without `Content-Length` shows its size only while it arrives. */
+function countChunks({ raw }: FastifyRequest, reply: FastifyReply, account: Account): void {
+  let arrived = 0;
+  const count = (chunk: Buffer | string): void => {
+    const bytes = Buffer.byteLength(chunk);
+    arrived += bytes;
+    if (reply.sent || raw.destroyed || arrived <= BODY_BYTES_MAX || account.add(bytes)) return;
+    raw.off("data", count).pause();
+    void reply.header("connection", "close").send(createOverloadError());
+  };
+  // A listener for `data` starts the stream, so it must not come before the parser's.
+  raw.once("resume", () => raw.on("data", count));
 }
 
 /** The other protocols answer only when the task has run. */
