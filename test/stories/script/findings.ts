@@ -158,6 +158,12 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { asks: "staff", undo: "works", bank: "drops" } },
     actions: [say(job(["pay1"], ["pay1"])), { do: "answer" }, { do: "cancel" }],
   },
+  "a reused result of a call that wrote to a user's memory stays private": {
+    channel: "tasks",
+    isGuarded: true,
+    tools: { pay1: { once: true, isPrivate: true } },
+    actions: [say(job(["pay1"], ["pay1"]), { user: "bob" })],
+  },
   "a smaller request names the payments of an edited message": {
     channel: "storedChat",
     tools: { pay1: {}, pay2: {} },

@@ -6,7 +6,7 @@
 import { hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { StepReply } from "@triad/protocol";
-import { type Dispatch, encodeCanonical } from "@triad/protocol";
+import { type Dispatch, encodeCanonical, limits } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { callMarks, markPrivate } from "../effects/call-marks.ts";
 import { orderedCall } from "../effects/call-order.ts";
@@ -134,7 +134,11 @@ export class EqualCalls {
   ): Promise<EarlierResult | undefined> {
     const reply = await this.awaitOtherSteps(digest, signal);
     if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
-    const { value, body, modelOutput, isPrivate = false } = reply.outcome;
+    const { value, body, modelOutput, facts = {} } = reply.outcome;
+    // A call that has only written to the user's memory has no mark.
+    const isPrivate =
+      reply.outcome.isPrivate === true ||
+      Object.keys(facts).some((name) => name.startsWith(limits.USER_FACT_PREFIX));
     const result = textToValue(body === undefined ? value : await this.reader.readBody(body));
     return { result, isPrivate, ...(modelOutput && { modelOutput }) };
   }
