@@ -83,6 +83,23 @@ export function testShapedHistories(house: House): void {
     expect(chat.warnings).toEqual([expect.stringContaining("not as Triad has recorded")]);
   });
 
+  it("drops a changed thought with a warning, and keeps the call after it", async () => {
+    const chat = new ShapedChat(house);
+    await chat.say("use ponder");
+    expect(await chat.say("next")).toMatch(/THOUGHT.*PONDERED/);
+    chat.shape = replace("THOUGHT", "[x]");
+    expect(await chat.say("again")).toMatch(/^(?!.*THOUGHT).*PONDERED/);
+    expect(chat.warnings).toEqual([expect.stringContaining("thoughts")]);
+  });
+
+  it("warns if a known message follows the new one", async () => {
+    const chat = new ShapedChat(house);
+    await chat.say("use book");
+    chat.shape = (messages) => [...messages.slice(1), ...messages.slice(0, 1)];
+    await chat.say("next");
+    expect(chat.warnings).toEqual([expect.stringContaining("must come last")]);
+  });
+
   it("checks and stores a changed text once", async () => {
     const chat = new ShapedChat(house);
     await chat.say("first", "use book");

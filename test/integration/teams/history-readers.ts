@@ -25,6 +25,12 @@ async function* write(
   toolName: string | undefined,
 ): AsyncGenerator<LanguageModelV4StreamPart> {
   const id = "call_0";
+  if (toolName === "ponder")
+    yield* [
+      { type: "reasoning-start", id },
+      { type: "reasoning-delta", id, delta: "A THOUGHT" },
+      { type: "reasoning-end", id },
+    ] as const;
   if (toolName === undefined)
     yield* [
       { type: "text-start", id },
@@ -72,6 +78,7 @@ export const READERS: readonly AgentOptions[] = [
     instructions: ({ facts }) => `seat=${facts["seat"]} role=${facts["role"]}`,
     model,
     contextTokens: 4_000,
+    show: { reasoning: true },
     calls: ["helper"],
     stopWhen: hasToolCall("report"),
     tools: {
@@ -88,6 +95,7 @@ export const READERS: readonly AgentOptions[] = [
         effect: false,
         execute: (_input, { turn }) => turn.recall("password"),
       }),
+      ponder: defineTool({ ...about, execute: () => "PONDERED" }),
       report: defineTool({ ...about, execute: () => ({ documentId: 7 }) }),
       fail: defineTool({
         ...about,

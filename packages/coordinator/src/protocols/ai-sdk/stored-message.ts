@@ -81,6 +81,8 @@ interface Position {
 const TRIES_MAX = 16;
 /** Of the questions that are open when a message is typed. */
 const OPEN_KEPT = 16;
+const NOT_LAST =
+  "the last message is known, so its answer is shown again and no model reads the message before it; a new message must come last";
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
@@ -243,7 +245,8 @@ class StoredMessage {
       for (const id of isEdit ? chat.openElsewhere(repeated) : []) await session.cancel(id);
       const taken = await this.showAgain(same, notice);
       await session.note(digest, same);
-      return taken;
+      const followsUnknown = asked.messages.at(-2)?.role === "user" && !route?.known.at(-2);
+      return route !== undefined && followsUnknown ? { ...taken, warnings: [NOT_LAST] } : taken;
     }
 
     const history = await importLacking(ports, chat, lacking);

@@ -15,6 +15,8 @@ export type Part = SentMessage["parts"][number];
 export interface RecordedAnswer {
   /** Without white space. */
   readonly text: string;
+  /** Those that the page has got, also without white space. */
+  readonly thoughts: readonly string[];
   /** By their ids in the page, with their true errors. */
   readonly calls: ReadonlyMap<string, Part>;
 }
@@ -31,6 +33,15 @@ export const readText = (parts: readonly Part[]): string =>
     parts.map(({ type, text = "" }) => (type === "text" ? removeNotices(text) : "")).join(""),
   );
 
+export const readThoughts = (parts: readonly Part[]): string =>
+  condense(parts.map(({ type, text = "" }) => (type === "reasoning" ? text : "")).join(""));
+
+/** A page also has the thoughts of a broken stream. */
+export function hasAllThoughts(parts: readonly Part[], thoughts: readonly string[]): boolean {
+  const sent = readThoughts(parts);
+  return thoughts.every((thought) => sent.includes(thought));
+}
+
 export async function readRecordedAnswer(
   ports: AdapterPorts,
   task: string,
@@ -38,9 +49,11 @@ export async function readRecordedAnswer(
   const parts = hideStaffQuestions(readTaskParts(task, ports, "sdk"));
   const reader = { route: {}, mayAnswer: () => false };
   const calls = new Map<string, Part>();
+  const thoughts: string[] = [];
   let text = "";
   for await (const chunk of streamMessageChunks(parts, { task, mark: "" }, reader)) {
     if (chunk.type === "text-delta") text += chunk.delta;
+    if (chunk.type === "reasoning-delta") thoughts.push(condense(chunk.delta));
     if (!("toolCallId" in chunk)) continue;
     const { type, toolCallId } = chunk;
     calls.set(toolCallId, {
@@ -54,7 +67,7 @@ export async function readRecordedAnswer(
       ...(type.startsWith("tool-output") && { state: type.slice("tool-".length) }),
     });
   }
-  return { text: condense(text), calls };
+  return { text: condense(text), thoughts, calls };
 }
 
 /** The model's stream has ended within its input, so Triad has no record of it. */
@@ -75,7 +88,7 @@ export function isSameCall(sent: Part, recorded: Part | undefined): boolean {
 /** An answer that was saved before its task ended is unchanged if it is a beginning. */
 export function isSameAnswer(
   parts: readonly Part[],
-  { text, calls }: RecordedAnswer,
+  { text, thoughts, calls }: RecordedAnswer,
   { status }: TaskRecord,
 ): boolean {
   const sent = parts.filter(
@@ -92,6 +105,26 @@ export function isSameAnswer(
   const isEarly = !sent.every(hasEnded);
   const known = isEarly ? recorded.slice(0, ids.size) : recorded;
   if (!known.every((id) => ids.has(id))) return false;
+  const hasFirstThoughts =
+    (isEarly || status !== "completed") && thoughts.join("").startsWith(readThoughts(parts));
+  if (!hasFirstThoughts && !hasAllThoughts(parts, thoughts)) return false;
   if (isEarly) return text.startsWith(said);
   return said === text || (status !== "completed" && parts.length > 0 && text.startsWith(said));
+}
+
+/** After a click, the task goes on with its own rounds, whatever the route has made of them. */
+export async function warnOfChangedCalls(
+  ports: AdapterPorts,
+  task: string,
+  parts: readonly Part[],
+): Promise<readonly string[]> {
+  const ended = parts.filter((part) => isCall(part) && hasEnded(part));
+  if (ended.length === 0) return [];
+  const { calls } = await readRecordedAnswer(ports, task);
+  return ended
+    .filter((call) => !isSameCall(call, calls.get(getCallId(call)) ?? call))
+    .map(
+      ({ toolCallId }) =>
+        `the call ${JSON.stringify(toolCallId)} was changed, but its answer goes on, so the model reads it as Triad has recorded it`,
+    );
 }

@@ -13,6 +13,7 @@ import { Pace } from "../../../api/views/pace.ts";
 import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { removeNotices } from "../../chats/regenerated.ts";
 import type { StoredChat } from "../stored-chat.ts";
@@ -23,6 +24,7 @@ import { createPiece, type Piece, type Wanted } from "./pieces.ts";
 import {
   condense,
   getCallId,
+  hasAllThoughts,
   hasEnded,
   isCall,
   isSameAnswer,
@@ -32,6 +34,7 @@ import {
   type RecordedAnswer,
   readRecordedAnswer,
   readText,
+  readThoughts,
 } from "./recorded-answer.ts";
 
 /** A message of the user and what follows it. The first one may lack that message. */
@@ -103,7 +106,7 @@ export class WantedHistory {
       if (message !== undefined) this.addUserMessage(message);
     } else {
       const { task, isSame } = known;
-      const answer = takeAnswer(others, replies);
+      const answer = await this.dropChangedDenials(task, takeAnswer(others, replies));
       const own = this.events.byTask.get(task.id);
       const isComing = task.phase !== "ended" && task.conversation === after?.conversation;
       if (isSame) this.passed.message.add(task.id);
@@ -127,6 +130,29 @@ export class WantedHistory {
         await this.addAnswer(previous);
       else await this.addOtherAnswer(other);
     }
+  }
+
+  /** H3: the reason is a part of the result. A guardrail's verdict on it stands, whatever is sent. */
+  private async dropChangedDenials(
+    task: TaskRecord,
+    answer: readonly SentMessage[],
+  ): Promise<readonly SentMessage[]> {
+    const denials = answer
+      .flatMap(({ parts }) => parts)
+      .filter(({ state, approval }) => state === "output-denied" && approval?.reason);
+    if (denials.length === 0 || hasInputGuardrails(this.ports.state)) return answer;
+    const rounds = await this.readRounds(this.events.byTask.get(task.id)?.answer ?? []);
+    const results = rounds.flatMap((round) => round.results);
+    const changed = denials.filter((call) => {
+      const result = results.find(({ toolCallId }) => toolCallId === getCallId(call));
+      const reason = readLetters(call.approval?.reason);
+      return result !== undefined && !readLetters(result.output).includes(reason);
+    });
+    for (const call of changed) this.checkCall(call, undefined);
+    return answer.map((message) => ({
+      ...message,
+      parts: message.parts.filter((part) => !changed.includes(part)),
+    }));
   }
 
   private async isUnchanged(task: TaskRecord, answer: readonly SentMessage[]): Promise<boolean> {
@@ -166,8 +192,15 @@ export class WantedHistory {
     );
     const rounds = kept.size === 0 ? [] : await this.readRounds(events);
     const texts = new Set(parts.map((part) => readText([part])));
+    // The recorded events would bring back the thoughts that the route has removed.
+    const keepsEvents = hasAllThoughts(parts, recorded.thoughts);
+    if (!keepsEvents && readThoughts(parts) !== "")
+      this.warnings.push(
+        `the thoughts of the answer ${JSON.stringify(answer[0]?.id)} were changed, so the model does not get them`,
+      );
     const whole = rounds.filter(
-      ({ calls, text }) => calls.every(({ toolCallId }) => kept.has(toolCallId)) && texts.has(text),
+      ({ calls, text }) =>
+        keepsEvents && calls.every(({ toolCallId }) => kept.has(toolCallId)) && texts.has(text),
     );
     const ending = task.status === "completed" ? events.slice(-2) : [];
     const output =
@@ -190,7 +223,8 @@ export class WantedHistory {
             if (kept.has(id))
               this.addRecordedCall(message, recorded.calls.get(id) as Part, round, whole);
           } else if (inRounds.includes(text)) inRounds.splice(inRounds.indexOf(text), 1);
-          else if (text === output && ending.length > 0) this.add(...ending.splice(0));
+          else if (keepsEvents && text === output && ending.length > 0)
+            this.add(...ending.splice(0));
           else
             this.add(createPiece(message, [part], { needsCheck: !recorded.text.includes(text) }));
         }
@@ -317,6 +351,10 @@ export class WantedHistory {
     return rounds;
   }
 }
+
+/** Without white space and quotes, because a result may quote a text. */
+const readLetters = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(/\\[nrt]?|["\s]/g, "");
 
 function groupExchanges(
   messages: readonly SentMessage[],
