@@ -164,6 +164,15 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { once: true, isPrivate: true } },
     actions: [say(job(["pay1"], ["pay1"]), { user: "bob" })],
   },
+  "a retried task learns of a payment after an edit of the first message": {
+    channel: "storedChat",
+    tools: { pay1: { readOnly: true }, pay2: {} },
+    actions: [
+      say(failing(job(["pay1"]))),
+      { do: "edit", job: job(["pay2"]) },
+      { do: "retry", startsOver: true },
+    ],
+  },
   "a smaller request names the payments of an edited message": {
     channel: "storedChat",
     tools: { pay1: {}, pay2: {} },

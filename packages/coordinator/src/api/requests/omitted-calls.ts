@@ -27,6 +27,7 @@ import { Pace } from "../views/pace.ts";
 
 /** The newest events come first. Beyond these, the note says that there may be more calls. */
 const EVENTS_MAX = 4_096;
+const NOTE_LIMITS = { entriesMax: 128, lengthMax: OMITTED_CALLS_LENGTH_MAX };
 
 export async function findOmittedCalls(
   state: StateReader,
@@ -126,7 +127,7 @@ class FoundSteps {
     if (calls.length === 0) return "";
     // A long summary loses its beginning, so the calls that stand come last.
     calls.sort((a, b) => Number(isStanding(a.state)) - Number(isStanding(b.state)));
-    return summarizeCalls(calls, this.isComplete && hasReadAllEvents, OMITTED_CALLS_LENGTH_MAX);
+    return summarizeCalls(calls, this.isComplete && hasReadAllEvents, NOTE_LIMITS);
   }
 }
 

@@ -39,7 +39,7 @@ export function appendHistory(
   if (task.parent === undefined)
     watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
   else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
-  announceToOtherBranches(app, task);
+  announceToOtherBranches(app, conversation, task);
   return tellChanges(app, conversation, task);
 }
 

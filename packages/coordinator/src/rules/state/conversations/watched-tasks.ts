@@ -16,7 +16,7 @@ import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { listBranches } from "./chat-store.ts";
+import { findConversationChat } from "./chat-store.ts";
 
 /** So many ended tasks are remembered, for a retry or for a new branch of the chat. */
 const SETTLED_KEPT = 256;
@@ -97,17 +97,22 @@ function copyForBranch(watched: WatchedTask, branch: ConversationRecord): Watche
 /**
  * Makes the chat's other branches watch the task, if a task there may resume. That one must then
  * know of this one's calls.
+ * @param own the task's conversation. A new one is not stored yet
  */
-export function announceToOtherBranches(app: Application, { id, conversation }: TaskRecord): void {
+export function announceToOtherBranches(
+  app: Application,
+  own: ConversationRecord,
+  { id }: TaskRecord,
+): void {
   if (app.rehearsal) return;
   const { tx } = app;
   const mayResume = ({ task, origin, settled }: WatchedTask): boolean => {
     const earlier = origin !== "own" || settled?.isFinal ? undefined : tx.task(task);
     return earlier !== undefined && (earlier.phase !== "ended" || earlier.status === "failed");
   };
-  for (const other of listBranches(tx, conversation).filter((one) => one !== conversation)) {
+  for (const { conversation: other } of findConversationChat(tx, own)?.branches ?? []) {
     const branch = tx.conversation(other);
-    if (branch === undefined) continue;
+    if (branch === undefined || other === own.id) continue;
     const hasOpenTask = branch.busy !== null || branch.queue.length > 0;
     if (hasOpenTask || readWatched(tx, other).some(mayResume))
       watchTasks(app, branch, [id], "otherVersion");

@@ -176,11 +176,19 @@ const mayAct = (effect: Call["effect"]): boolean =>
 export const describeCallState = ({ state, hasBegun }: Call): string =>
   state === "waiting" && !hasBegun ? "not called yet" : describeState(state);
 
+interface SummaryLimits {
+  readonly entriesMax: number;
+  readonly lengthMax: number;
+}
+
 /** Only names and states, such as `refund (done), mail (done, 2 times)`. Empty without calls. */
 export function summarizeCalls(
   calls: readonly Call[],
   isComplete: boolean,
-  lengthMax: number = Number.POSITIVE_INFINITY,
+  { entriesMax, lengthMax }: SummaryLimits = {
+    entriesMax: SUMMARY_ENTRIES_MAX,
+    lengthMax: Number.POSITIVE_INFINITY,
+  },
 ): string {
   const counts = new Map<string, number>();
   for (const call of calls) {
@@ -188,7 +196,7 @@ export function summarizeCalls(
     counts.set(words, (counts.get(words) ?? 0) + 1);
   }
   const listed = [...counts]
-    .slice(-SUMMARY_ENTRIES_MAX)
+    .slice(-entriesMax)
     .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
   while (listed.join(", ").length > lengthMax) listed.shift();
   const isWhole = isComplete && counts.size === listed.length;
