@@ -56,7 +56,8 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
       open.clear();
     }
     // If the last step has only calls that have ended, a page may send the chat again by itself.
-    if (hasUnmadeCall && chunk.type === "finish" && chunk["finishReason"] !== "tool-calls")
+    const isEnd = chunk.type === "finish" || chunk.type === "abort";
+    if (hasUnmadeCall && isEnd && chunk["finishReason"] !== "tool-calls")
       yield* [{ type: "start-step" }, start, { type: "finish-step" }];
     yield chunk;
   }

@@ -7,15 +7,18 @@ const createPiece = (at: number, text: string): Chunk => ({
   data: { toolCall: "a", tool: "report", at, text },
 });
 
-it("sends each piece of an input once, and ends a call that is never made within its step", async () => {
-  async function* receive(): AsyncGenerator<Chunk> {
-    yield* [createPiece(0, "{"), createPiece(0, "{"), createPiece(1, '"x')];
-    yield* [{ type: "finish-step" }, { type: "finish", finishReason: "stop" }];
-  }
-  const sent: unknown[] = [];
-  for await (const chunk of streamInputs(receive()))
-    sent.push(chunk["inputTextDelta"] ?? chunk.type);
-  expect(sent.join(" ")).toBe(
-    'tool-input-start { "x tool-input-error finish-step start-step start finish-step finish',
-  );
-});
+it.each(["finish", "abort"])(
+  "sends each piece of an input once, and ends an unmade call within its step, before %s",
+  async (type) => {
+    async function* receive(): AsyncGenerator<Chunk> {
+      yield* [createPiece(0, "{"), createPiece(0, "{"), createPiece(1, '"x')];
+      yield* [{ type: "finish-step" }, { type }];
+    }
+    const sent: unknown[] = [];
+    for await (const chunk of streamInputs(receive()))
+      sent.push(chunk["inputTextDelta"] ?? chunk.type);
+    expect(sent.join(" ")).toBe(
+      `tool-input-start { "x tool-input-error finish-step start-step start finish-step ${type}`,
+    );
+  },
+);
