@@ -64,6 +64,7 @@ const SOURCE: ReadonlySet<string> = new Set(["ts", "tsx"]);
 /** Output, diagrams, data, web pages and Python, whose libraries are not installed here. */
 const NO_EXAMPLE: ReadonlySet<string> = new Set([
   "jsx",
+  "sql", // protocols/all-chats.ts runs the query.
   "typescript", // Files of an application: `scripts/test existing-app` builds and runs them.
   "python",
   "",
@@ -114,6 +115,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
     /^(?:[A-Z]+=\S+ )*scripts\/(?:demo|test)\b/,
     "the demo and the suite run for minutes; CI runs both by themselves",
   ],
+  [/^cursor=\$\(sqlite3 /, "it needs a loaded export; protocols/all-chats.ts runs the loader"],
   [/^git clone\b|^cd\b/, "a clone needs a server; every CI run begins with one"],
   [
     /^(?:npm|npx|pnpm|scripts\/pnpm)\b|^scripts\/bootstrap && scripts\/pnpm\b|^(?:scripts\/)?triad init\b/,

@@ -76,7 +76,7 @@ export function openAiSuite(house: House): void {
     ["triad/broken", 1, 422],
     ["triad/nobody", 1, 404],
     ["triad/no name", 1, 404],
-    ["triad/memory", 200_000, 413],
+    ["triad/memory", 5_000_000, 413],
   ])("gets an error for %s with %i characters: %i", async (model, length, status) => {
     const answer = client().chat.completions.create({
       model,

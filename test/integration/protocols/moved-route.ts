@@ -85,8 +85,21 @@ export function testMovedRoute(house: House): void {
     it("keeps large results, and the other messages", async () => {
       const old = ["a", "b", "c"].flatMap((text) => makeExchange(text, "ü".repeat(300_000)));
       const site = new Site(house, "ida", { history: "stored", importChat: () => old });
-      expect(await new StoredPage(site, "large").type("red")).toContain("a, b, c, red");
-      expect((await site.open("large")).messages).toHaveLength(8);
+      const page = new StoredPage(site, "large");
+      expect(await page.type("red")).toContain("red; calls: 1");
+      const { messages } = await site.open("large");
+      expect(messages).toHaveLength(8);
+      expect(
+        JSON.stringify(messages)
+          .match(/ü+/g)
+          ?.map(({ length }) => length),
+      ).toEqual([300_000, 300_000, 300_000]);
+      // The whole results exceed `contextTokens`, so the model reads a summary of the older ones.
+      const { conversation } = await house.owner.task(page.task);
+      const { events } = await house.owner.conversation(conversation);
+      expect(events.map(({ text }) => text)).toEqual(
+        expect.arrayContaining(["a", "b", "c", "red", expect.stringContaining("SUMMED UP")]),
+      );
     });
 
     it("imports the end of a chat that is too long, and says so", async () => {
