@@ -62,15 +62,18 @@ export function checkStoredChat(
 
 /**
  * A typed message repeats the open calls in the next piece of the answer. If one of them ends
- * before the question does, the stored chat has it only in its first piece.
+ * before the question does, the stored chat has it only in an earlier piece.
  */
 function removeEarlierCalls(streamed: UIMessage, stored: readonly UIMessage[]): UIMessage {
-  const first = stored.find(({ id }) => id !== streamed.id && streamed.id.startsWith(id));
-  const earlier = first?.parts.filter(isToolUIPart) ?? [];
+  const isSame = (a: string, b: string): boolean => a.split("~")[0] === b.split("~")[0];
+  const pieces = stored.filter(({ id }) => id !== streamed.id && isSame(id, streamed.id));
+  const earlier = pieces.flatMap(({ parts }) => parts.filter(isToolUIPart));
+  const own = stored.find(({ id }) => id === streamed.id)?.parts.filter(isToolUIPart) ?? [];
   const isEarlier = (part: UIMessage["parts"][number]): boolean =>
     isToolUIPart(part) &&
+    !own.some(({ toolCallId }) => toolCallId === part.toolCallId) &&
     earlier.some(
-      ({ toolCallId, state }) => part.toolCallId.startsWith(toolCallId) && part.state === state,
+      ({ toolCallId, state }) => isSame(part.toolCallId, toolCallId) && part.state === state,
     );
   return { ...streamed, parts: streamed.parts.filter((part) => !isEarlier(part)) };
 }
