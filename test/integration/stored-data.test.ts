@@ -102,9 +102,9 @@ describe("the stored data of a released version", { timeout: CHECK_MS }, () => {
   it.runIf(existsSync(beside)).concurrent.for(MORE)(
     "can be opened and continued, with work of every kind: %s",
     async (more, test) => {
-      // Besides the last line, the check prints one for the router, each folder and each failure.
+      // Besides the last line, the check prints one for each part, each folder and each failure.
       const said = test.expect.stringMatching(
-        /^(?:router: \d+ passed\n)?(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
+        /^(?:(?:router|matrix): \d+ passed\n)*(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
       );
       test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
     },
