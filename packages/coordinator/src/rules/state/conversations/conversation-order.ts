@@ -9,7 +9,7 @@
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import { listStepQuestions } from "../store/journal.ts";
-import { hasOpenCalls, readOpenCalls } from "../store/journal-index.ts";
+import { readOpenCalls } from "../store/journal-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /**
@@ -24,10 +24,16 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
   return unfinished.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
     const place = { task: id, step: step.n, member };
-    if (state !== "parked" || !hasOpenCalls(tx, place)) return false;
-    for (const called of readOpenCalls(tx, place, "newestFirst"))
-      if (!waitsForPeople(tx, tx.task(called))) return false;
-    return true;
+    if (state !== "parked") return false;
+    let awaitsPeople = false;
+    for (const call of readOpenCalls(tx, place, "newestFirst")) {
+      const called = tx.task(call);
+      // A call that was cancelled before a retry never gets an outcome.
+      if (called?.phase === "ended") continue;
+      if (!waitsForPeople(tx, called)) return false;
+      awaitsPeople = true;
+    }
+    return awaitsPeople;
   });
 }
 
