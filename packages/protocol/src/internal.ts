@@ -38,6 +38,7 @@ export {
   type WritingRequest,
 } from "./tasks/key-rule.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
+export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";

@@ -173,6 +173,30 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "retry", startsOver: true },
     ],
   },
+  "a tool whose long question is stored as a body keeps its key": {
+    channel: "tasks",
+    hasLargeValues: true,
+    repeats: "atOnce",
+    tools: {
+      pay1: { approval: "anybody", asks: "anybody", bank: "gatewayFails" },
+      pay2: { approval: "anybody", asks: "inChat", undo: "works", bank: "dropsTwice" },
+    },
+    actions: [say(job(["pay1", "pay2"]))],
+  },
+  "a subagent that was cancelled before a retry does not block the next message": {
+    channel: "tasks",
+    tools: {
+      pay1: { undo: "works", bank: "dropsTwice", wrapsErrors: true, failsStep: true },
+      pay2: { approval: "staff" },
+      pay3: { bank: "declines", failsStep: true },
+    },
+    actions: [
+      say(job([job(["pay1", "pay2"]), "pay3"])),
+      { do: "finish" },
+      { do: "retry", startsOver: true },
+      say(job()),
+    ],
+  },
   "a smaller request names the payments of an edited message": {
     channel: "storedChat",
     tools: { pay1: {}, pay2: {} },

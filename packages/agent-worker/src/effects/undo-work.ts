@@ -10,7 +10,8 @@
  *   asked. So is one if only the watch of its requests has found the doubt.
  * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
  */
-import { cutWithMark, type Dispatch, hasOnlyAsked, limits, TriadError } from "@triad/protocol";
+import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
+import { isQuestionOutcome } from "@triad/protocol/internal";
 import type { RecordedEffect } from "../core/index.ts";
 import { createEffectKey, type EffectCall, type StepJournal } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
@@ -138,7 +139,7 @@ export class UndoWork {
     const { call, invoke, delivered } = reached;
     if (record.outcome !== undefined && wasMade(record.outcome))
       return "it has happened, but its result could not be stored";
-    if (record.doubt && record.outcome?.kind === "returned" && hasOnlyAsked(record.outcome.value))
+    if (record.doubt && isQuestionOutcome(record.outcome))
       return "an earlier try may have happened, and has no result";
     // Follows U2.
     const isUnanswered =

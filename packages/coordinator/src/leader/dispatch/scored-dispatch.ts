@@ -7,12 +7,12 @@ import {
   calledName,
   type DispatchBody,
   getDefaults,
-  hasOnlyAsked,
   isAgentsDeed,
   limits,
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
+import { isQuestionOutcome } from "@triad/protocol/internal";
 import { truncateText } from "../../rules/state/conversations/notes.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -65,11 +65,7 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
     if (agent == null) continue;
     if (agents[0] !== agent) agents.unshift(agent);
     for (const effect of room > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
-      if (
-        !isAgentsDeed(effect) ||
-        hasOnlyAsked(effect.outcome?.kind === "returned" ? effect.outcome.value : "") ||
-        effect.undoes !== undefined
-      )
+      if (!isAgentsDeed(effect) || isQuestionOutcome(effect.outcome) || effect.undoes !== undefined)
         continue;
       const call = describeCall(agent, effect, isWhole);
       room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;

@@ -8,12 +8,12 @@ import {
   calledName,
   type EffectDone,
   effectKind,
-  hasOnlyAsked,
   kindOf,
   limits,
   modelName,
   withoutServer,
 } from "@triad/protocol";
+import { isQuestionOutcome } from "@triad/protocol/internal";
 import type { EffectRecord, Member } from "../records/records.ts";
 import type { CallTarget, FailedCall } from "../records/report-records.ts";
 import type { Application } from "../store/application.ts";
@@ -33,7 +33,7 @@ export function noteCallOutcome(
   const step = command.step === CHECK_STEP ? 1 : command.step;
   const target = findTarget(effect, command);
   // A tool that has only asked a person has not ended yet.
-  if (target === undefined || (outcome.kind === "returned" && hasOnlyAsked(outcome.value))) return;
+  if (target === undefined || isQuestionOutcome(outcome)) return;
   const agent = member.agent ?? "";
   const note = (called: CallTarget, error: string | undefined): void => {
     if (command.isCustomersFault !== true)

@@ -8,8 +8,8 @@
  * person. A tool with `effect: false` has no record of its own, only those of the calls inside it
  * (`inTool`). A call stands if it has happened or still may, and is not undone.
  */
-import { approvedCall, calledName, hasOnlyAsked, isAgentsDeed, kindOf } from "@triad/protocol";
-import type { CallState } from "@triad/protocol/internal";
+import { approvedCall, calledName, isAgentsDeed, kindOf } from "@triad/protocol";
+import { type CallState, isQuestionOutcome } from "@triad/protocol/internal";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { findWorkState, type WorkState } from "./work-states.ts";
@@ -128,8 +128,7 @@ export const isDenied = ({ outcome }: EffectRecord): boolean =>
   outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
 
 /** A tool that asks a person ends its record with the question, and goes on in a later one. */
-export const hasAsked = ({ outcome }: EffectRecord): boolean =>
-  outcome?.kind === "returned" && hasOnlyAsked(outcome.value);
+export const hasAsked = ({ outcome }: EffectRecord): boolean => isQuestionOutcome(outcome);
 
 function leavesCallOpen(effect: EffectRecord): boolean {
   // A tool that has thrown may go on in the step's next attempt.

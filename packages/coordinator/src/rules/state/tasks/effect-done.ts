@@ -12,12 +12,12 @@ import {
   type CommandResult,
   type EffectDone,
   effectKind,
-  hasOnlyAsked,
   isSleep,
   limits,
   listOutcomeBodies,
   seqOfOwn,
 } from "@triad/protocol";
+import { isQuestionOutcome } from "@triad/protocol/internal";
 import { chargeBudgets } from "../accounts/budget.ts";
 import { noteCallOutcome } from "../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../accounts/usage-sums.ts";
@@ -105,7 +105,7 @@ function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
   const { outcome } = command;
   // A repeat that has only asked a person says nothing about the call whose key it has.
   const hasResult =
-    outcome.kind === "returned" && !(before.key !== undefined && hasOnlyAsked(outcome.value));
+    outcome.kind === "returned" && !(before.key !== undefined && isQuestionOutcome(outcome));
   const coversAllTries = hasResult && before.onDoubt !== "repeat";
   return before.doubt === true && !coversAllTries;
 }

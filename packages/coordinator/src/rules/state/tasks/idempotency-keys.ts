@@ -10,8 +10,8 @@
  * - K4: An approval that has said "the same key" keeps its word, also if another repeat is approved
  *   first.
  */
-import { type EffectDone, encodeEffectKey, hasOnlyAsked, kindOf } from "@triad/protocol";
-import { addTry, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
+import { type EffectDone, encodeEffectKey, kindOf } from "@triad/protocol";
+import { addTry, isQuestionOutcome, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -183,7 +183,7 @@ export const getInheritedKey = ({ key, round }: EffectRecord): string | undefine
 
 /** The history of a call's key, with the try that has just ended. A result makes it needless. */
 export function addToKeyHistory(before: EffectRecord, done: EffectDone): KeyHistory {
-  if (done.outcome.kind === "returned" && !hasOnlyAsked(done.outcome.value)) return {};
+  if (done.outcome.kind === "returned" && !isQuestionOutcome(done.outcome)) return {};
   // A try that nobody has watched may have done anything.
   const earlier = before.keyUse ?? (before.doubt && "used");
   const isUnwatchedFailure = done.outcome.kind === "threw" && (earlier ?? done.doubt) !== undefined;
