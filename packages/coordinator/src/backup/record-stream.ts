@@ -14,7 +14,7 @@ import { type FileHandle, open, unlink } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
 import type { DiskFigures } from "../log/disk/disk-space.ts";
-import type { RecordCursor } from "../log/disk/record-copy.ts";
+import type { SliceReader } from "../log/disk/state-types.ts";
 import type { Clock } from "../ports.ts";
 
 const MIB = 1024 * 1024;
@@ -25,7 +25,7 @@ const MARGIN_BYTES: number = 64 * MIB;
 const TMPFS = 0x01021994;
 
 export interface RecordStreamPorts {
-  readonly cursor: RecordCursor;
+  readonly cursor: SliceReader;
   readonly clock: Pick<Clock, "schedule">;
   readonly measure: () => DiskFigures;
   readonly temporaryFolder: string;

@@ -8,7 +8,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import type { StateSizes } from "./state-file.ts";
+import type { StateSizes } from "./state-types.ts";
 
 type Filling = Pick<StateSizes, "records" | "leafBytes">;
 

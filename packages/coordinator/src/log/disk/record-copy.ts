@@ -8,6 +8,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import type { Database } from "./state-file.ts";
+import type { SliceReader } from "./state-types.ts";
 
 /** What is read between two iterations of the event loop. The time counts on a cold disk. */
 const SLICE_BYTES: number = 512 * 1024;
@@ -23,7 +24,7 @@ interface StoredRecord {
  * Reads the records as they are now, whatever is written meanwhile. Until it is closed, lmdb uses no
  * page again that becomes free, so the file grows with each commit.
  */
-export class RecordCursor {
+export class RecordCursor implements SliceReader {
   isOpen = true;
   private readonly transaction: ReturnType<Database["useReadTransaction"]>;
   private readonly records: Iterator<StoredRecord>;
@@ -34,7 +35,6 @@ export class RecordCursor {
     this.records = db.getRange({ transaction: this.transaction })[Symbol.iterator]();
   }
 
-  /** Undefined after the last slice. The cursor closes itself with that one. */
   readSlice(): Buffer | undefined {
     if (this.hasEnded) return undefined;
     if (!this.isOpen) throw new Error("the state was closed or replaced while it was read");

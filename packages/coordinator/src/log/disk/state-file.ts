@@ -1,5 +1,6 @@
 /** Opens the lmdb file of a state. */
 import { open, type RootDatabase } from "lmdb";
+import type { StateSizes } from "./state-types.ts";
 import { assertLooksSound } from "./lmdb-file.ts";
 import { STATE_KEYS } from "./state-keys.ts";
 
@@ -29,16 +30,6 @@ interface TreeStats {
   readonly treeBranchPageCount: number;
   readonly treeLeafPageCount: number;
   readonly overflowPages: number;
-}
-
-export interface StateSizes {
-  /** The pages up to the last one that was ever used. */
-  readonly stateBytes: number;
-  /** Those among them that belong to no tree. */
-  readonly stateFreeBytes: number;
-  /** The pages that several records share. */
-  readonly leafBytes: number;
-  readonly records: number;
 }
 
 export function sizesOf(db: Database): StateSizes {
