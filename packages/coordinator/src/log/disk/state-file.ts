@@ -1,8 +1,8 @@
 /** Opens the lmdb file of a state. */
 import { open, type RootDatabase } from "lmdb";
-import type { StateSizes } from "./state-types.ts";
 import { assertLooksSound } from "./lmdb-file.ts";
 import { STATE_KEYS } from "./state-keys.ts";
+import type { StateSizes } from "./state-types.ts";
 
 export type Database = RootDatabase<Uint8Array, string>;
 
