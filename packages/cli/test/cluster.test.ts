@@ -192,6 +192,7 @@ describe("triad up and triad down", () => {
   it("end all processes when the data directory is deleted", async () => {
     extra = { ...SMALL };
     const report = await up();
+    expect(files.bootstrapped).toBe(true);
     rmSync(files.dataDir, { recursive: true, force: true });
     const { supervisor, nats, coordinators, workers } = report.pids;
     const pids = [supervisor, nats ?? 0, ...coordinators, ...workers];

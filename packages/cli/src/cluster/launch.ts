@@ -6,6 +6,8 @@
  * L1: a new cluster is up when all of its coordinators are. One that was up before needs only a
  * majority, so a coordinator that lost its store does not keep
  *     the others down.
+ * L2: a new cluster is up only when the supervisor has marked it as bootstrapped. A later write
+ *     could create a data directory again that the user has just deleted.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
@@ -89,6 +91,7 @@ export async function launch(
       if (fatal !== undefined) throw new TriadError("TRIAD_UP_FAILED", whyHopeless(fatal));
       const missing = await whatIsMissing(
         plan,
+        files,
         state,
         new Set(hopeless.map(({ name }) => name)),
         options.token,
@@ -138,6 +141,7 @@ interface Missing {
 
 async function whatIsMissing(
   plan: ClusterPlan,
+  files: ClusterFiles,
   state: SupervisorState,
   absent: ReadonlySet<string>,
   token: string | undefined,
@@ -154,6 +158,9 @@ async function whatIsMissing(
   if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true)
     await raiseIfUnserved(coordinators[0]?.http ?? "", token);
   if (missing.length > 0) return missing;
+  // Follows L2.
+  if (!files.bootstrapped)
+    return [{ what: "the cluster is not bootstrapped yet", logFile: files.logFile("supervisor") }];
   // Compared by pid, because a view may still list workers of an earlier run. All coordinators must
   // see the workers, because a client may ask any of them first.
   const views = await Promise.all(coordinators.map(({ http }) => clusterView(http, token)));
