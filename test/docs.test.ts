@@ -29,7 +29,9 @@ describe("the index of the manual", () => {
   it("lists every page", () => {
     const listed = new Set(linksOf("docs/README.md"));
     expect(
-      globSync("*.md", { cwd: join(root, "docs") }).filter((page) => !listed.has(page)),
+      globSync(["*.md", "!(internals)/*.md"], { cwd: join(root, "docs") }).filter(
+        (page) => !listed.has(page),
+      ),
     ).toEqual(["README.md"]);
   });
 });

@@ -10,7 +10,7 @@ const NEWEST_LINE = `defaults: "${NEWEST_DEFAULTS}"`;
 /** Users copy these files, or tests copy them into a user's project. So they have a literal. */
 const COPIED = [
   "README.md",
-  "docs/*.md",
+  "docs/!(internals)/*.md",
   "{examples,teams}/**/team.ts",
   "packages/cli/template*/*.ts",
   "scripts/suite/{teams,existing-app/app}/*.ts",
@@ -23,7 +23,7 @@ const OUR_OWN = [
 const EXEMPT = [
   "**/node_modules/**",
   // These describe the function, or older releases.
-  "docs/{api,upgrading}.md",
+  "docs/*/{api,upgrading}.md",
   "packages/agent-worker/test/define.test.ts",
   // It tests which level a value needs.
   "packages/coordinator/test/services/older-levels.test.ts",

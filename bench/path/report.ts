@@ -5,7 +5,7 @@ import type { Peer } from "./peer.ts";
 import type { PathResults } from "./run.ts";
 import { type Throughput, WIDEST } from "./throughput.ts";
 
-/** The targets on the machine that docs/performance.md describes. */
+/** The targets on the machine that docs/reference/performance.md describes. */
 const TARGETS = { commitMs: 1.2, hopMs: 2.5, hopRatio: 1.1 } as const;
 
 const WATCHED = ", with a dashboard and Prometheus";

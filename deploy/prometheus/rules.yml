@@ -1,4 +1,4 @@
-# Alerts for a Triad cluster. docs/operations.md says what to do about each. Tests: `promtool test rules deploy/prometheus/rules.test.yml`.
+# Alerts for a Triad cluster. docs/production/monitoring.md says what to do about each. Tests: `promtool test rules deploy/prometheus/rules.test.yml`.
 # Each alert is judged for each value of the label `cluster`, so one cell can't hide the outage of another. A single cluster needs no such label.
 groups:
   - name: triad-cluster

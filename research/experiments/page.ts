@@ -1,5 +1,5 @@
 /**
- * Generates the pages of the committed results: docs/experiments.md with one line for each, NAME.md
+ * Generates the pages of the committed results: docs/reference/experiments.md with one line for each, NAME.md
  * beside the result with its tables, and index.json for the dashboard's page #/experiments.
  *
  *     node research/experiments/page.ts                 from research/results
@@ -18,13 +18,13 @@ import { renderPage } from "./harness/render.ts";
 import { finished, readResult, resultsIn, writeResult } from "./harness/result.ts";
 
 export const PUBLISHED: string = join(import.meta.dirname, "..", "results");
-export const PAGE: string = join(import.meta.dirname, "..", "..", "docs", "experiments.md");
+export const PAGE: string = join(import.meta.dirname, "../../docs/reference/experiments.md");
 
 const HEAD = "# Experiments: what the paper says, and what we measured";
 
 const READING = `## How to read the figures
 The paper (arXiv 2510.00326) measures 1,000 conversations from a grammar that it does not publish, against agents that take turns without coordination. So no page claims to
-reproduce one of its figures. If a result is close to one, the page names the conditions. [Theory](internals/theory.md#the-paper-and-triad) says for each part of the paper
+reproduce one of its figures. If a result is close to one, the page names the conditions. [Theory](../internals/theory.md#the-paper-and-triad) says for each part of the paper
 whether Triad has it. The paper calls consensus the main reason for its gains. Here, consensus on prompts gains about a point at first among similar agents, and nothing later.
 Consensus on context vectors changes no answer.
 
@@ -33,11 +33,11 @@ come from resampling the seeds, in pairs if two arms had the same random numbers
 
 \`scripts/triad experiment NAME\` runs an experiment. \`node research/experiments/page.ts\` writes this page and the linked ones from the committed results, and a test compares them.`;
 
-/** The text of docs/experiments.md: one row per experiment, with the first part of its summary. */
+/** The text of docs/reference/experiments.md: one row per experiment, with the first part of its summary. */
 export function overviewOf(folder: string): string {
   const rows = resultsIn(folder).map((name) => {
     const { title, summary } = readResult(folder, name);
-    return `| [${name}](../research/results/${name}.md) | ${title} | ${firstOf(summary.sentence)} |`;
+    return `| [${name}](../../research/results/${name}.md) | ${title} | ${firstOf(summary.sentence)} |`;
   });
   return [
     HEAD,
@@ -101,7 +101,7 @@ async function makeAgain(folder: string): Promise<void> {
 
 const USAGE = `Usage: node research/experiments/page.ts [--from DIR] [--again]
 
-Writes docs/experiments.md and the pages in research/results from the published results.
+Writes docs/reference/experiments.md and the pages in research/results from the published results.
 
   --from DIR   first publishes the results that \`triad experiment NAME --out DIR\` wrote there
   --again      first creates the tables, texts and pictures again from the published rows

@@ -13,7 +13,7 @@ const size = (bytes: number): string =>
 const seconds = (ms: number): string => `${whole(ms / 1000)} s`;
 
 const ROWS: Readonly<Record<string, string>> = {
-  "an input, a history, a question or an answer ([Sizes](sizes.md))": `${size(limits.VALUE_BYTES_MAX)} each`,
+  "an input, a history, a question or an answer ([Sizes](../agents/sizes.md))": `${size(limits.VALUE_BYTES_MAX)} each`,
   "output of a step": size(limits.BODY_BYTES_MAX),
   "a file": size(limits.FILE_BYTES_MAX),
   "files of a message, and of an answer": `${limits.FILES_MAX} each`,
@@ -25,14 +25,14 @@ const ROWS: Readonly<Record<string, string>> = {
   "hand-offs of a task (`maxTransitions`)": `${limits.MAX_TRANSITIONS_DEFAULT} by default, at most ${whole(limits.MAX_TRANSITIONS_MAX)}`,
   "effects and calls of agents in a step": `${whole(limits.EFFECTS_MAX)} together`,
   "result of an effect": size(limits.BODY_BYTES_MAX),
-  "a [signal](signals.md#limits-and-edge-cases)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
+  "a [signal](../agents/signals.md#limits-and-edge-cases)": `${size(limits.VALUE_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),
   "members of an ensemble": whole(limits.ENSEMBLE_MAX),
   "time of one attempt, without waiting (`timeoutMs`)": `${seconds(ROUND_DEFAULTS.timeoutMs)} by default, ${seconds(limits.TIMEOUT_MS_DEFAULT)} for a hand-written step, at most ${seconds(limits.TIMEOUT_MS_MAX)}`,
   "queued tasks of a conversation": whole(limits.CONVERSATION_QUEUE_MAX),
-  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](customers.md#what-spaces-share) this limit and the next two`,
+  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](../production/multi-tenancy.md#what-spaces-share) this limit and the next two`,
   "tasks that wait for a person, a signal or a time": whole(limits.RESTING_TASKS_MAX),
   schedules: whole(limits.SCHEDULES_MAX),
 };

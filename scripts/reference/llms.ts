@@ -5,7 +5,7 @@ export function llmsText(index: string): string {
   const [opening = "", ...chapters] = index.split(/^(?=## )/m);
   const [, about = ""] = opening.split("\n\n");
   const lists = chapters.map((chapter) => {
-    const rows = [...chapter.matchAll(/^\| \[(.+?)\]\(([\w-]+\.md)\) \| (.+) \|$/gm)];
+    const rows = [...chapter.matchAll(/^\| \[(.+?)\]\(([\w/-]+\.md)\) \| (.+) \|$/gm)];
     const links = rows.map(([, title, page, meaning]) => `- [${title}](docs/${page}): ${meaning}`);
     return links.length === 0 ? "" : `\n${chapter.split("\n")[0]}\n${links.join("\n")}\n`;
   });

@@ -16,13 +16,13 @@ import { settingsReference } from "./settings.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = [
-  "api.md",
-  "command-line.md",
-  "configuration.md",
-  "defaults.md",
-  "ensembles.md",
-  "http-api.md",
-  "metrics.md",
+  "reference/api.md",
+  "reference/command-line.md",
+  "reference/configuration.md",
+  "reference/defaults.md",
+  "agents/ensembles.md",
+  "reference/http-api.md",
+  "reference/metrics.md",
 ];
 const DASHBOARD = "deploy/grafana/dashboards/triad.json";
 

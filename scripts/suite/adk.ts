@@ -1,4 +1,4 @@
-/** Calls a team through Google's ADK, with the code of docs/a2a.md. */
+/** Calls a team through Google's ADK, with the code of docs/connect/a2a.md. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -38,7 +38,7 @@ export const adk: Part = {
 async function callAgents(root: string): Promise<Counts> {
   const python = join(await pythonProgram(`google-adk[a2a]==${VERSION}`), "python");
   const [, manual = ""] =
-    /```python\n(.*?)```/s.exec(readFileSync(join(root, "docs/a2a.md"), "utf8")) ?? [];
+    /```python\n(.*?)```/s.exec(readFileSync(join(root, "docs/connect/a2a.md"), "utf8")) ?? [];
   const team = join(import.meta.dirname, "teams/clients.ts");
   await using cluster = await TestCluster.start({
     team,

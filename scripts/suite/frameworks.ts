@@ -1,6 +1,6 @@
 /**
  * Runs the agents of examples/other-frameworks with and without Triad, disturbs them, and compares
- * what happened with docs/bring-your-agents.md.
+ * what happened with docs/steps/bring-your-agents.md.
  */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -102,7 +102,7 @@ class Trial {
 }
 
 async function compare(root: string, folder: string, checks: Checks): Promise<void> {
-  const page = readFileSync(join(root, "docs/bring-your-agents.md"), "utf8");
+  const page = readFileSync(join(root, "docs/steps/bring-your-agents.md"), "utf8");
   const port = await freePorts(1);
   let trial: Trial | undefined;
   let latest = "";

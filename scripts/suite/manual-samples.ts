@@ -30,7 +30,7 @@ function writeFile(path: string, text: string): void {
 
 /** Each page gets a folder. What a sample declares for a whole program must not reach the others. */
 function writeSamples(root: string, folder: string): void {
-  for (const page of globSync(["README.md", "docs/*.md"], { cwd: root })) {
+  for (const page of globSync(["README.md", "docs/!(internals)/*.md"], { cwd: root })) {
     const samples = readFileSync(join(root, page), "utf8").matchAll(/^ *```ts\n(.*?)^ *```/gms);
     for (const [index, [, text = ""]] of [...samples].entries()) {
       const name = /^\/\/ ([\w./-]+\.ts)\b/.exec(text)?.[1] ?? `sample-${index + 1}.ts`;

@@ -1,4 +1,4 @@
-/** Uses a team through Open WebUI in a real browser, with the settings of docs/openai.md. */
+/** Uses a team through Open WebUI in a real browser, with the settings of docs/connect/openai-clients.md. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -43,8 +43,9 @@ export const openWebUi: Part = {
 
 function settingsOfManual(root: string, url: string): NodeJS.Dict<string> {
   const [, block = ""] =
-    /## Open WebUI.*?```sh\n(.*?)```/s.exec(readFileSync(join(root, "docs/openai.md"), "utf8")) ??
-    [];
+    /## Open WebUI.*?```sh\n(.*?)```/s.exec(
+      readFileSync(join(root, "docs/connect/openai-clients.md"), "utf8"),
+    ) ?? [];
   return parseEnv(block.replace("http://127.0.0.1:7070", url).replace("=KEY", `=${TOKEN}`));
 }
 

@@ -214,7 +214,7 @@ const released: Part = {
 
 const workflows: Part = {
   name: "workflows",
-  does: "only if named: runs the jobs of docs/workflows.md at their full size, across a kill; takes ten minutes",
+  does: "only if named: runs the jobs of docs/agents/workflows.md at their full size, across a kill; takes ten minutes",
   onRequest: true,
   run: (root) =>
     vitest(root, ["processes"], ["test/integration/workflows.test.ts"], {

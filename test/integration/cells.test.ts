@@ -11,7 +11,10 @@ import { findProgram } from "../../scripts/suite/debian-package.ts";
 const TOKEN = "the-token-of-the-owner-of-this-test";
 
 function settingsOf(port: number, cells: readonly TestCluster[]): string {
-  const manual = readFileSync(join(import.meta.dirname, "..", "..", "docs", "clusters.md"), "utf8");
+  const manual = readFileSync(
+    join(import.meta.dirname, "..", "..", "docs/production/clusters.md"),
+    "utf8",
+  );
   const [, block = ""] = /## Cells\n.*?```nginx\n(.*?)```/s.exec(manual) ?? [];
   const hosts = cells.map(({ info }) => new URL(info.http[0] ?? "").host);
   const own = block.replaceAll(

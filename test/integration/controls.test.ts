@@ -1,4 +1,4 @@
-/** The recipes of docs/controls.md on a cluster that is killed in the middle of each. */
+/** The recipes of docs/agents/loop-control.md on a cluster that is killed in the middle of each. */
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { chatHandler, TriadClient } from "@triad/client";

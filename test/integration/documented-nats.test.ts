@@ -1,5 +1,5 @@
 /**
- * Tests that nobody without a password gets into the NATS cluster that docs/clusters.md describes,
+ * Tests that nobody without a password gets into the NATS cluster that docs/production/clusters.md describes,
  * neither as a client nor as another nats-server.
  */
 import { readFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { eventually, freePorts, NatsServer } from "@triad/testkit";
 import { expect, it } from "vitest";
 import { PlainNats } from "./support/plain-nats.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../docs/production/clusters.md"), "utf8");
 const documented = /# nats\.conf\nlisten: .*\n([\s\S]*?)```/.exec(page)?.[1] ?? "";
 
 it("a nats-server without the password of the routes hears nothing of the documented cluster", async () => {

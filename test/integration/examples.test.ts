@@ -31,7 +31,7 @@ const PAGES = [
  * Has the team for pages without their own. It needs no model. The example of the client runs
  * against this page's cluster.
  */
-const TEAM_PAGE = "docs/clusters.md";
+const TEAM_PAGE = "docs/production/clusters.md";
 const COMMAND_MS = 120_000;
 /** The port in the examples. The test replaces it by a free one. */
 const DOCUMENTED_PORT = "7070";
@@ -80,7 +80,13 @@ const NO_EXAMPLE: ReadonlySet<string> = new Set([
  * These pages start a cluster of their own. Their `npx triad` runs here as the checkout's command.
  */
 const WITH_CLUSTER: ReadonlySet<string> = new Set(
-  ["access", "calls", "clusters", "http-api"].map((name) => `docs/${name}.md`),
+  [
+    "agents/schedules",
+    "agents/subagents",
+    "production/access",
+    "production/clusters",
+    "reference/http-api",
+  ].map((name) => `docs/${name}.md`),
 );
 
 /**
@@ -89,11 +95,11 @@ const WITH_CLUSTER: ReadonlySet<string> = new Set(
  */
 const IN_SHOP: ReadonlyMap<string, RegExp> = new Map([
   [
-    "docs/a2a.md",
+    "docs/connect/a2a.md",
     /"name":"shop".*TASK_STATE_COMPLETED.*Order 8 is a lamp for 65 euros\. It is on its way\./s,
   ],
-  ["docs/customers.md", /Order 8 is a lamp.*^acme .*web@acme/ms],
-  ["docs/dashboard.md", /Order 8 is a lamp/],
+  ["docs/production/multi-tenancy.md", /Order 8 is a lamp.*^acme .*web@acme/ms],
+  ["docs/production/dashboard.md", /Order 8 is a lamp/],
 ]);
 
 /** The commands of a shell block, without comments and with continued lines joined. */
@@ -210,7 +216,7 @@ afterAll(async () => {
 /**
  * These pages change the number of processes. The others need only one coordinator and one worker.
  */
-const WHOLE_CLUSTERS: ReadonlySet<string> = new Set(["README.md", "docs/clusters.md"]);
+const WHOLE_CLUSTERS: ReadonlySet<string> = new Set(["README.md", "docs/production/clusters.md"]);
 
 function run(
   command: string,
@@ -268,7 +274,7 @@ function succeed(command: string, variables?: Readonly<Record<string, string>>):
 
 /** Runs a page's programs before its cluster is stopped. */
 function runClients(page: string): string {
-  const pages = page === TEAM_PAGE ? [page, "docs/programs.md"] : [page];
+  const pages = page === TEAM_PAGE ? [page, "docs/connect/in-your-program.md"] : [page];
   const programs = blocks.filter(
     (one) =>
       pages.includes(one.page) &&

@@ -72,7 +72,8 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
 
 beforeAll(async () => {
   const [, block = ""] =
-    /```nginx\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs", "clusters.md"), "utf8")) ?? [];
+    /```nginx\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/production/clusters.md"), "utf8")) ??
+    [];
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
     .map((name) => `${name}_temp_path ${name};`)
     .join(" ");

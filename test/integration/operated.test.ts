@@ -1,4 +1,4 @@
-/** The recipes of docs/secrets.md under `triad up`, and a task that kills workers. */
+/** The recipes of docs/production/secrets.md under `triad up`, and a task that kills workers. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Runs the longer programs of docs/recipes.md, with simulated models. */
+/** Runs the longer programs of docs/start/recipes.md, with simulated models. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -16,7 +16,7 @@ const write = (file: string, text: string): void => writeFileSync(join(folder, f
 
 /** The block whose first line names the file. */
 function readRecipe(file: string): string {
-  const blocks = readFileSync(join(root, "docs/recipes.md"), "utf8").split(/^```\w*\n/m);
+  const blocks = readFileSync(join(root, "docs/start/recipes.md"), "utf8").split(/^```\w*\n/m);
   const recipe = blocks.find((block) => block.split("\n", 1)[0]?.endsWith(` ${file}`));
   if (recipe === undefined) throw new Error(`there is no recipe ${file}`);
   return recipe;

@@ -1,4 +1,4 @@
-/** Runs the subscriber of docs/routing.md, and reads the capability matrix as Prometheus does. */
+/** Runs the subscriber of docs/agents/routing.md, and reads the capability matrix as Prometheus does. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ it("a subscriber gets the decisions, and Prometheus the matrix", {
     coordinators: 1,
     workers: 1,
   });
-  const page = readFileSync(join(ROOT, "docs/routing.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/agents/routing.md"), "utf8");
   const [, program = ""] = /\/\/ decisions\.mjs\n(.*?)\n```/s.exec(page) ?? [];
   using subscriber = spawn(process.execPath, ["--input-type=module", "--eval", program], {
     cwd: ROOT,

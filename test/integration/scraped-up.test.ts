@@ -19,7 +19,7 @@ const shipped = (name: string): string =>
 /** A busy machine may cause these. Other tests write to the same disk. */
 const OF_MACHINE = /^Triad(EventLoopLag|CommitSlow|FsyncSlow|LeaderBehind|DiskFillsUp)$/;
 const TEAM = join(import.meta.dirname, "teams", "limited.ts");
-const MANUAL = readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8");
+const MANUAL = readFileSync(join(import.meta.dirname, "../../docs/production/clusters.md"), "utf8");
 const KEDA_QUERIES = MANUAL.match(/(?<=query: ).*/g) ?? [];
 const WITHIN = { withinMs: 60_000 };
 

@@ -1,5 +1,5 @@
 /**
- * Runs the programs of docs/workflows.md on a cluster, with a simulated model, and kills a process
+ * Runs the programs of docs/agents/workflows.md on a cluster, with a simulated model, and kills a process
  * in the middle of each. `scripts/test workflows` runs them at their full size.
  */
 import { once } from "node:events";
@@ -79,7 +79,7 @@ const outside = createServer(async (request, response) => {
 
 /** Writes the page's files, and a team with all their agents. */
 function writeTeam(modelUrl: string): string {
-  const page = readFileSync(join(root, "docs/workflows.md"), "utf8");
+  const page = readFileSync(join(root, "docs/agents/workflows.md"), "utf8");
   const files = [...page.matchAll(/^```ts\n\/\/ (\w+)\.ts\n(.*?)^```/gms)];
   for (const [, name, code = ""] of files) writeFileSync(join(folder, `${name}.ts`), code);
   const lines = [

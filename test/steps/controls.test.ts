@@ -1,5 +1,5 @@
 /**
- * The hooks of the loop: the recipes of docs/controls.md in a test and in a replay, and what goes
+ * The hooks of the loop: the recipes of docs/agents/loop-control.md in a test and in a replay, and what goes
  * wrong around them.
  */
 import { type AgentConfig, defineAgent, defineTool } from "@triad/agent-worker";

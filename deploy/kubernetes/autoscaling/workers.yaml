@@ -1,4 +1,4 @@
-# Agents mostly wait for their models, and use little processor time. To scale by waiting work, use the ScaledObject of docs/clusters.md in place of this.
+# Agents mostly wait for their models, and use little processor time. To scale by waiting work, use the ScaledObject of docs/production/clusters.md in place of this.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: { name: triad-worker }

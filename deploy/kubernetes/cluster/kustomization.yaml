@@ -19,7 +19,7 @@ configMapGenerator:
   - { name: triad-nats, files: [nats.conf], options: { disableNameSuffixHash: true } }
   - { name: triad-cluster, files: [secrets/cluster.json], options: { disableNameSuffixHash: true } }
 secretGenerator:
-  # A change of these three restarts nothing, because the order matters (docs/secrets.md).
+  # A change of these three restarts nothing, because the order matters (docs/production/secrets.md).
   - name: triad-api
     files: [token=secrets/api-token, next-token=secrets/api-token-next]
     options: { disableNameSuffixHash: true }

@@ -181,7 +181,7 @@ describe.each(FORMS)("%s", (form) => {
 
   test("names `instructions` when it has too many effects for level 6", async () => {
     const message = expect.stringMatching(
-      /^more than 256 effects.*`instructions`.*docs\/agents\.md\)$/,
+      /^more than 256 effects.*`instructions`.*docs\/agents\/agents\.md\)$/,
     );
     const starts = new ToolLoop({ form, rounds: 200, result: () => "ok" }, 1_000);
     expect(await starts.start({ level: 6 })).toMatchObject({
@@ -259,7 +259,9 @@ test("a step that has spent `roundsMax` names `instructions`", async () => {
   starts.answer = (request) =>
     answerOf({ form: "turn.generate", rounds: 9, text: "Reading." }, request);
   await starts.start();
-  expect(starts.logged.join()).toMatch(/raise `roundsMax`.*`instructions`.*docs\/agents\.md/);
+  expect(starts.logged.join()).toMatch(
+    /raise `roundsMax`.*`instructions`.*docs\/agents\/agents\.md/,
+  );
 });
 
 test.each([true, false])(

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of docs/replay.md on the page's team, with a simulated model and a simulated
+ * Runs the commands of docs/production/replay.md on the page's team, with a simulated model and a simulated
  * shop.
  */
 import { once } from "node:events";
@@ -12,7 +12,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad, type Triad } from "../src/start.ts";
 import { type Ran, runTriad } from "./run-triad.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../docs/replay.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../../docs/production/replay.md"), "utf8");
 const blocks = (language: string): string[] =>
   [...page.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(
     ([, block = ""]) => block,

@@ -1,5 +1,5 @@
 /**
- * The table of errors matches docs/errors.md row by row, and the error class returns what the table
+ * The table of errors matches docs/reference/errors.md row by row, and the error class returns what the table
  * says.
  */
 import { readFileSync } from "node:fs";
@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { ERRORS, type ErrorCode, errorFromBody, isErrorCode, TriadError } from "../src/errors.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../docs/errors.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/errors.md"), "utf8");
 const codes = Object.keys(ERRORS) as ErrorCode[];
 
-/** The row for a code in docs/errors.md. */
+/** The row for a code in docs/reference/errors.md. */
 function rowOf(code: ErrorCode): string {
   const { status, retryable, meaning } = ERRORS[code];
   return `| \`${code}\` | ${status === 0 ? "–" : status} | ${retryable ? "yes" : "no"} | ${meaning} |`;
@@ -18,7 +18,7 @@ function rowOf(code: ErrorCode): string {
 
 const rows = page.split("\n").filter((line) => line.startsWith("| `TRIAD_"));
 
-describe("docs/errors.md", () => {
+describe("docs/reference/errors.md", () => {
   it.each(codes)("has the row of %s", (code) => {
     expect(rows).toContain(rowOf(code));
   });

@@ -227,7 +227,7 @@ function hopCaveat(main: Group): string {
   const attempts = meanOf(main, OURS, "attempts");
   const charged = meanOf(main, OURS, "hopMs") / attempts;
   const left = (meanOf(main, best) - meanOf(main, OURS)) / attempts;
-  return `The charged hop is that of an idle cluster (${charged.toFixed(1)} ms); docs/performance.md has longer ones under load. At ${nameOf(main)}, a hop of about ${(charged + left).toFixed(0)} ms would cancel the gain over ${best}.`;
+  return `The charged hop is that of an idle cluster (${charged.toFixed(1)} ms); docs/reference/performance.md has longer ones under load. At ${nameOf(main)}, a hop of about ${(charged + left).toFixed(0)} ms would cancel the gain over ${best}.`;
 }
 
 function caveatsOf(live: readonly LiveRun[]): readonly string[] {

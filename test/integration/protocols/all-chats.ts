@@ -8,7 +8,10 @@ import { eventually, runCli } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type House, TOKEN } from "./house.ts";
 
-const MANUAL = readFileSync(join(import.meta.dirname, "../../../docs/old-chats.md"), "utf8");
+const MANUAL = readFileSync(
+  join(import.meta.dirname, "../../../docs/connect/old-chats.md"),
+  "utf8",
+);
 const readSample = (language: string): string =>
   MANUAL.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
 

@@ -1,5 +1,5 @@
 /**
- * The recipes of docs/controls.md, one agent each. Their simulated models are pure functions of the
+ * The recipes of docs/agents/loop-control.md, one agent each. Their simulated models are pure functions of the
  * request. Each recipe has a call that needs an approval, so a test can crash the cluster in the
  * middle of it.
  */

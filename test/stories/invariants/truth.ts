@@ -83,7 +83,7 @@ function findEarliestView({ world, tasks }: Play, { task, step, at }: ModelReque
   return Math.max(tasks.notBegunAt.get(task) ?? 0, ...responses, ...payments.map((one) => one.at));
 }
 
-/** By "What a model knows of earlier calls" in docs/tools.md, and by docs/owners.md. */
+/** By "What a model knows of earlier calls" in docs/agents/tools.md, and by docs/connect/users.md. */
 function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): boolean {
   const { tasks, story } = play;
   if (request.agent === "scribe" || request.agent === "writer") return false;

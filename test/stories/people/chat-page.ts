@@ -1,4 +1,4 @@
-/** The page of docs/chat-pages.md and its user: the class behind `useChat`, and `chatHandler`. */
+/** The page of docs/connect/chat-pages.md and its user: the class behind `useChat`, and `chatHandler`. */
 import {
   AbstractChat,
   type ChatState,

@@ -647,7 +647,7 @@ export interface Turn extends TurnFiles {
   /**
    * Waits until another system sends a signal of this name, and returns its data. A signal that
    * came earlier counts too. As with `ask`, the step holds no worker, and starts again from its
-   * beginning (docs/signals.md).
+   * beginning (docs/agents/signals.md).
    */
   waitFor<T = Json, const O = never>(
     name: string,
@@ -677,7 +677,7 @@ export interface Turn extends TurnFiles {
    * intent. An error that `run` throws is recorded too. If the step went on after it, replays get
    * the same error. If it ended the attempt, the next attempt calls again. A record is found by the
    * effect's name and its `id`, or else by name and input. The order of the calls does not matter
-   * (docs/effects.md).
+   * (docs/steps/effects.md).
    * @param run gets an idempotency key, which stays the same when this call is repeated, unless
    *   `onDoubt` is `repeat`
    */

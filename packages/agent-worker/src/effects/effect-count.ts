@@ -39,7 +39,7 @@ export function checkCount(
   ];
   if (answers > 1 && answers + toolResults > effectsMax / 2)
     sentences.push(
-      "For a long tool loop, give the agent `instructions` instead of a `step`: each round is then a step of its own (docs/agents.md)",
+      "For a long tool loop, give the agent `instructions` instead of a `step`: each round is then a step of its own (docs/agents/agents.md)",
     );
   if (timeReads >= TIME_READS_MANY)
     sentences.push(

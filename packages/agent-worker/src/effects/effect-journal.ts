@@ -1,6 +1,6 @@
 /**
  * The effects of one start of a step. Each call is logged before it is made, and its outcome
- * afterwards. A replay gets the recorded outcome, and nothing is called (docs/effects.md).
+ * afterwards. A replay gets the recorded outcome, and nothing is called (docs/steps/effects.md).
  *
  * A call passes these files: core/effects finds its record, decide-call.ts decides whether it is
  * made, call-maker.ts makes it, and call-results.ts gives its outcome to the step's code.

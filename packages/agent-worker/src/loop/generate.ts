@@ -29,7 +29,7 @@ import { decide, MISFITS_MAX } from "./decide.ts";
 
 const ROUNDS_DEFAULT = 8;
 export const MORE_ROUNDS: string =
-  "raise `roundsMax`. For long tasks, give the agent `instructions` instead of a `step`: it then has 100 rounds, or as many as you allow (docs/agents.md)";
+  "raise `roundsMax`. For long tasks, give the agent `instructions` instead of a `step`: it then has 100 rounds, or as many as you allow (docs/agents/agents.md)";
 
 export async function generate(
   request: ModelRequest,

@@ -522,7 +522,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   warnOfUnawaitedCalls(): void {
     if (![...this.openCalls.values()].includes(this.effectsSoFar?.delivered.waits ?? 0)) return;
     this.log.warn(
-      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, submit a task of its own (docs/workflows.md#run-a-job-in-the-background)",
+      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, submit a task of its own (docs/agents/workflows.md#run-a-job-in-the-background)",
     );
   }
 

@@ -115,7 +115,7 @@ async function change(flags: ManagedFlags, title: string, run: Change): Promise<
   if (files === undefined) {
     throw new TriadError(
       "TRIAD_CLUSTER_UNREACHABLE",
-      "no cluster started by `triad up` is running here; if you start coordinators by hand, run `triad coordinator --join` on the new one's machine (see docs/operations.md)",
+      "no cluster started by `triad up` is running here; if you start coordinators by hand, run `triad coordinator --join` on the new one's machine (see docs/production/backups.md)",
     );
   }
   const client = await connectCluster({ dataDir: files.dataDir });

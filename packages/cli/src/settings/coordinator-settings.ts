@@ -41,7 +41,7 @@ const workerSilenceMs = onlyEnv("TRIAD_WORKER_SILENCE_MS", "workerSilenceMs", 2_
 const GIB = 1024 ** 3;
 /**
  * The size of a log segment on disk, and how much of the log is kept beyond what is needed
- * (docs/operations.md).
+ * (docs/production/backups.md).
  */
 const logSegmentBytes = onlyEnv("TRIAD_LOG_SEGMENT_BYTES", "logSegmentBytes", 4_096, GIB);
 const logTailEntries = onlyEnv("TRIAD_LOG_TAIL_ENTRIES", "logTailEntries", 0, 1e9);

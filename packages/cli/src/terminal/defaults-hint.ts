@@ -4,5 +4,5 @@ import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 export function suggestDefaults(view: ClusterView | undefined): string | undefined {
   if (view?.team === undefined || view.defaults === NEWEST_DEFAULTS) return undefined;
-  return `the team ${view.team} behaves as in ${view.defaults ?? "0.5"}.0; add \`defaults: "${NEWEST_DEFAULTS}"\` to defineTeam for today's defaults (docs/defaults.md)`;
+  return `the team ${view.team} behaves as in ${view.defaults ?? "0.5"}.0; add \`defaults: "${NEWEST_DEFAULTS}"\` to defineTeam for today's defaults (docs/reference/defaults.md)`;
 }

@@ -3,7 +3,7 @@ import { TriadError } from "../errors.ts";
 import { VALUE_BYTES_MAX } from "../limits.ts";
 
 export const FACTS_ADVICE: string =
-  'Keep large data in a file, and its id in a fact: `facts.rows = (await turn.file(JSON.stringify(rows), "rows.json", { attach: false })).id` (docs/sizes.md)';
+  'Keep large data in a file, and its id in a fact: `facts.rows = (await turn.file(JSON.stringify(rows), "rows.json", { attach: false })).id` (docs/agents/sizes.md)';
 
 /**
  * @param what the beginning of a sentence

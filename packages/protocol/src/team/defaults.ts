@@ -1,6 +1,6 @@
 /**
  * What a team's `defaults` changes. Other code reads these settings by name, and never compares
- * versions. docs/defaults.md is made from this table. A released value never changes.
+ * versions. docs/reference/defaults.md is made from this table. A released value never changes.
  */
 
 /** The values that a team's `defaults` can have. Each includes the ones before it. */
@@ -23,7 +23,7 @@ const ROWS = {
   memberHooks: defineRow<boolean>({
     "0.6": [
       true,
-      "members of an [ensemble](ensembles.md) run their hooks, and each of their rounds sees the facts that their tools have set",
+      "members of an [ensemble](../agents/ensembles.md) run their hooks, and each of their rounds sees the facts that their tools have set",
     ],
     without: [
       false,
@@ -33,71 +33,74 @@ const ROWS = {
   calledAgentsRemember: defineRow<boolean>({
     "0.6": [
       true,
-      "a [called agent](calls.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
+      "a [called agent](../agents/subagents.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
     ],
     without: [false, "it begins anew"],
   }),
   showsCalledApprovals: defineRow<boolean>({
     "0.6": [
       true,
-      "a called agent's approval reaches [`useChat`](chat-pages.md) as `approval-requested`",
+      "a called agent's approval reaches [`useChat`](../connect/chat-pages.md) as `approval-requested`",
     ],
     without: [false, "it comes as the tool `ask`"],
   }),
   repeatsMax: defineRow<number | undefined>({
-    "0.6": [5, "[`repeatsMax`](agents.md) is 5"],
+    "0.6": [5, "[`repeatsMax`](../agents/agents.md) is 5"],
     without: [undefined, "it has no limit"],
   }),
   outageWaitMs: defineRow<number>({
-    "0.6": [3_600_000, "a task [waits up to an hour](failures.md) for an unavailable service"],
+    "0.6": [
+      3_600_000,
+      "a task [waits up to an hour](../agents/outages-and-errors.md) for an unavailable service",
+    ],
     without: [0, "it fails after its attempts"],
   }),
   limitsPausesInText: defineRow<boolean>({
     "0.6": [
       true,
-      "[`withinMs`](models.md#add-a-fallback-model) also limits a pause within a model's text",
+      "[`withinMs`](../agents/models.md#add-a-fallback-model) also limits a pause within a model's text",
     ],
     without: [false, "it limits only the wait for the beginning"],
   }),
   userFileShare: defineRow<number | undefined>({
     "0.6": [
       0.25,
-      "[one user's files](files.md#limits-and-edge-cases) may take a quarter of the space's limit",
+      "[one user's files](../agents/files.md#limits-and-edge-cases) may take a quarter of the space's limit",
     ],
     without: [undefined, "they may take all of it"],
   }),
   editReplacesTasks: defineRow({
     "0.6": [
       true,
-      "an [edit](stored-chats.md#send-edit-and-regenerate) cancels the open tasks of the messages that it replaces, and the model is told which calls stay done",
+      "an [edit](../connect/stored-chats.md#send-edit-and-regenerate) cancels the open tasks of the messages that it replaces, and the model is told which calls stay done",
     ],
     without: [false, "they go on, and the model knows nothing of them"],
   }),
   userWaitsExpire: defineRow({
     "0.6": [
       true,
-      "a wait for a chat's user or page ends with the chat's [retention](stored-chats.md#titles-and-retention)",
+      "a wait for a chat's user or page ends with the chat's [retention](../connect/stored-chats.md#titles-and-retention)",
     ],
     without: [false, "it keeps the chat"],
   }),
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown",
+      "a [tool that gets no answer](../agents/tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown",
     ],
     without: [true, "it is called again at once"],
   }),
   reportsAllCalls: defineRow({
     "0.6": [
       true,
-      "a model [learns of the calls](tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of called agents that have completed",
+      "a model [learns of the calls](../agents/tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of called agents that have completed",
     ],
     without: [false, "it gets only their answers"],
   }),
   routesByProbability: defineRow({
     "0.6": [
       true,
-      "the router's [confidence](routing.md#when-the-router-is-not-sure) is a probability, and its model sees all agents",
+      "the router's [confidence](../agents/routing.md#when-the-router-is-not-sure) is a probability, and its model sees all agents",
     ],
     without: [
       false,
@@ -107,49 +110,49 @@ const ROWS = {
   staffRepairsCalls: defineRow({
     "0.6": [
       true,
-      "the staff is asked about a failed [undo](effects.md#undo-work-with-a-saga), and whether a call has happened",
+      "the staff is asked about a failed [undo](../steps/effects.md#undo-work-with-a-saga), and whether a call has happened",
     ],
     without: [false, "the user of a chat gets these questions too, with the service's error"],
   }),
   adaptsIncumbentBonus: defineRow({
     "0.6": [
       true,
-      "the [last agent's bonus](routing.md#a-change-of-subject) adapts to how well the text can be read",
+      "the [last agent's bonus](../agents/routing.md#a-change-of-subject) adapts to how well the text can be read",
     ],
     without: [false, "it is 0.35"],
   }),
   storesToolPictures: defineRow({
     "0.6": [
       true,
-      "the pictures and PDFs [of a tool's result](files.md#files-in-a-tools-result) go the way of a user's",
+      "the pictures and PDFs [of a tool's result](../agents/files.md#files-in-a-tools-result) go the way of a user's",
     ],
     without: [false, "the provider gets their bytes as they are"],
   }),
   storesWorkspaceChanges: defineRow({
     "0.6": [
       true,
-      "a [workspace](workspace.md#what-happens-to-the-files) stores only the paths that have changed",
+      "a [workspace](../agents/workspace.md#what-happens-to-the-files) stores only the paths that have changed",
     ],
     without: [false, "each change stores the list of all paths, which workers of 0.5.0 can read"],
   }),
   describesShellLimits: defineRow({
     "0.6": [
       true,
-      "the tool `bash` says what the [simulated shell](workspace.md#the-simulated-shell) lacks",
+      "the tool `bash` says what the [simulated shell](../agents/workspace.md#the-simulated-shell) lacks",
     ],
     without: [false, "the model learns that when a command fails"],
   }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": [
       "conversation",
-      "an [MCP session](mcp-sign-in.md#keep-a-session) lasts for its conversation",
+      "an [MCP session](../agents/mcp-tools.md#keep-a-session) lasts for its conversation",
     ],
     without: ["step", "it lasts for a step"],
   }),
   asksPickedModel: defineRow({
     "0.8": [
       true,
-      "a [picked model](models.md#pick-a-model-for-each-request) is asked as it is, with its own price and only its own `fallbacks`. If the key of an unlisted object is refused, the task fails",
+      "a [picked model](../agents/models.md#pick-a-model-for-each-request) is asked as it is, with its own price and only its own `fallbacks`. If the key of an unlisted object is refused, the task fails",
     ],
     without: [
       false,
@@ -159,7 +162,7 @@ const ROWS = {
   routeOwnsHistory: defineRow({
     "0.8": [
       true,
-      "with `streamChat`, [the route's messages are the history](existing-app.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed",
+      "with `streamChat`, [the route's messages are the history](../start/add-to-an-application.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed",
     ],
     without: [
       false,
@@ -167,34 +170,34 @@ const ROWS = {
     ],
   }),
   rememberKeepsCache: defineRow({
-    "0.8": [true, "a new fact of [`remember`](memory.md) keeps the provider's cache"],
+    "0.8": [true, "a new fact of [`remember`](../agents/memory.md) keeps the provider's cache"],
     without: [false, "it changes the beginning of the next request"],
   }),
   usersEditCalls: defineRow({
     "0.7": [
       false,
-      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](people.md#edit-a-call-before-approving-it)",
+      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](../agents/human-in-the-loop.md#edit-a-call-before-approving-it)",
     ],
     without: [true, "whoever may answer can also change the arguments"],
   }),
   showsSdkParts: defineRow({
     "0.7": [
       true,
-      "a [page](chat-pages.md#thoughts-sources-data-and-called-agents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
+      "a [page](../connect/chat-pages.md#thoughts-sources-data-and-called-agents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
     ],
     without: [false, "behind `chatHandler`, it gets `tool-NAME`, and none of a provider's calls"],
   }),
   keepsChats: defineRow({
     "0.7": [
       true,
-      "a stored chat [stays](stored-chats.md#titles-and-retention) until it is deleted, or until `chats.retention`",
+      "a stored chat [stays](../connect/stored-chats.md#titles-and-retention) until it is deleted, or until `chats.retention`",
     ],
     without: [false, "without `chats.retention`, it goes after the cluster's `--retention`"],
   }),
   removesRestingChats: defineRow({
     "0.8": [
       true,
-      "a shorter [`chats.retention`](old-chats.md#shorten-the-retention) also reaches resting chats, after a week",
+      "a shorter [`chats.retention`](../connect/old-chats.md#shorten-the-retention) also reaches resting chats, after a week",
     ],
     without: [false, "it applies to a chat from its next message on"],
   }),
@@ -208,7 +211,7 @@ const ROWS = {
   waitsForAccess: defineRow({
     "0.7": [
       true,
-      "a task [waits for the operator](failures.md) if a model that has worked refuses the key or the credit, and tries other workers",
+      "a task [waits for the operator](../agents/outages-and-errors.md) if a model that has worked refuses the key or the credit, and tries other workers",
     ],
     without: [false, "it fails, and its work is undone"],
   }),
@@ -217,55 +220,55 @@ const ROWS = {
     without: [false, "it runs without that token, and the log warns"],
   }),
   deletedChatKeepsSignals: defineRow({
-    "0.7": [true, "deleting a chat removes no [signal](signals.md)"],
+    "0.7": [true, "deleting a chat removes no [signal](../agents/signals.md)"],
     without: [false, "it removes those for which the chat has waited, also for other users"],
   }),
   throwsRecordedErrors: defineRow({
     "0.7": [
       true,
-      "a failed effect throws [the same plain error](effects.md#catch-an-error) in the first start and in a replay",
+      "a failed effect throws [the same plain error](../steps/effects.md#catch-an-error) in the first start and in a replay",
     ],
     without: [false, "the first start gets the original error, so `instanceof` works only there"],
   }),
   waitsForContextKey: defineRow({
     "0.7": [
       true,
-      "a task waits if its worker lacks the [key of its `runtimeContext`](secrets.md#the-context-key), and nothing is undone",
+      "a task waits if its worker lacks the [key of its `runtimeContext`](../production/secrets.md#the-context-key), and nothing is undone",
     ],
     without: [false, "it fails, and its work is undone"],
   }),
   bypassesFetch: defineRow({
     "0.7": [
       true,
-      "[named models](models.md) are called through the dispatcher of `fetch`, which costs less",
+      "[named models](../agents/models.md) are called through the dispatcher of `fetch`, which costs less",
     ],
     without: [false, "they are called with `fetch`"],
   }),
   drawsAmongAgents: defineRow({
     "0.7": [
       true,
-      "among [agents with the same job](routing.md#several-agents-for-one-job), the latest results and the free places of their models decide, and a loser is tried again",
+      "among [agents with the same job](../agents/routing.md#several-agents-for-one-job), the latest results and the free places of their models decide, and a loser is tried again",
     ],
     without: [false, "only declared skills count, and only new agents are tried"],
   }),
   detectsShortMessages: defineRow({
     "0.7": [
       true,
-      "[greetings and short replies](routing.md#greetings-and-short-replies) need no decision of the router, and the reply to a question tends to stay with the agent that asked",
+      "[greetings and short replies](../agents/routing.md#greetings-and-short-replies) need no decision of the router, and the reply to a question tends to stay with the agent that asked",
     ],
     without: [false, "a greeting can go to the fallback, and its agent has the bonus afterwards"],
   }),
   endsRouterQuestion: defineRow({
     "0.7": [
       true,
-      "the user's next message ends [the router's question](routing.md#when-the-router-is-not-sure)",
+      "the user's next message ends [the router's question](../agents/routing.md#when-the-router-is-not-sure)",
     ],
     without: [false, "it stays open for a day, and then the chat gets `words.sorry`"],
   }),
   allowsLargeValues: defineRow({
     "0.8": [
       true,
-      "an input, a history, a question, an answer or a signal may have [4 MiB](sizes.md), facts have only their limit of 256 KiB, and an approval shows all arguments",
+      "an input, a history, a question, an answer or a signal may have [4 MiB](../agents/sizes.md), facts have only their limit of 256 KiB, and an approval shows all arguments",
     ],
     without: [
       false,
@@ -275,7 +278,7 @@ const ROWS = {
   sharesCallerContext: defineRow({
     "0.8": [
       true,
-      "a [subagent](calls.md) gets all messages and facts of its caller, and `turn.fanOut` passes no messages",
+      "a [subagent](../agents/subagents.md) gets all messages and facts of its caller, and `turn.fanOut` passes no messages",
     ],
     without: [
       false,
@@ -285,7 +288,7 @@ const ROWS = {
   fillsContext: defineRow({
     "0.8": [
       true,
-      "[only `contextTokens` shortens](sizes.md#what-a-model-reads) what a model reads, and a message that is larger fails before the call",
+      "[only `contextTokens` shortens](../agents/sizes.md#what-a-model-reads) what a model reads, and a message that is larger fails before the call",
     ],
     without: [
       false,
@@ -295,14 +298,14 @@ const ROWS = {
   mergesFacts: defineRow({
     "0.7": [
       true,
-      "[parallel changes of a fact](tools.md#parallel-changes-of-a-fact) are merged, or the model is told that they could not be",
+      "[parallel changes of a fact](../agents/tools.md#parallel-changes-of-a-fact) are merged, or the model is told that they could not be",
     ],
     without: [false, "the later change wins, and only the log warns"],
   }),
   timesEachCall: defineRow({
     "0.8": [
       true,
-      "a tool or an effect [has its own clock](workflows.md#time-limits), and a step's `timeoutMs` counts from its last result. No repeat starts beside a call that still runs",
+      "a tool or an effect [has its own clock](../agents/workflows.md#time-limits), and a step's `timeoutMs` counts from its last result. No repeat starts beside a call that still runs",
     ],
     without: [
       false,
@@ -316,14 +319,14 @@ const ROWS = {
   modelCallsMax: defineRow<number | undefined>({
     "0.8": [
       1_000,
-      "a step makes at most 1,000 model calls, unless it has [`modelCallsMax`](workflows.md#time-limits)",
+      "a step makes at most 1,000 model calls, unless it has [`modelCallsMax`](../agents/workflows.md#time-limits)",
     ],
     without: [undefined, "only its time and the limit of effects end it"],
   }),
   ordersCalls: defineRow({
     "0.8": [
       true,
-      "the calls of a round [start in order](tools.md#parallel-changes-of-a-fact), and wait for one that has read `facts`. If changes still collide, the call that ends last wins",
+      "the calls of a round [start in order](../agents/tools.md#parallel-changes-of-a-fact), and wait for one that has read `facts`. If changes still collide, the call that ends last wins",
     ],
     without: [
       false,
@@ -333,7 +336,7 @@ const ROWS = {
   listsRecentCalls: defineRow({
     "0.8": [
       true,
-      "an approval's question [lists the recent calls](tools.md#prevent-duplicate-calls) of its tool, and says whether the key is the same",
+      "an approval's question [lists the recent calls](../agents/tools.md#prevent-duplicate-calls) of its tool, and says whether the key is the same",
     ],
     without: [
       false,
@@ -343,7 +346,7 @@ const ROWS = {
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,
-      "an approved call that is cut off by a crash has an [unknown outcome](tools.md#time-outs-and-idempotency-keys). Another try has the same `key`, and needs another yes",
+      "an approved call that is cut off by a crash has an [unknown outcome](../agents/tools.md#time-outs-and-idempotency-keys). Another try has the same `key`, and needs another yes",
     ],
     without: [true, "it is made again without a question"],
   }),

@@ -18,7 +18,7 @@ export type Lacks<Was, Is> = Exclude<Lost<Was, Is> | Unusable<Was, Is>, Contradi
 
 /**
  * Here two releases contradict each other, so no type can serve the programs of both.
- * docs/upgrading.md says what to do.
+ * docs/production/upgrading.md says what to do.
  */
 type Contradicted =
   | `${string}prompt.version may be missing`

@@ -1,6 +1,6 @@
 /**
  * Decides what a call does next, from what the models of its list have said so far. Pure.
- * docs/failures.md shows the same as a table.
+ * docs/agents/outages-and-errors.md shows the same as a table.
  *
  * - F1: Each model is asked before any is asked again.
  * - F2: A request that is too long is shortened, which begins with a summary.

@@ -1,5 +1,5 @@
 /**
- * The journal's guesses about changed inputs (docs/effects.md, "What Triad guesses"). The journal
+ * The journal's guesses about changed inputs (docs/steps/effects.md, "What Triad guesses"). The journal
  * knows this folder only by `likenessOf`. Programs rely on these guesses, so they stay. Add no
  * more: a call whose input changes in another way needs an `id`.
  */

@@ -1,5 +1,5 @@
 /**
- * Lets this thread import a project's files as its own tools do (docs/typescript.md).
+ * Lets this thread import a project's files as its own tools do (docs/agents/importing-code.md).
  *
  * L1: A file that Node can run as it is written is left to Node, and to other loaders.
  * L2: Any other file is compiled, and so is all TypeScript that it imports.

@@ -43,7 +43,7 @@ export class FullAgents {
     this.warn(
       agent,
       `the agent "${agent}" runs ${PLACES} steps on this worker, which is its \`concurrency\`, and most of them only wait for a model. Further tasks wait for ` +
-        `a place. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/agents.md)`,
+        `a place. Raise \`concurrency\`, or give the agent \`instructions\` instead of a \`step\`: it then serves ${limits.CONCURRENCY_MAX} conversations at once (docs/agents/agents.md)`,
     );
   }
 }

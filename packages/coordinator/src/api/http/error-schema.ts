@@ -7,7 +7,9 @@ const httpCodes = (Object.keys(ERRORS) as ErrorCode[]).filter((code) => ERRORS[c
 const errorSchema: z.ZodType = z
   .object({
     error: z.object({
-      code: z.enum(httpCodes).describe("Stable. docs/errors.md says what to do about each code."),
+      code: z
+        .enum(httpCodes)
+        .describe("Stable. docs/reference/errors.md says what to do about each code."),
       message: z.string(),
       retryable: z.boolean().describe("Whether the same request may be repeated."),
       details: z.exactOptional(z.unknown()),
