@@ -4,8 +4,14 @@
  */
 
 const AT = "http://127.0.0.1:7070";
-const json = (path: string, body: object): string =>
-  `${AT}${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
+/** A longer body gets a line for each field, so that the example fits into 80 columns. */
+const BODY_LENGTH_MAX = 73;
+
+function json(path: string, body: object): string {
+  const indent = JSON.stringify(body).length > BODY_LENGTH_MAX ? 2 : 0;
+  const text = JSON.stringify(body, undefined, indent).replaceAll("\n", "\n  ");
+  return [`${AT}${path}`, "-H 'content-type: application/json'", `-d '${text}'`].join(" \\\n  ");
+}
 
 export const HTTP_EXAMPLES: Readonly<Record<string, string>> = {
   "POST /v1/tasks": json("/v1/tasks", {

@@ -1,13 +1,14 @@
 /** `llms.txt`, the index of the manual in the form that coding agents look for. Pure. */
+import { parseContents } from "./contents.ts";
 
 /** @param index the text of docs/README.md */
 export function llmsText(index: string): string {
-  const [opening = "", ...chapters] = index.split(/^(?=## )/m);
-  const [, about = ""] = opening.split("\n\n");
-  const lists = chapters.map((chapter) => {
-    const rows = [...chapter.matchAll(/^\| \[(.+?)\]\(([\w/-]+\.md)\) \| (.+) \|$/gm)];
-    const links = rows.map(([, title, page, meaning]) => `- [${title}](docs/${page}): ${meaning}`);
-    return links.length === 0 ? "" : `\n${chapter.split("\n")[0]}\n${links.join("\n")}\n`;
+  const [, summary = ""] = index.split("\n\n");
+  const lists = parseContents(index).map((section) => {
+    const links = section.pages.map(
+      ({ title, path, about }) => `- [${title}](docs/${path}): ${about}`,
+    );
+    return `\n## ${section.title}\n${links.join("\n")}\n`;
   });
-  return `# Triad\n\n> ${about.replaceAll("\n", " ")}\n${lists.join("")}`;
+  return `# Triad\n\n> ${summary.replaceAll("\n", " ")}\n${lists.join("")}`;
 }

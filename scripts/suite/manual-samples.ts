@@ -1,16 +1,9 @@
 /** Compiles the manual's TypeScript in the project of `triad init`, against the packed package. */
-import {
-  globSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert, type Checks } from "./checks.ts";
 import type { OutsideProject, Ran } from "./outside-project.ts";
+import { readBlocks, USER_PAGES } from "./page-samples.ts";
 
 /** Each line after the first has one mistyped option. */
 const MISTAKES = `import { defineAgent, defineTeam, defineTool } from "triad"; import { z } from "zod";
@@ -29,14 +22,12 @@ function writeFile(path: string, text: string): void {
 }
 
 /** Each page gets a folder. What a sample declares for a whole program must not reach the others. */
-function writeSamples(root: string, folder: string): void {
-  for (const page of globSync(["README.md", "docs/!(internals)/*.md"], { cwd: root })) {
-    const samples = readFileSync(join(root, page), "utf8").matchAll(/^ *```ts\n(.*?)^ *```/gms);
-    for (const [index, [, text = ""]] of [...samples].entries()) {
-      const name = /^\/\/ ([\w./-]+\.ts)\b/.exec(text)?.[1] ?? `sample-${index + 1}.ts`;
-      const program = /^declare module /m.test(text) ? "declaring" : "plain";
-      writeFile(join(folder, program, page, name), text);
-    }
+function writeSamples(folder: string): void {
+  for (const { page, line, language, text } of USER_PAGES.flatMap(readBlocks)) {
+    if (language !== "ts") continue;
+    const name = /^\/\/ ([\w./-]+\.ts)\b/.exec(text)?.[1] ?? `line-${line}.ts`;
+    const program = /^declare module /m.test(text) ? "declaring" : "plain";
+    writeFile(join(folder, program, page, name), text);
   }
 }
 
@@ -58,7 +49,7 @@ export async function checkManualSamples(
     return outside.run("npx", ["tsc", "-p", join(folder, program), ...flags], project);
   };
   await checks.check("the manual's samples compile, with declarations", async () => {
-    writeSamples(root, folder);
+    writeSamples(folder);
     // One page uses this client, which its reader has installed.
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(

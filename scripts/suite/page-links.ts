@@ -12,16 +12,20 @@ export function listLinks(page: string): readonly string[] {
     .filter((target) => !/^https?:/.test(target));
 }
 
-/** Whether the target file exists and has this heading, in the form that GitHub gives to links. */
+/** The anchor that GitHub gives to a heading. The site uses the same. */
+export const toAnchor = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
+    .replaceAll(" ", "-");
+
+/** Whether the target file exists and has this heading. */
 function leadsSomewhere(page: string, target: string): boolean {
   const [path = "", part] = target.split("#");
   const file = path === "" ? page : join(dirname(page), path);
   if (!existsSync(file) || part === undefined) return existsSync(file);
-  const headings = [...readProse(file).matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) =>
-    text.toLowerCase(),
-  );
-  return headings.some(
-    (text) => text.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === part,
+  return [...readProse(file).matchAll(/^#+ (.+)$/gm)].some(
+    ([, text = ""]) => toAnchor(text) === part,
   );
 }
 

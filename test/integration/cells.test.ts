@@ -18,7 +18,7 @@ function settingsOf(port: number, cells: readonly TestCluster[]): string {
   const [, block = ""] = /## Cells\n.*?```nginx\n(.*?)```/s.exec(manual) ?? [];
   const hosts = cells.map(({ info }) => new URL(info.http[0] ?? "").host);
   const own = block.replaceAll(
-    /(upstream \w+) \{.*\}/g,
+    /(upstream \w+) \{[^}]*\}/g,
     (_, name) => `${name} { server ${hosts.shift()}; }`,
   );
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]

@@ -1,6 +1,6 @@
 /**
  * Tests every example in README.md, docs/ and the teams' pages. TypeScript is type-checked with a
- * user's settings, and run if it tests a step. Shell commands run in order, page by page, in a new
+ * user's settings, and run if it has a check. Shell commands run in order, page by page, in a new
  * folder with one cluster at a time. Commands that can't run here are listed with a reason. A
  * command that neither runs nor is listed fails the test.
  */
@@ -21,6 +21,7 @@ import { dirname, join, resolve } from "node:path";
 import { Script } from "node:vm";
 import { commandOf, freePorts, killMarked, marked, markedEnvironment } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type Block, readBlocks } from "../../scripts/suite/page-samples.ts";
 
 const root = resolve(import.meta.dirname, "../..");
 const PAGES = [
@@ -36,27 +37,7 @@ const COMMAND_MS = 120_000;
 /** The port in the examples. The test replaces it by a free one. */
 const DOCUMENTED_PORT = "7070";
 
-interface Block {
-  readonly page: string;
-  readonly line: number;
-  readonly language: string;
-  readonly text: string;
-}
-
-function blocksOf(page: string): readonly Block[] {
-  const lines = readFileSync(join(root, page), "utf8").split("\n");
-  const blocks: Block[] = [];
-  for (let at = 0; at < lines.length; at++) {
-    const language = /^\s*```(\S*)/.exec(lines[at] ?? "")?.[1];
-    if (language === undefined) continue;
-    const end = lines.findIndex((line, i) => i > at && /^\s*```\s*$/.test(line));
-    blocks.push({ page, line: at + 1, language, text: lines.slice(at + 1, end).join("\n") });
-    at = end;
-  }
-  return blocks;
-}
-
-const blocks = PAGES.flatMap(blocksOf);
+const blocks = PAGES.flatMap(readBlocks);
 /** These examples have their own tests, which run the team with a fake model. */
 const isRunBeside = (page: string): boolean => page.startsWith("examples/");
 const SHELL: ReadonlySet<string> = new Set(["sh", "bash"]);
@@ -110,6 +91,7 @@ function commandsOf({ text, page }: Block): readonly string[] {
     : text;
   return (runsHere ? lines.replaceAll(/^npx triad /gm, "scripts/triad ") : lines)
     .replaceAll("\\\n", " ")
+    .replaceAll(/'\{[^']*'/g, (json) => json.replaceAll("\n", " "))
     .split("\n")
     .map((line) => line.replace(/(?:^|\s+)#\s.*$/, "").trim())
     .filter((line) => line !== "" && line !== "#");
@@ -121,6 +103,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
     /^(?:[A-Z]+=\S+ )*scripts\/(?:demo|test)\b/,
     "the demo and the suite run for minutes; CI runs both by themselves",
   ],
+  [/^\w+=(?:https|nats):\S+$/, "names another machine, for the commands that follow"],
   [/^cursor=\$\(sqlite3 /, "it needs a loaded export; protocols/all-chats.ts runs the loader"],
   [/^git clone\b|^cd\b/, "a clone needs a server; every CI run begins with one"],
   [
@@ -140,7 +123,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
     "needs as many agents as it asks for; test/integration/ensemble.test.ts",
   ],
   [/^curl\b.*\bMiniLM\b/, "a download; `triad experiment routing --embedding` runs the model"],
-  [/^curl\b.*\bhuggingface\.co\b/, "scripts/test tarballs gets the model, and asks it"],
+  [/^curl\b.*\bSmolLM2\b/, "scripts/test tarballs gets the model, and asks it"],
   [/--model\b|_API_KEY=|\.gguf\b/, "needs a model's key or file"],
   [/\btriad dev\b/, "runs until it is told to end; packages/cli/test/dev.test.ts"],
   [/^(?:scripts\/)?triad run\b/, "test/integration/orders/run-batch.ts"],
@@ -186,6 +169,13 @@ const reasonOf = (command: string): string | undefined =>
 const isRunnable = (command: string): boolean =>
   /^(?:TRIAD_\w+=\S+ )*(?:scripts\/triad|curl) /.test(command);
 
+/** A sample with its hidden check, which can use `assert` and `check` without importing them. */
+function addCheck({ text, check }: Block): string {
+  if (check === undefined) return text;
+  const helpers = /\bcheck\./.test(check) ? 'import * as check from "./check.ts";' : "";
+  return [text, 'import assert from "node:assert/strict";', helpers, check].join("\n");
+}
+
 const mark = randomUUID();
 let folder: string;
 let port: number;
@@ -200,7 +190,8 @@ beforeAll(async () => {
   for (const block of blocks.filter(({ language }) => SOURCE.has(language))) {
     const file = join(folder, folderOf(block), fileOf(block));
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, block.text);
+    writeFileSync(file, addCheck(block));
+    cpSync(join(import.meta.dirname, "support/sample-checks.ts"), join(dirname(file), "check.ts"));
   }
 });
 
@@ -299,6 +290,7 @@ describe("the examples in the documentation", () => {
       const body = text.replaceAll(/^import .*;.*$|^export (?:default )?/gm, "");
       expect(() => new Script(`async () => {${body}\n}`), `${page}:${line}`).not.toThrow();
     }
+    expect(blocks.filter(({ language, check }) => check && !SOURCE.has(language))).toEqual([]);
     const strange = blocks.filter(
       ({ language }) => ![...SHELL, ...SOURCE, ...NO_EXAMPLE, "js"].includes(language),
     );
@@ -349,9 +341,9 @@ describe("the examples in the documentation", () => {
     expect(stdout).toMatch(/^types\/wrong\.ts\(1,14\): error [^\n]*\n$/);
   });
 
-  it("that test a step pass", () => {
+  it("pass their checks", () => {
     const tests = blocks.filter(
-      ({ language, text }) => SOURCE.has(language) && text.includes('"node:assert/strict"'),
+      (block) => SOURCE.has(block.language) && addCheck(block).includes('"node:assert/strict"'),
     );
     expect(tests.length).toBeGreaterThan(0);
     // A failed assertion names its file.

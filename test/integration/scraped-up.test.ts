@@ -20,7 +20,7 @@ const shipped = (name: string): string =>
 const OF_MACHINE = /^Triad(EventLoopLag|CommitSlow|FsyncSlow|LeaderBehind|DiskFillsUp)$/;
 const TEAM = join(import.meta.dirname, "teams", "limited.ts");
 const MANUAL = readFileSync(join(import.meta.dirname, "../../docs/production/clusters.md"), "utf8");
-const KEDA_QUERIES = MANUAL.match(/(?<=query: ).*/g) ?? [];
+const KEDA_QUERIES = MANUAL.match(/(?<=query: >-).*?(?=threshold:)/gs) ?? [];
 const WITHIN = { withinMs: 60_000 };
 
 let isModelAway = false;

@@ -17,7 +17,7 @@ const blocks = (language: string): string[] =>
   [...page.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(
     ([, block = ""]) => block,
   );
-const commands = blocks("sh").flatMap((block) => block.trim().split("\n"));
+const commands = blocks("sh").flatMap((block) => block.replaceAll("\\\n", "").trim().split("\n"));
 
 interface Message {
   readonly role: string;
