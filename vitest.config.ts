@@ -107,7 +107,7 @@ const setupFiles = ["./test/seed.ts"];
 
 /**
  * For the processes and threads that tests start. The tests themselves always import the source
- * (packages/testkit/src/bundles.ts).
+ * (test/bundles.ts).
  */
 const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
 const env = option === undefined ? {} : { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() };

@@ -7,9 +7,13 @@
 FROM node:22-bookworm-slim AS build
 WORKDIR /triad
 COPY . .
-# Runs the full set-up, which also builds the page, and then removes everything that is only for building and testing. The pinned Node is an
+# Builds the package, whose bundles the image runs, and then removes everything that is only for building and testing. The pinned Node is an
 # optional dependency and stays.
-RUN scripts/bootstrap && CI=true scripts/pnpm install --prod --frozen-lockfile && rm -rf bench test node_modules/.cache
+RUN scripts/bootstrap \
+  && node_modules/.bin/node packages/triad/build/assemble.ts \
+  && CI=true scripts/pnpm install --prod --frozen-lockfile \
+  && node_modules/node-linux-*/bin/node packages/triad/build/switch-to-package.ts \
+  && rm -rf bench test node_modules/.cache packages/*/dist
 
 # Must be the same Debian release as above, because the binaries of lmdb and Node were chosen for it.
 FROM debian:bookworm-slim

@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { bundle, bundlesOption } from "@triad/testkit";
+import { bundleForTests, bundlesOption } from "../../test/bundles.ts";
 import { adk } from "./adk.ts";
 import { adoption } from "./adoption.ts";
 import { chatExample } from "./chat-example.ts";
@@ -137,7 +137,7 @@ const processes: Part = {
   prepare: async (root) =>
     void (await Promise.all([
       installMissing(NEEDING),
-      bundle(join(root, "packages"), process.env),
+      bundleForTests(join(root, "packages"), process.env),
     ])),
   run: async (root) =>
     vitest(root, ["commands", "processes"], await leftOutTests(), {
@@ -151,7 +151,7 @@ const stories: Part = {
   onRequest: true,
   async run(root) {
     const packages = join(root, "packages");
-    await bundle(packages, process.env);
+    await bundleForTests(packages, process.env);
     const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} ${bundlesOption(packages)}`;
     return passOrFail(process.execPath, ["test/stories/main.ts"], root, { NODE_OPTIONS });
   },

@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { checkBundles } from "./bundle-checks.ts";
 import { assert, Checks } from "./checks.ts";
 import { LookoutRegistry } from "./lookout-registry.ts";
 import { checkManualSamples } from "./manual-samples.ts";
@@ -501,6 +502,7 @@ async function withProject(
 
 async function useProject({ root, outside, project, tarballs, checks }: Installed): Promise<void> {
   await checkProject(outside, project, checks);
+  await checkBundles(root, outside, project, checks);
   await checkManualSamples(root, outside, project, checks);
   cpSync(join(import.meta.dirname, "teams", "library.ts"), join(project, "library.ts"));
   const task = await checkServer(outside, project, checks);

@@ -26,8 +26,8 @@ export function compileCacheFolder(): string | undefined {
   return undefined;
 }
 
-/** This package's entry file, for starting further processes. */
+/** This package's entry file, for further processes. They run the release that is installed then. */
 export const ENTRY_FILE: string = join(
   import.meta.dirname,
-  import.meta.filename.endsWith(".ts") ? "main.ts" : "main.js",
+  import.meta.filename.endsWith(".ts") ? "main.ts" : "../dist/main.js",
 );

@@ -1,6 +1,5 @@
 /** The test kit. No production code imports it. */
 export { type AskOptions, ask, askOnce, errorOf, type HttpResponse, isRepeatable } from "./ask.ts";
-export { bundle, bundlesOption } from "./bundles.ts";
 export {
   type ClusterInfo,
   type ClusterOptions,
@@ -8,7 +7,7 @@ export {
   type TaskView,
   TestCluster,
 } from "./cluster.ts";
-export { KEEP_COMPILED_CODE } from "./compiled-code.ts";
+export { KEEP_COMPILED_CODE, saveCompiledCode } from "./compiled-code.ts";
 export { type EventuallyOptions, eventually, Hopeless } from "./eventually.ts";
 export { freePorts } from "./free-ports.ts";
 export { type ModelQuestion, type ModelReply, ModelServer } from "./model-server.ts";

@@ -20,7 +20,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { zstdDecompressSync } from "node:zlib";
-import { bundle } from "@triad/testkit";
+import { bundleForTests } from "../../bundles.ts";
 
 const root = resolve(import.meta.dirname, "../../..");
 const archiveOf = (release: string): string =>
@@ -78,7 +78,7 @@ export class Installation implements Disposable {
     if (this.#version !== "released")
       throw new Error("this would replace the bundles of the checkout");
     cpSync(
-      await bundle(this.#packages, { ...process.env, NODE_COMPILE_CACHE: this.#compiled }),
+      await bundleForTests(this.#packages, { ...process.env, NODE_COMPILE_CACHE: this.#compiled }),
       this.#hook,
     );
   }

@@ -10,6 +10,7 @@ import {
   type Json,
   type TaskError,
 } from "@triad/protocol";
+import { isOwnFrame } from "../own-files.ts";
 
 export interface StepFailure {
   readonly cause: FailureCause;
@@ -114,23 +115,12 @@ export function readStack(thrown: unknown): string | undefined {
   }
 }
 
-/**
- * Triad's own frames within a call of the step. Bundlers would take
- * `new URL("..", import.meta.url)` for a file to bundle.
- */
-const SOURCE_FOLDER = new URL(import.meta.url).pathname.replace(/[^/]*\/[^/]*$/, "");
-/**
- * The file that calls the step. Stack frames above it belong to the agent, those below are the same
- * for every step.
- */
-const RUNNER_FILE = `${SOURCE_FOLDER}steps/step-runner.`;
-
+/** The frames above the runner belong to the agent. Those below are the same for every step. */
 function keepAuthorFrames(stack: string): string {
-  const end = stack.indexOf(RUNNER_FILE);
-  const above = end === -1 ? stack : stack.slice(0, stack.lastIndexOf("\n", end));
-  return above
-    .split("\n")
-    .filter((line) => !line.includes(SOURCE_FOLDER) && !line.includes("(node:internal/"))
+  const lines = stack.split("\n");
+  const runner = lines.findIndex((line) => line.includes("at StepRunner.") && isOwnFrame(line));
+  return (runner === -1 ? lines : lines.slice(0, runner))
+    .filter((line) => !isOwnFrame(line) && !line.includes("(node:internal/"))
     .join("\n");
 }
 

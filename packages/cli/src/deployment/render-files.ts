@@ -94,7 +94,7 @@ function listEdits(path: string, plan: DeploymentPlan): readonly Edit[] {
         ['CMD ["--help"]', 'CMD ["start", "--http", "7070", "--data-dir", "/var/lib/triad/data"]'],
       ];
     case "docker/entry":
-      return [["packages/cli/src/main.ts", plan.entry]];
+      return [["node_modules/@triad/cli/bin/triad.js", plan.entry]];
     case "compose/compose.yaml":
       return [
         [/^name: triad$/m, `name: ${name}`],

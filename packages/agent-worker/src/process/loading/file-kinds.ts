@@ -1,16 +1,13 @@
 /** Tells the kinds of files apart, by their URL or path. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { NEIGHBOURS } from "../threads/neighbours.ts";
+import { isOwnFile } from "../../own-files.ts";
 
 export const isPackaged = (url: string): boolean => url.includes("/node_modules/");
 
-const isTriads = (url: string): boolean =>
-  url.startsWith(NEIGHBOURS) && /^[^/]+\/(?:src|dist)\//.test(url.slice(NEIGHBOURS.length));
-
 /** The other packages of a monorepo are the author's too, because links are followed. */
 export const isAuthors = (url: string): boolean =>
-  url.startsWith("file:") && !isPackaged(url) && !isTriads(url);
+  url.startsWith("file:") && !isPackaged(url) && !isOwnFile(url);
 
 export const isScript = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
 export const isTypeScript = (path: string): boolean => /\.[cm]?tsx?$/.test(path);

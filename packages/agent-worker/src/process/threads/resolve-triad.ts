@@ -4,7 +4,7 @@
  * must import this file before it loads a team.
  */
 import { registerHooks } from "node:module";
-import { NEIGHBOURS } from "./neighbours.ts";
+import { NEIGHBOURS } from "../../own-files.ts";
 
 registerHooks({
   resolve(specifier, context, next) {
