@@ -177,3 +177,16 @@ test("a fast model's first word goes on at once, and later ones together after a
   await writer.close();
   expect(await receive()).toContain('"end"');
 });
+
+test("the first word of an answer does not wait behind the model's thoughts", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
+  const writer = writable.getWriter();
+  const reader = repairStream(fromWebStream(readable)).getReader();
+  for (const delta of [{ reasoning_content: "Hm" }, { content: "Yes" }]) {
+    await writer.write(Buffer.from(`data: ${JSON.stringify({ choices: [{ delta }] })}\n\n`));
+    expect(String((await reader.read()).value)).toContain(JSON.stringify(delta));
+  }
+  await reader.cancel();
+});

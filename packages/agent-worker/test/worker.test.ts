@@ -114,15 +114,14 @@ describe("a registered worker", () => {
       error: { code: "TRIAD_STEP_FAILED", message: "as told" },
     });
     await until(
-      () => s.coordinator.live.filter((event) => event.fence === 1).length === 4,
+      () => s.coordinator.live.filter((event) => event.fence === 1).length === 3,
       "live events",
     );
     const live = s.coordinator.live.filter((event) => event.fence === 1);
     expect(live.map((event) => [event.n, event.event, event.text])).toEqual([
       [0, "started", ""],
       [1, "delta", "a"],
-      [2, "delta", "b"],
-      [3, "delta", "c"],
+      [2, "delta", "bc"],
     ]);
     // A heartbeat names a step until the worker has the reply to its result.
     await expect

@@ -4,6 +4,7 @@
  */
 import {
   type Dispatch,
+  getDefaults,
   type LivePart,
   type RecordedData,
   type ShownData,
@@ -24,7 +25,8 @@ interface Ports {
   isOver(): boolean;
   effects(): EffectJournal;
   log(): Logger;
-  send(text: string, event: LiveChannel): void;
+  /** @param mayJoin whether it may wait a moment, and leave with the next pieces */
+  send(text: string, event: LiveChannel, mayJoin: boolean): void;
 }
 
 /** A guardrail must see an answer before the user does. */
@@ -43,22 +45,27 @@ export class LiveOutput {
     this.ports = ports;
   }
 
-  emit(delta: string, event: LiveChannel = "delta"): void {
+  /** For `turn.emit`. */
+  emitOwnText(delta: string): void {
+    this.emit(delta, "delta", getDefaults(this.ports.definition).joinsEmittedText);
+  }
+
+  emit(delta: string, event: LiveChannel = "delta", mayJoin = true): void {
     const { definition, dispatch, isOver, log, send } = this.ports;
     if (isOver() || (event !== "parts" && holdsText(definition, dispatch))) return;
     this.emitted[event] ??= event === "parts" ? new EmittedParts() : new EmittedText();
     const text = this.emitted[event].take(delta, log);
     if (event === "delta") this.text += text;
-    if (text !== "") send(text, event);
+    if (text !== "") send(text, event, mayJoin);
   }
 
   /** Readers begin anew with each start. So a kept step repeats its text, as a replay does. */
   repeatText(): void {
-    if (this.text !== "") this.ports.send(this.text, "delta");
+    if (this.text !== "") this.ports.send(this.text, "delta", false);
   }
 
   part(part: LivePart): void {
-    this.emit(`${JSON.stringify(part)}\n`, "parts");
+    this.emit(`${JSON.stringify(part)}\n`, "parts", false);
   }
 
   /** @throws TriadError TRIAD_STEP_INVALID */

@@ -26,7 +26,7 @@ export interface TurnSurroundings {
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
   readonly sdk: SdkPorts;
-  emit(fence: number, text: string, event: LiveChannel): void;
+  emit(fence: number, text: string, event: LiveChannel, mayJoin: boolean): void;
   modelCalled(call: ModelCall): void;
   readonly toolCalled?: ((run: ToolRun) => void) | undefined;
   /**

@@ -295,7 +295,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       isOver: () => this.abortReason !== undefined,
       effects: () => this.effects,
       log: () => this.log,
-      send: (text, event) => surroundings.emit(dispatch.fence, text, event),
+      send: (...piece) => surroundings.emit(dispatch.fence, ...piece),
     });
     return this.liveMade;
   }
@@ -459,7 +459,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   emit(delta: string): void {
-    this.live.emit(delta);
+    this.live.emitOwnText(delta);
   }
 
   show(name: string, data: unknown, options: ShowOptions = {}): void {

@@ -312,6 +312,17 @@ const ROWS = {
       "the agent's `timeoutMs` limits a whole step or round, and cuts off its calls",
     ],
   }),
+  slowsBusyStreams: defineRow({
+    "0.8": [
+      true,
+      "[live text](../agents/models.md#the-pace-of-live-text) comes in larger pieces while a thread has more than 10 streams, down to 5 pieces a second",
+    ],
+    without: [false, "it comes in up to 20 pieces a second, however busy the thread is"],
+  }),
+  joinsEmittedText: defineRow({
+    "0.8": [true, "texts of `turn.emit` have the same pace, so one event may hold several of them"],
+    without: [false, "each is sent at once"],
+  }),
   stepTimeoutMs: defineRow({
     "0.8": [300_000, "the `timeoutMs` of a hand-written step is 5 minutes"],
     without: [60_000, "it is 1 minute"],

@@ -1,0 +1,64 @@
+/**
+ * The pace of a thread's live text. Each piece passes two threads, the bus, a coordinator and a
+ * socket, so pieces that arrive close together go on as one. All streams share one timer, so that
+ * their texts leave in one message.
+ */
+
+/** A page gets 20 updates a second from a thread with up to 10 streams, and 5 from one with 40. */
+const PAUSE_MS = { least: 50, perStream: 5, most: 200 } as const;
+
+/**
+ * Where a stream holds its pieces back: before a named model's bytes are parsed, or before any text
+ * leaves the thread.
+ */
+type Stage = "parse" | "send";
+
+export class LivePace {
+  /** Whether the pause grows with the number of streams. */
+  slowsDown = false;
+  private readonly holding: Readonly<Record<Stage, Set<() => void>>> = {
+    parse: new Set(),
+    send: new Set(),
+  };
+  private timer: NodeJS.Timeout | undefined;
+
+  isHolding(stage: Stage, pass: () => void): boolean {
+    return this.holding[stage].has(pass);
+  }
+
+  /** Calls `pass` at each tick, until it is released. */
+  hold(stage: Stage, pass: () => void): void {
+    this.holding[stage].add(pass);
+    this.timer ??= this.startTimer();
+  }
+
+  release(stage: Stage, pass: () => void): void {
+    this.holding[stage].delete(pass);
+    if (this.countStreams() > 0) return;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+  }
+
+  private countStreams(): number {
+    return Math.max(this.holding.parse.size, this.holding.send.size);
+  }
+
+  private startTimer(): NodeJS.Timeout {
+    const { least, perStream, most } = PAUSE_MS;
+    const wantedMs = this.slowsDown ? this.countStreams() * perStream : least;
+    return setTimeout(() => this.tick(), Math.min(most, Math.max(least, wantedMs)));
+  }
+
+  private tick(): void {
+    this.timer = this.startTimer();
+    this.passAll("parse");
+    // By then those bytes have become text, which must not wait a second time.
+    setImmediate(() => this.passAll("send"));
+  }
+
+  private passAll(stage: Stage): void {
+    for (const pass of [...this.holding[stage]]) pass();
+  }
+}
+
+export const THREAD_PACE: LivePace = new LivePace();

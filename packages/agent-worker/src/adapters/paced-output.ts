@@ -1,0 +1,77 @@
+/**
+ * Sends the live text of a thread's steps at its pace. The first piece of an answer, of a thought
+ * or of the calls' input leaves at once. What a step sends keeps its order.
+ */
+import type { AnyLivePart, InputPiece } from "@triad/protocol/internal";
+import type { LiveChannel } from "../ports.ts";
+import type { LivePace } from "./live-pace.ts";
+
+type Send = (fence: number, text: string, channel: LiveChannel) => void;
+
+interface Stream {
+  readonly channel: LiveChannel;
+  readonly pass: () => void;
+  held: string;
+}
+
+export class PacedOutput {
+  private readonly pace: LivePace;
+  private readonly send: Send;
+  /** By fence: the steps that have sent something since the tick before the last one. */
+  private readonly streams = new Map<number, Stream>();
+
+  constructor(pace: LivePace, send: Send) {
+    this.pace = pace;
+    this.send = send;
+  }
+
+  add(fence: number, text: string, channel: LiveChannel, mayJoin: boolean): void {
+    const open = this.streams.get(fence);
+    if (mayJoin && open?.channel === channel) {
+      open.held += text;
+      return;
+    }
+    this.flush(fence);
+    this.send(fence, text, channel);
+    if (!mayJoin) return;
+    const pass = (): void =>
+      stream.held === "" ? this.flush(fence) : this.sendHeld(fence, stream);
+    const stream: Stream = { channel, pass, held: "" };
+    this.streams.set(fence, stream);
+    this.pace.hold("send", pass);
+  }
+
+  /** Must come before a step records an effect, and before it ends. */
+  flush(fence: number): void {
+    const stream = this.streams.get(fence);
+    if (stream === undefined) return;
+    this.streams.delete(fence);
+    this.pace.release("send", stream.pass);
+    if (stream.held !== "") this.sendHeld(fence, stream);
+  }
+
+  private sendHeld(fence: number, stream: Stream): void {
+    const { held, channel } = stream;
+    stream.held = "";
+    this.send(fence, channel === "parts" ? joinInputPieces(held) : held, channel);
+  }
+}
+
+/** Each line is a part. The empty piece that begins a call stays apart. */
+function joinInputPieces(lines: string): string {
+  const parts: AnyLivePart[] = [];
+  const latest = new Map<string, InputPiece & { text: string }>();
+  for (const line of lines.trimEnd().split("\n")) {
+    const part = JSON.parse(line) as AnyLivePart;
+    if (part.type === "input") {
+      const before = latest.get(part.toolCall);
+      if (before?.text && before.at + before.text.length === part.at) {
+        before.text += part.text;
+        continue;
+      }
+      latest.set(part.toolCall, part);
+    }
+    parts.push(part);
+  }
+  return parts.map((part) => `${JSON.stringify(part)}\n`).join("");
+}
