@@ -23,7 +23,7 @@ const OUR_OWN = [
 const EXEMPT = [
   "**/node_modules/**",
   // These describe the function, or older releases.
-  "docs/*/{api,upgrading}.md",
+  "docs/*/{define-team,upgrading}.md",
   "packages/agent-worker/test/define.test.ts",
   // It tests which level a value needs.
   "packages/coordinator/test/services/older-levels.test.ts",

@@ -147,7 +147,7 @@ function writer(given: Readonly<Record<string, string>> | undefined) {
     const isOptional = type === "optional" || (type === "default" && given !== undefined);
     // A named type is described where it is declared.
     const inner =
-      innerType === undefined || names.has(definitionOf(innerType))
+      innerType === undefined || (names.has(definitionOf(innerType)) && given === undefined)
         ? undefined
         : innerType.description;
     return `${commentOf(field.description ?? inner, indent)}${indent}readonly ${name}${isOptional ? "?" : ""}: ${given?.[name] ?? typeOf(field, indent)};\n`;

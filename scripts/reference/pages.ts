@@ -16,7 +16,6 @@ import { settingsReference } from "./settings.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = [
-  "reference/api.md",
   "reference/command-line.md",
   "reference/configuration.md",
   "reference/defaults.md",
@@ -35,8 +34,8 @@ export interface Page {
 export async function referencePages(): Promise<readonly Page[]> {
   const { routes, answers } = await httpReference();
   const [coordinators, workers] = [await coordinatorMetrics(), await workerMetrics()];
+  const library = libraryReference();
   const blocks = {
-    library: libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
     "newest-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
@@ -53,6 +52,9 @@ export async function referencePages(): Promise<readonly Page[]> {
     "worker-metrics": metricTable(workers),
   };
   return [
+    ...Object.keys(library).map((name) =>
+      pageOf(`docs/reference/${name}.md`, (text) => filled(text, library)),
+    ),
     ...PAGES.map((name) => pageOf(`docs/${name}`, (text) => filled(text, blocks))),
     pageOf("packages/protocol/src/api/api-types.ts", apiTypes),
     pageOf("llms.txt", () => llmsText(readFileSync(join(ROOT, "docs/README.md"), "utf8"))),

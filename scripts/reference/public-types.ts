@@ -9,6 +9,8 @@ export const ENTRIES: string = resolve(import.meta.dirname, "../../packages/tria
 const OPAQUE =
   /agent-worker\/src\/(?:core\/|authoring\/definition\.ts)|protocol\/src\/(?:conversation\/message|tasks\/effects)\.ts/;
 
+export const isOpaque = ({ source }: Declared): boolean => OPAQUE.test(source.path);
+
 export const isType = ({ nodes }: Declared): boolean =>
   nodes.every(({ node }) => /^TS(?:Interface|TypeAlias)/.test(node.type));
 
@@ -28,12 +30,23 @@ export function listExports(file: string): readonly (readonly [string, Declared]
   return [...SourceFile.at(resolve(ENTRIES, file)).exports()].filter(([name]) => !leaked.has(name));
 }
 
+/** What `triad` and `triad/testing` export. */
+export const EXPORTS: ReadonlyMap<string, Declared> = new Map(
+  ["testing.ts", "index.ts"].flatMap(listExports),
+);
+
+export function findExport(name: string): Declared {
+  const declared = EXPORTS.get(name);
+  if (declared === undefined) throw new Error(`triad does not export ${name}`);
+  return declared;
+}
+
 /** The exports of an entry file, and all types that they name, at any depth. */
 export function findPublicDeclarations(file: string): ReadonlySet<Declared> {
   const found = new Set(listExports(file).map(([, declared]) => declared));
   for (const declared of found) {
     const { source } = declared;
-    if (OPAQUE.test(source.path) || isDeprecated(declared)) continue;
+    if (isOpaque(declared) || isDeprecated(declared)) continue;
     const codes = listSignatures(declared).flatMap(({ node }) => {
       const { head, members } = shownOf(node, source);
       return [head, ...members.map((member) => source.code(member))];

@@ -112,7 +112,8 @@ export async function runStep(
 /**
  * Begins a conversation with the whole team.
  * @example
- * const chat = testConversation(team, { model: [{ calls: [{ name: "refund", input: { order: 7 } }] }, "It is refunded."] });
+ * const call = { calls: [{ name: "refund", input: { order: 7 } }] };
+ * const chat = testConversation(team, { model: [call, "It is refunded."] });
  * const asked = await chat.say("Refund order 7.");
  * const reply = await chat.answer("yes");
  */
@@ -136,7 +137,9 @@ export function testConversation(
  * from the recording, and none of them runs. `model` gets the requests that the recording does not
  * have.
  * @example
- * const { verdict, now } = await replayTask(team, "test/refund.json", { model: ["Shall I refund it?"] });
+ * const { verdict, now } = await replayTask(team, "test/refund.json", {
+ *   model: ["Shall I refund it?"],
+ * });
  * @param recording a file, or what `client.recording(id)` has returned
  * @throws TriadError TRIAD_BAD_REQUEST if that is no recording
  */

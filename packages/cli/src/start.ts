@@ -79,7 +79,10 @@ export class Triad implements AsyncDisposable {
     this.#failure = failure;
   }
 
-  /** Resolves when the task is on disk. */
+  /**
+   * Submits a task. Resolves when the task is on disk.
+   * @example const task = await triad.submit({ input: "Where is order 7?" });
+   */
   async submit(request: SubmitRequest, options?: SubmitOptions): Promise<Task> {
     const cause = this.#failure();
     if (cause === undefined) return this.client.submit(request, options);
@@ -91,13 +94,16 @@ export class Triad implements AsyncDisposable {
   /**
    * Loads the team file again.
    * @throws TriadError if it can't be loaded; then no agent runs until a later `reload` succeeds
+   * @example await triad.reload();
    */
   reload(): Promise<void> {
     return this.#running.reload();
   }
 
   /**
-   * Gives running steps the time of `drain` to finish. Unfinished ones continue at the next start.
+   * Stops the team. Gives running steps the time of `drain` to finish. Unfinished ones continue at
+   * the next start.
+   * @example process.once("SIGTERM", () => triad.close());
    */
   async close(): Promise<void> {
     await this.client.close();

@@ -100,6 +100,7 @@ const OLD_CHATS_MS = 5_000;
 /** A deletion waits this long for the undo of the tasks that it cancels. */
 const UNDO_MS = 30_000;
 
+/** The stored chats: `client.chats`. */
 export class Chats {
   readonly #requests: RequestSender;
 
@@ -108,6 +109,10 @@ export class Chats {
     this.#requests = requests;
   }
 
+  /**
+   * Returns a page of a user's chats.
+   * @example const { chats } = await client.chats.list({ user: "ada", limit: 20 });
+   */
   async list({
     user,
     archived,
@@ -127,7 +132,10 @@ export class Chats {
     );
   }
 
-  /** The chat with its newest messages, or with those before the message `before`. */
+  /**
+   * The chat with its newest messages, or with those before the message `before`.
+   * @example const { messages } = await client.chats.get(chatId, { user: "ada" });
+   */
   async get(
     id: string,
     {
@@ -145,6 +153,10 @@ export class Chats {
     );
   }
 
+  /**
+   * Changes a chat, such as its title.
+   * @example await client.chats.change(chatId, { title: "Lisbon" }, { user: "ada" });
+   */
   async change(
     id: string,
     changes: ChatChanges,
@@ -161,12 +173,22 @@ export class Chats {
   /**
    * An answer of `client.streamChat` again, from its beginning. Nothing runs twice. Undefined if
    * Triad does not have it.
+   * @example
+   * const stream = await client.chats.resume(chatId, { user: "ada" });
+   * if (!stream) return new Response(null, { status: 204 });
+   * return createUIMessageStreamResponse({ stream });
    */
   resume(id: string, options: ResumeChatOptions = {}): Promise<ChatStream | undefined> {
     return resumeChat(this.#requests, id, options);
   }
 
-  /** The chats of all users, with their messages, calls, costs and ratings, as flat objects. */
+  /**
+   * The chats of all users, with their messages, calls, costs and ratings, as flat objects.
+   * @example
+   * for await (const line of client.chats.export()) {
+   *   console.log(JSON.stringify(line));
+   * }
+   */
   async *export({
     since,
     space,
@@ -179,12 +201,20 @@ export class Chats {
     yield* readExport(response, call.signal);
   }
 
-  /** How many chats `removeOld` would remove. */
+  /**
+   * How many chats `removeOld` would remove.
+   * @example
+   * const usedBefore = new Date("2025-01-01");
+   * console.log(await client.chats.countOld({ usedBefore }));
+   */
   countOld(options: OldChatsOptions): Promise<OldChatsCount> {
     return this.#sumOld("GET", options);
   }
 
-  /** Removes the old chats of all users for good. Those with open tasks stay. */
+  /**
+   * Removes the old chats of all users for good. Those with open tasks stay.
+   * @example await client.chats.removeOld({ usedBefore: new Date("2025-01-01") });
+   */
   removeOld(options: OldChatsOptions): Promise<OldChatsCount> {
     return this.#sumOld("DELETE", options);
   }
@@ -208,7 +238,10 @@ export class Chats {
     return sum;
   }
 
-  /** Cancels the chat's answer, if one runs or waits. */
+  /**
+   * Cancels the chat's answer, if one runs or waits.
+   * @example await client.chats.stop(chatId, { user: "ada" });
+   */
   async stop(id: string, { user, ...call }: ChatOptions = {}): Promise<void> {
     const sent = { headers: toUserHeader(user), body: {}, ...call };
     try {
@@ -221,6 +254,7 @@ export class Chats {
   /**
    * Cancels what runs, and removes all branches with their tasks and files. With `ifExists`, a chat
    * that Triad does not have is no error.
+   * @example await client.chats.remove(chatId, { user: "ada", ifExists: true });
    */
   async remove(
     id: string,

@@ -22,6 +22,7 @@ export interface UploadOptions {
 /** An upload may be as slow as 100 KB a second. */
 const BYTES_PER_MS = 100;
 
+/** Uploads and downloads: `client.files`. */
 export class Files {
   readonly #requests: RequestSender;
 
@@ -30,7 +31,12 @@ export class Files {
     this.#requests = requests;
   }
 
-  /** Pass the result in `files` of a task within 24 hours. */
+  /**
+   * Stores a file. Pass the result in `files` of a task within 24 hours.
+   * @example
+   * const file = await client.files.upload("order,euros\n7,65\n", "orders.csv");
+   * await client.submit({ input: "Add these up.", files: [file] });
+   */
   async upload(
     content: Blob | Uint8Array | string,
     name: string,
@@ -55,7 +61,13 @@ export class Files {
     );
   }
 
-  /** The files of a user or of a conversation. A user without `space`: in all spaces. */
+  /**
+   * The files of a user or of a conversation. A user without `space`: in all spaces.
+   * @example
+   * for await (const file of client.files.list({ user: "ada" })) {
+   *   console.log(file.name);
+   * }
+   */
   async *list(
     holder:
       | { readonly user: string; readonly space?: string | undefined }
@@ -71,7 +83,10 @@ export class Files {
     } while (after !== undefined);
   }
 
-  /** Removes the user's uploads that no task has taken. */
+  /**
+   * Removes the user's uploads that no task has taken.
+   * @example const { removed } = await client.files.removeUploads("ada");
+   */
   async removeUploads(
     user: string,
     { space, ...call }: Omit<UploadOptions, "user"> = {},
@@ -79,7 +94,12 @@ export class Files {
     return this.#requests.json("DELETE", `/v1/files${queryOf({ user, space })}`, ["removed"], call);
   }
 
-  /** The response has the bytes as its body, which is not read yet. */
+  /**
+   * Fetches a file. The response has the bytes as its body, which is not read yet.
+   * @example
+   * const response = await client.files.download(fileId);
+   * const text = await response.text();
+   */
   async download(
     file: FileView | string,
     options: { readonly signal?: AbortSignal } = {},

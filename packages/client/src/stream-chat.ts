@@ -29,7 +29,9 @@ export interface ChatAnswerOptions {
   /**
    * Returns the answer's metadata, as in the AI SDK. It gets the usage, and the model that has
    * answered. Default: none.
-   * @example messageMetadata: ({ part }) => (part.type === "finish" ? part.totalUsage : undefined)
+   * @example
+   * messageMetadata: ({ part }) =>
+   *   part.type === "finish" ? part.totalUsage : undefined
    */
   readonly messageMetadata?: ((event: { readonly part: ChatMetadataPart }) => unknown) | undefined;
   /** Changes the stream on its way to the page, such as `smoothStream()`. Default: none. */

@@ -35,7 +35,9 @@ export interface WaitOptions {
  * for await (const { event } of task.events()) console.log(event);
  */
 export class Task {
+  /** The id that the client's methods and the commands take. */
   readonly id: string;
+  /** Pass it to `submit` to continue the conversation. */
   readonly conversation: string;
   readonly #requests: RequestSender;
 
@@ -49,6 +51,7 @@ export class Task {
   /**
    * All committed events from the first one, and live events as they happen, until the task ends.
    * If a coordinator fails, the next one continues.
+   * @example for await (const { event, data } of task.events()) console.log(event, data);
    */
   events(options: EventStreamOptions = {}): AsyncGenerator<TaskEvent, void, undefined> {
     return taskEvents(this.#requests, this.#path(), options);
@@ -57,6 +60,10 @@ export class Task {
   /**
    * All that the task shows, from its beginning to its end: steps, text, tool calls, questions and
    * answers. If a coordinator fails, the next one continues.
+   * @example
+   * for await (const part of task.parts()) {
+   *   if (part.type === "text") process.stdout.write(part.text);
+   * }
    */
   parts(
     options: Omit<EventStreamOptions, "lastEventId"> = {},
@@ -71,6 +78,10 @@ export class Task {
   /**
    * The same, and also thoughts, sources, data, the progress of tools and the steps of called
    * agents.
+   * @example
+   * for await (const part of task.allParts()) {
+   *   if (part.type === "source") console.log(part.url);
+   * }
    */
   allParts(
     options: Omit<EventStreamOptions, "lastEventId"> = {},
@@ -78,7 +89,10 @@ export class Task {
     return taskParts(this.#requests, `${this.#path()}/parts?all=true`, options);
   }
 
-  /** Waits until the task has ended, with whatever status. */
+  /**
+   * Waits until the task has ended, with whatever status.
+   * @example const { status, error } = await task.ended();
+   */
   async ended(options: WaitOptions = {}): Promise<TaskView> {
     const bounds = [
       options.signal,
@@ -99,14 +113,20 @@ export class Task {
     }
   }
 
-  /** Waits for the result. Throws {@link TaskFailedError} if the task ends without completing. */
+  /**
+   * Waits for the result. Throws {@link TaskFailedError} if the task ends without completing.
+   * @example const { output } = await task.result({ signal: AbortSignal.timeout(30_000) });
+   */
   async result(options: WaitOptions = {}): Promise<TaskView & { readonly output: string }> {
     const view = await this.ended(options);
     if (view.status !== "completed") throw new TaskFailedError(view);
     return { ...view, output: view.output ?? "" };
   }
 
-  /** The current state of the task. */
+  /**
+   * The current state of the task.
+   * @example const { status, waitingFor } = await task.view();
+   */
   view(options: { readonly signal?: AbortSignal } = {}): Promise<TaskView> {
     return this.#requests.json<TaskView>("GET", this.#path(), TASK_FIELDS, options);
   }

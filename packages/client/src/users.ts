@@ -13,6 +13,7 @@ export interface UserOptions {
 
 const FIELDS = ["user", "facts"] as const;
 
+/** What a team with `memory` remembers of its users: `client.users`. */
 export class Users {
   readonly #requests: RequestSender;
 
@@ -21,7 +22,10 @@ export class Users {
     this.#requests = requests;
   }
 
-  /** The remembered people with this name, one for each space. */
+  /**
+   * The remembered people with this name, one for each space.
+   * @example const inEachSpace = await client.users.find("ada");
+   */
   async find(
     user: string,
     options: Pick<UserOptions, "signal"> = {},
@@ -39,6 +43,7 @@ export class Users {
   /**
    * The ids of the conversations in which somebody of this name has written, also if their tasks
    * have expired. Without `space`: in all spaces.
+   * @example for await (const id of client.users.conversations("ada")) console.log(id);
    */
   async *conversations(
     user: string,
@@ -61,6 +66,7 @@ export class Users {
   /**
    * The facts, and up to 50 remembered messages with their answers: the newest, or those whose `n`
    * is below `before`.
+   * @example const { facts } = await client.users.get("ada");
    */
   async get(
     user: string,
@@ -74,7 +80,11 @@ export class Users {
     );
   }
 
-  /** Each name begins with `user:`. `null` removes a fact, and those that are not named stay. */
+  /**
+   * Changes the user's facts. Each name begins with `user:`. `null` removes a fact, and those that
+   * are not named stay.
+   * @example await client.users.setFacts("ada", { "user:language": "French" });
+   */
   async setFacts(
     user: string,
     facts: Readonly<Record<string, Json>>,
@@ -86,7 +96,10 @@ export class Users {
     });
   }
 
-  /** Removes the facts and the remembered messages. The user's conversations stay. */
+  /**
+   * Removes the facts and the remembered messages. The user's conversations stay.
+   * @example await client.users.forget("ada");
+   */
   async forget(user: string, { space, ...call }: UserOptions = {}): Promise<void> {
     await this.#requests.json<UserView>(
       "DELETE",

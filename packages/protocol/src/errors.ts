@@ -15,7 +15,9 @@ export interface ErrorBody {
 
 /** An error with a stable code, a one-line message, and whether the request may be repeated. */
 export class TriadError extends Error {
+  /** Stays the same in later releases, unlike the message. */
   readonly code: ErrorCode;
+  /** Further data, which depend on the code. */
   readonly details: unknown;
 
   constructor(code: ErrorCode, message?: string, details?: unknown, options?: { cause?: unknown }) {
@@ -25,14 +27,22 @@ export class TriadError extends Error {
     this.details = details;
   }
 
+  /** The HTTP status for this code. */
   get status(): number {
     return ERRORS[this.code].status || 500;
   }
 
+  /** Whether the same request may succeed later. */
   get retryable(): boolean {
     return ERRORS[this.code].retryable;
   }
 
+  /**
+   * Returns the error as plain data, as the HTTP API sends it.
+   * @example
+   * const error = new TriadError("TRIAD_BAD_REQUEST", "The order is missing.");
+   * return Response.json({ error: error.toBody() }, { status: error.status });
+   */
   toBody(): ErrorBody {
     const body = { code: this.code, message: this.message, retryable: this.retryable };
     return this.details === undefined ? body : { ...body, details: this.details };

@@ -42,12 +42,18 @@ export type ContentOf<Source> = 0 extends 1 & Source
     ? string
     : ReadableStream<Uint8Array>;
 
+/** The part of `turn` that reads and makes files. */
 export interface TurnFiles {
   /** The files that came with the input. */
   readonly files: readonly FileView[];
   /**
    * The full text of an event, because the transcript holds only the beginning of a large output.
    * Or the bytes of a file of this conversation, by its reference or its id.
+   * @example
+   * for (const file of turn.files) {
+   *   const text = await new Response(await turn.read(file)).text();
+   *   turn.log.info(`${file.name} has ${text.length} characters`);
+   * }
    */
   read<Source extends TranscriptEvent | FileView | string = TranscriptEvent>(
     source: Source,
@@ -55,6 +61,7 @@ export interface TurnFiles {
   /**
    * Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees
    * the file.
+   * @example await turn.file("order,euros\n7,65\n", "refunds.csv");
    */
   file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;
   /** Files by path, which follow the conversation. The user's files are among them. */

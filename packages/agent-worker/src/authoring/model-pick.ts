@@ -42,7 +42,9 @@ export type ModelPick = AnyModel | PickedModel | readonly (AnyModel | PickedMode
 
 /** What instructions may depend on. */
 export interface Situation {
+  /** The facts of the conversation. */
   readonly facts: Readonly<DeclaredFacts>;
+  /** The person for whom the task is done. */
   readonly user: string | undefined;
 }
 

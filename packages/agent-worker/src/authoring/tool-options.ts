@@ -8,7 +8,7 @@ import type { CallLimits, ToolCallOptions, Turn } from "./turn.ts";
 export interface ToolCallContext extends ToolCallOptions {
   /**
    * A copy of the facts. What the tool changes here is recorded with its result, and is set when
-   * the step ends. Calls that run together don't see each other's changes.
+   * the step ends. Later calls of the round wait for one that has read them, and see its changes.
    */
   readonly facts: DeclaredFacts;
   /** The person for whom the task is done, as your server has named them. */

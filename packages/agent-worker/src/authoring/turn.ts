@@ -260,7 +260,9 @@ export interface GeneratedToolCall {
   readonly error?: string;
 }
 
+/** What `turn.generate` returns. */
 export interface Generated {
+  /** The model's answer. */
   readonly text: string;
   /**
    * In the order in which the model asked for them. Complete in every start of the step, even when
@@ -276,8 +278,11 @@ export interface Generated {
   readonly roundsSpent?: true;
   /** The answer as a value, if `schema` was given. */
   readonly output?: unknown;
+  /** The input tokens. */
   readonly tokensIn: number;
+  /** The output tokens. */
   readonly tokensOut: number;
+  /** The cost in US dollars, by the model's `price`. */
   readonly costUsd: number;
 }
 
@@ -301,7 +306,7 @@ export interface EffectOptions {
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
    * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
-   * result and an idempotency key. Calls are undone newest first, those of called agents too.
+   * result and an idempotency key. Calls are undone newest first, those of subagents too.
    * Default: the call stays done.
    */
   readonly undo?: (result: never, key: string) => unknown;
@@ -431,22 +436,29 @@ export interface CallOptions {
   readonly id?: string;
 }
 
-/** The result of a called agent. @typeParam T type of its answer, if `schema` was given */
+/** The result of a subagent. @typeParam T type of its answer, if `schema` was given */
 export interface Called<T = string> {
+  /** The subagent's answer. With a `schema`, it is the parsed value. */
   readonly output: T;
-  /** Facts that the called agent set. */
+  /** Facts that the subagent set. */
   readonly facts: Readonly<Record<string, Json>>;
-  /** The called agent's own rating of the answer, in [0, 1]. */
+  /** The subagent's own rating of the answer, in [0, 1]. */
   readonly quality?: number;
+  /** The agent that has answered. */
   readonly agent: string;
+  /** The id of the subagent's task. */
   readonly task: string;
+  /** What that task has cost, in US dollars. */
   readonly costUsd: number;
   /** A sentence for a model: the names and states of the calls that the agent has made. */
   readonly callReport?: string;
 }
 
+/** One call of `turn.fanOut`. */
 export interface FanOutCall extends CallOptions {
+  /** The agent to call. Without it, the router chooses one. */
   readonly to?: AgentName | AgentAddress;
+  /** The skills that the agent needs, with their weights. Default: none. */
   readonly requires?: Readonly<Record<string, number>>;
 }
 
@@ -465,6 +477,7 @@ export interface FanOutOptions {
  * that does not fit throws TRIAD_OUTPUT_INVALID.
  */
 export interface Typed<T> {
+  /** Checks the answer, and gives `output` its type. Default: the answer is text. */
   readonly schema?: AnswerSchema<T>;
 }
 
@@ -482,6 +495,7 @@ export interface Answer {
   readonly output: string;
 }
 
+/** What a step, a tool or a guardrail knows of its task, and what it can do. */
 export interface Turn extends TurnFiles {
   /** The task's id. */
   readonly task: string;
@@ -494,12 +508,12 @@ export interface Turn extends TurnFiles {
   /** Number of the attempt, from 1. A start after a lost worker belongs to the same attempt. */
   readonly attempt: number;
   /**
-   * The person for whom the task is done, as its sender has named them. Called agents have the same
+   * The person for whom the task is done, as its sender has named them. Subagents have the same
    * one.
    */
   readonly user: string | undefined;
   /**
-   * The secrets of the request, also in a called agent. Keep them out of results, facts and the
+   * The secrets of the request, also in a subagent. Keep them out of results, facts and the
    * inputs of effects, which are stored in clear.
    */
   readonly runtimeContext: DeclaredContext;
@@ -541,6 +555,7 @@ export interface Turn extends TurnFiles {
    * Renders the prompt template of the agent. The slots `input`, `agent`, `facts` and `transcript`
    * are filled in, within the token budgets; `values` fills the others. Synchronous: it uses only
    * the events that are loaded, including those that `recall` has read in this turn.
+   * @example const prompt = turn.prompt({ language: "French" });
    */
   prompt(values?: Readonly<Record<string, Json | undefined>>, options?: PromptOptions): string;
   /**
@@ -549,6 +564,11 @@ export interface Turn extends TurnFiles {
    * earlier tasks has the roles `user` and `assistant`. What agents handed on in this task has the
    * role `user` and the agent's name. For an agent with `instructions`: the history with its tool
    * calls, up to the user's message.
+   * @example
+   * const { text } = await generateText({
+   *   model: turn.model(),
+   *   messages: turn.messages(),
+   * });
    */
   messages(
     values?: Readonly<Record<string, Json | undefined>>,
@@ -558,24 +578,36 @@ export interface Turn extends TurnFiles {
    * The `k` events of the whole conversation that best match a query, by meaning and by words
    * (default: 5). Older pages are loaded if needed and checked against the hash chain.
    * `{ of: "user" }` searches the other conversations of the user.
+   * @example const found = await turn.recall("delivery address", 3);
    */
   recall(query: string, k?: number | RecallOptions): Promise<readonly Recalled[]>;
   /**
    * For the agent that judges or merges the answers of an ensemble: those answers in full, in the
    * order of the members. Empty in any other step. A judge finishes with `output: { answer, why }`:
    * the name of the agent whose answer it chooses, and the reason.
+   * @example
+   * const answers = await turn.answers();
+   * const texts = answers.map(({ output }) => output);
    */
   answers(): Promise<readonly Answer[]>;
   /**
    * Asks the agent's model. The answer is recorded as an effect, so later attempts and starts get
    * it back and do not pay again. One exception: if the step's code throws right after an answer,
    * that answer counts as unusable, and the next attempt asks again.
+   * @example
+   * const { output } = await turn.generate({
+   *   prompt: `Is this urgent? ${turn.input}`,
+   *   schema: z.object({ urgent: z.boolean() }),
+   * });
    */
   generate<T>(
     options: GenerateOptions & { readonly schema: AnswerSchema<T> },
   ): Promise<Generated & { readonly output: T }>;
   generate(options?: GenerateOptions): Promise<Generated>;
-  /** The vector of a text, by the team's `embedding` model. Recorded as an effect. */
+  /**
+   * The vector of a text, by the team's `embedding` model. Recorded as an effect.
+   * @example const vector = await turn.embed(turn.input);
+   */
   embed(text: string): Promise<Float32Array>;
   /**
    * A model for the functions of the AI SDK (`generateText`, `streamText`, agents). Each call is
@@ -587,6 +619,13 @@ export interface Turn extends TurnFiles {
   /**
    * Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an
    * effect, and a tool with `needsApproval` waits for a person.
+   * @example
+   * const { text } = await generateText({
+   *   model: turn.model(),
+   *   prompt: turn.input,
+   *   tools: turn.tools({ findOrder }),
+   *   stopWhen: isStepCount(5),
+   * });
    */
   tools<T extends ToolGroup>(tools: T): T;
   /**
@@ -594,17 +633,22 @@ export interface Turn extends TurnFiles {
    * `await turn.mcp("npx some-server")`. The list of tools is recorded. Replays connect to the
    * server only when a tool is called. Without `scope: "conversation"`, the session ends with the
    * step.
+   * @example
+   * const tools = await turn.mcp("https://tracker.example/mcp");
+   * const { text } = await turn.generate({ tools });
    */
   mcp(server: McpServer): Promise<ServerTools>;
   /**
    * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
    * size of an output (16 MiB) is dropped. After a wait, the step starts again and sends all of its
    * text again. So a reader of events begins anew at each `started`.
+   * @example turn.emit("I am looking for your order. ");
    */
   emit(delta: string): void;
   /**
    * Sends a chat page the part `data-NAME`. It is stored with the step, and no model sees it. Tools
    * may call this too.
+   * @example turn.show("progress", { done: 3, total: 10 });
    */
   show(name: string, data: unknown, options?: ShowOptions): void;
   /** For tools that take a `UIMessageStreamWriter`. Data goes to `show`, and text to `emit`. */
@@ -621,15 +665,19 @@ export interface Turn extends TurnFiles {
    */
   finish(options?: ResultOptions): FinishResult;
   /**
-   * Gives another agent a task and returns its answer. The called agent sees this conversation but
+   * Gives another agent a task and returns its answer. The subagent sees this conversation but
    * writes nothing into it. A step that only waits for answers holds no worker.
    * @throws TriadError TRIAD_CALL_FAILED if the called task does not complete, TRIAD_OUTPUT_INVALID
    *   if its answer does not fit `schema`
+   * @example const { output } = await turn.call("reader", { input: "bees" });
    */
   call<T = string>(callee: Callee, options: CallOptions & Typed<T>): Promise<Called<NoInfer<T>>>;
   /**
    * Makes a list of calls, at most `atOnce` at the same time. Returns the answers in the order of
    * the list.
+   * @example
+   * const calls = ["bees", "ants"].map((input) => ({ to: "reader", input }));
+   * const notes = await turn.fanOut(calls, { atOnce: 2 });
    */
   fanOut<T = string>(
     calls: readonly FanOutCall[],
@@ -642,12 +690,19 @@ export interface Turn extends TurnFiles {
   /**
    * Waits for milliseconds, for a text such as "30m" or "2 days", or until a date or a time such as
    * "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on.
+   * @example await turn.sleep("2 days");
    */
   sleep(time: number | string | Date): Promise<void>;
   /**
    * Waits until another system sends a signal of this name, and returns its data. A signal that
    * came earlier counts too. As with `ask`, the step holds no worker, and starts again from its
    * beginning (docs/agents/signals.md).
+   * @example
+   * const payment = await turn.waitFor("invoice:7", {
+   *   schema: z.object({ euros: z.number() }),
+   *   deadline: "3d",
+   *   otherwise: null,
+   * });
    */
   waitFor<T = Json, const O = never>(
     name: string,
@@ -657,6 +712,11 @@ export interface Turn extends TurnFiles {
    * Asks a person. The task waits (status `waiting`) and holds no worker. When somebody answers,
    * the step starts again from the beginning, and `ask` returns the answer. Until then no more of
    * the step's code runs, not even `catch` and `finally`.
+   * @example
+   * const discount = await turn.ask("Which discount?", {
+   *   choices: ["none", "10 %"],
+   *   answeredBy: "staff",
+   * });
    */
   ask(question: string): Promise<Json>;
   ask<T, const O = never>(
@@ -680,6 +740,11 @@ export interface Turn extends TurnFiles {
    * (docs/steps/effects.md).
    * @param run gets an idempotency key, which stays the same when this call is repeated, unless
    *   `onDoubt` is `repeat`
+   * @example
+   * const order = { order: 7, euros: 65 };
+   * const receipt = await turn.effect("refund", order, (key) =>
+   *   bank.refund(order, { idempotencyKey: key }),
+   * );
    */
   effect<T>(
     name: string,
@@ -690,20 +755,34 @@ export interface Turn extends TurnFiles {
   /**
    * The facts as they are now. Other tasks can change them while this step waits. Recorded as an
    * effect, so a replay gets the same.
+   * @example
+   * await turn.sleep("1h");
+   * const { paid } = await turn.latestFacts();
    */
   latestFacts(): Promise<Readonly<Record<string, Json>>>;
   /**
    * The time in milliseconds since 1970. It moves on only after a sleep, a question or a called
    * agent. The same in every replay.
+   * @example const today = new Date(turn.now());
    */
   now(): number;
   /**
    * The time of the latest result that the step got, of any effect. Before the first one, it is
    * `now()`. The same in every replay.
+   * @example
+   * const before = turn.lastResultAt();
+   * await turn.generate();
+   * const elapsedMs = turn.lastResultAt() - before;
    */
   lastResultAt(): number;
-  /** Like `Math.random()`, but with the same values in every start of the step. */
+  /**
+   * Like `Math.random()`, but with the same values in every start of the step.
+   * @example const needsReview = turn.random() < 0.1;
+   */
   random(): number;
-  /** Like `crypto.randomUUID()`, but with the same values in every start of the step. */
+  /**
+   * Like `crypto.randomUUID()`, but with the same values in every start of the step.
+   * @example const ticket = turn.uuid();
+   */
   uuid(): string;
 }

@@ -34,14 +34,32 @@ export interface CommandRun extends CommandOutput {
  * and changes nothing twice.
  */
 export interface Workspace {
-  /** Sorted by path. */
+  /**
+   * Sorted by path.
+   * @example const files = await turn.workspace.list();
+   */
   list(): Promise<readonly { readonly path: string; readonly bytes: number }[]>;
-  /** @throws TriadError TRIAD_FILE_NOT_FOUND */
+  /**
+   * Returns the bytes of a file.
+   * @throws TriadError TRIAD_FILE_NOT_FOUND
+   * @example const bytes = await turn.workspace.read("notes.md");
+   */
   read(path: string): Promise<Buffer>;
-  /** Makes the folders too. @throws TriadError TRIAD_WORKSPACE_PATH, TRIAD_WORKSPACE_FULL */
+  /**
+   * Creates or replaces a file. Makes the folders too.
+   * @throws TriadError TRIAD_WORKSPACE_PATH, TRIAD_WORKSPACE_FULL
+   * @example await turn.workspace.write("notes.md", "Call Ann.");
+   */
   write(path: string, content: Uint8Array | string | Blob): Promise<void>;
-  /** Removes a file, or a folder with its files. */
+  /**
+   * Removes a file, or a folder with its files.
+   * @example await turn.workspace.remove("drafts");
+   */
   remove(path: string): Promise<void>;
-  /** Needs `workspace.commands` of the agent. A command that fails is no error: see `exitCode`. */
+  /**
+   * Runs a shell command. Needs `workspace.commands` of the agent. A command that fails is no
+   * error: see `exitCode`.
+   * @example const { stdout, exitCode } = await turn.workspace.run("wc -l notes.md");
+   */
   run(command: string): Promise<CommandRun>;
 }

@@ -47,13 +47,17 @@ export interface ReplaySide {
   readonly scores?: Readonly<Record<string, Scored>>;
 }
 
+/** What `replayTask` returns. */
 export interface Replayed {
   readonly task: string;
   readonly conversation: string;
+  /** How the replay compares with the recording. */
   readonly verdict: ReplayVerdict;
   /** Why the replay stopped or failed, or why there was none. */
   readonly why: string | undefined;
+  /** What the recorded task did. */
   readonly before: ReplaySide;
+  /** What today's team does. */
   readonly now: ReplaySide;
   /** The calls that were really made. */
   readonly live: { readonly modelCalls: number; readonly reads: number };

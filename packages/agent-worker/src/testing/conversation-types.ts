@@ -56,6 +56,7 @@ export interface MessageOptions {
 
 /** What has become of a message. */
 export interface Reply {
+  /** The task's id. */
   readonly task: string;
   /** `waiting`: a person must answer `question`, or one of `awaitedSignals` must come. */
   readonly status: EndStatus | "waiting";
@@ -67,13 +68,15 @@ export interface Reply {
   readonly agent: string | undefined;
   /** The agents that had the task, in the order of their hand-offs. */
   readonly agents: readonly string[];
+  /** What the task asks a person, while it waits. */
   readonly question: string | undefined;
-  /** Also those of called agents. `misfit` says why the latest signal did not fit the schema. */
+  /** Also those of subagents. `misfit` says why the latest signal did not fit the schema. */
   readonly awaitedSignals?: readonly { readonly name: string; readonly misfit?: string }[];
+  /** Why the task has not completed. */
   readonly error: { readonly code: string; readonly message: string } | undefined;
   /** What a guardrail has refused: the message, or the answer. */
   readonly refusal: Refusal | undefined;
-  /** The tools that ran for this message so far, also in called agents. */
+  /** The tools that ran for this message so far, also in subagents. */
   readonly toolCalls: readonly ToolRun[];
   /** By name, if the test has asked for them. */
   readonly scores?: Readonly<Record<string, Scored>>;
@@ -89,38 +92,66 @@ export interface AgentRequest extends ModelRequest {
  * a cluster would refuse the request. A failed task is in the reply.
  */
 export interface TestConversation {
+  /**
+   * Sends a user's message, and runs its task until that ends or waits.
+   * @example
+   * const reply = await chat.say("Where is order 7?");
+   * assert.equal(reply.output, "It is on its way.");
+   */
   say(input: string, options?: MessageOptions): Promise<Reply>;
   /**
    * Answers a question or an approval.
    * @param to the reply that asked. Default: the newest one that waits
+   * @example
+   * await chat.say("Refund order 7.");
+   * const reply = await chat.answer("yes");
    */
   answer(value: Json, to?: Reply): Promise<Reply>;
   /**
    * Sends a signal. Returns the reply of the newest task that waited for it. If none did, it
    * returns undefined, and the signal is kept.
+   * @example const reply = await chat.signal("invoice:7", { euros: 40 });
    */
   signal(name: string, data?: Json): Promise<Reply | undefined>;
-  /** Rates the newest task from 0 to 1, or names the agent that should have got it. */
+  /**
+   * Rates the newest task from 0 to 1, or names the agent that should have got it.
+   * @example chat.feedback({ agent: "billing" });
+   */
   feedback(given: { readonly quality?: number; readonly agent?: string }): void;
-  /** Cancels the newest open task, which undoes its work. */
+  /**
+   * Cancels the newest open task, which undoes its work.
+   * @example
+   * const reply = await chat.cancel();
+   * assert.equal(reply.status, "cancelled");
+   */
   cancel(): Promise<Reply>;
-  /** Continues the newest failed task. */
+  /**
+   * Continues the newest failed task.
+   * @example const reply = await chat.retry();
+   */
   retry(): Promise<Reply>;
   /**
    * Skips time, such as "2d", so that deadlines pass. Returns the reply of the newest task that was
    * open.
+   * @example const reply = await chat.wait("3d");
    */
   wait(time: number | string): Promise<Reply>;
   /**
    * Later messages go to a new conversation. It has only what a team with `memory` remembers of the
    * user.
+   * @example
+   * await chat.say("I live in Lisbon.");
+   * chat.beginAnother();
+   * await chat.say("Where do I live?");
    */
   beginAnother(): void;
   /** Those of the conversation, and those of the `user` that the test began with. */
   readonly facts: Readonly<Record<string, Json>>;
+  /** The events of the conversation, the oldest first. */
   readonly transcript: readonly TranscriptEvent[];
   /** All requests that the models got, oldest first. */
   readonly modelRequests: readonly AgentRequest[];
+  /** The tool calls of all tasks so far. */
   readonly toolCalls: readonly ToolRun[];
   /** What the steps logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];

@@ -41,7 +41,7 @@ export interface StandIns {
    */
   readonly effects?: Readonly<Record<string, EffectStandIn>>;
   /**
-   * Answers of called agents, by name or A2A address, or `*` for any. Either a text or a function
+   * Answers of subagents, by name or A2A address, or `*` for any. Either a text or a function
    * of the input.
    */
   readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
@@ -133,15 +133,19 @@ export interface RoundRun extends Pick<StepRun, "facts" | "usage"> {
   readonly goesOn: "round" | "summary";
 }
 
+/** What `runStep` returns. */
 export interface StepRun {
   /** `waiting`: a person must answer `question`. */
   readonly outcome: "finished" | "handoff" | "failed" | "waiting";
+  /** The answer, or the text that is handed on. */
   readonly output: string;
   /** Facts that the step set. `null` removes one. */
   readonly facts: Readonly<Record<string, Json>>;
+  /** The step's own rating of its result, from 0 to 1. */
   readonly quality: number | undefined;
   /** The agent that the step handed on to, if it named one. */
   readonly to: string | undefined;
+  /** The skills that a hand-off asks for. */
   readonly requires: Requirements | undefined;
   /** Why the step failed. `terminal`: it would not be tried again. */
   readonly error:
@@ -152,13 +156,17 @@ export interface StepRun {
         readonly stack?: string;
       }
     | undefined;
+  /** What the step asks a person, if it waits. */
   readonly question: string | undefined;
   /** What a guardrail has refused: the message, or the answer. */
   readonly refusal: Refusal | undefined;
   /** Results of `turn.prompt()`. The requests to the model are in `modelRequests`. */
   readonly prompts: readonly string[];
+  /** What the model was sent, in order. */
   readonly modelRequests: readonly ModelRequest[];
+  /** The step's calls of the outside world. */
   readonly effects: readonly EffectRun[];
+  /** The tools that the model has called, with their results. */
   readonly toolCalls: readonly ToolRun[];
   /** What the step logged as warnings or errors. Each text is listed once. */
   readonly warnings: readonly string[];
@@ -166,6 +174,7 @@ export interface StepRun {
   readonly unusedStandIns: readonly string[];
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];
+  /** The tokens and the cost of the step's model calls. */
   readonly usage: {
     readonly tokensIn: number;
     readonly tokensOut: number;

@@ -30,12 +30,7 @@ export const spaceLimitsSchema = z.strictObject({
   ),
   tasksPerMinute: optional(z.number().int().min(0).max(1e6).describe("New tasks a minute.")),
   fileMib: optional(
-    z
-      .number()
-      .int()
-      .min(0)
-      .max(1e9)
-      .describe("All its files together, in MiB. Default: 10,240. From feature level 3."),
+    z.number().int().min(0).max(1e9).describe("All its files together, in MiB. Default: 10,240."),
   ),
   usdPerMonth: optional(
     z

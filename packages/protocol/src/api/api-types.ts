@@ -24,7 +24,7 @@ export interface AccessKeyView {
   readonly addedAt: string;
   /** ISO 8601, by the leader's clock. */
   readonly expiresAt?: string;
-  /** `owner`, the name of a key, or a person. Absent if the key was made below feature level 3. */
+  /** `owner`, the name of a key, or a person. An old key may lack it. */
   readonly madeBy?: string;
 }
 
@@ -730,7 +730,7 @@ export interface NewKeyView {
   readonly addedAt: string;
   /** ISO 8601, by the leader's clock. */
   readonly expiresAt?: string;
-  /** `owner`, the name of a key, or a person. Absent if the key was made below feature level 3. */
+  /** `owner`, the name of a key, or a person. An old key may lack it. */
   readonly madeBy?: string;
   /** Send it as `Authorization: Bearer …`. It is shown only now. */
   readonly secret: string;
@@ -1075,7 +1075,7 @@ export interface SpaceView {
     readonly steps?: number;
     /** New tasks a minute. */
     readonly tasksPerMinute?: number;
-    /** All its files together, in MiB. Default: 10,240. From feature level 3. */
+    /** All its files together, in MiB. Default: 10,240. */
     readonly fileMib?: number;
     /** Cost of its calls of models in a calendar month (UTC), in US dollars by the prices that agents declare. Once it is reached, no step begins. */
     readonly usdPerMonth?: number;
@@ -1261,6 +1261,7 @@ export interface SubmitFields<How, Start> {
   readonly whenBusy?: "queue" | "interrupt" | "reject" | "steer";
   /** The person for whom the task is done. */
   readonly user?: string;
+  /** Secrets for the task's tools, such as a user's token. They are stored encrypted until the task ends, and are shown nowhere. */
   readonly runtimeContext?: RuntimeContext;
   /** Any text that tells your own system where the answer goes, such as a thread's id. The task and its webhooks have it. No agent gets it. */
   readonly replyTo?: string;

@@ -79,12 +79,12 @@ export interface ProgressPart extends InStep {
   readonly output: Json;
 }
 
-/** One whole step of a called agent, if its caller shows that. */
+/** One whole step of a subagent, if its caller shows that. */
 export interface CalledPart extends InStep {
   readonly type: "called";
   /** Unique within the task. */
   readonly id: string;
-  /** The tool call that stands for the called agent. */
+  /** The tool call that stands for the subagent. */
   readonly call: string;
   readonly agent: string;
   /** Without its questions, which are parts of the task itself. */

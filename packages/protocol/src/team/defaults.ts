@@ -33,14 +33,14 @@ const ROWS = {
   calledAgentsRemember: defineRow<boolean>({
     "0.6": [
       true,
-      "a [called agent](../agents/subagents.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
+      "a [subagent](../agents/subagents.md#what-a-subagent-remembers) sees its own earlier rounds, for this user and this branch",
     ],
     without: [false, "it begins anew"],
   }),
   showsCalledApprovals: defineRow<boolean>({
     "0.6": [
       true,
-      "a called agent's approval reaches [`useChat`](../connect/chat-pages.md) as `approval-requested`",
+      "a subagent's approval reaches [`useChat`](../connect/chat-pages.md) as `approval-requested`",
     ],
     without: [false, "it comes as the tool `ask`"],
   }),
@@ -93,7 +93,7 @@ const ROWS = {
   reportsAllCalls: defineRow({
     "0.6": [
       true,
-      "a model [learns of the calls](../agents/tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of called agents that have completed",
+      "a model [learns of the calls](../agents/tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of subagents that have completed",
     ],
     without: [false, "it gets only their answers"],
   }),
@@ -183,7 +183,7 @@ const ROWS = {
   showsSdkParts: defineRow({
     "0.7": [
       true,
-      "a [page](../connect/chat-pages.md#thoughts-sources-data-and-called-agents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
+      "a [page](../connect/chat-pages.md#thoughts-sources-data-and-subagents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
     ],
     without: [false, "behind `chatHandler`, it gets `tool-NAME`, and none of a provider's calls"],
   }),

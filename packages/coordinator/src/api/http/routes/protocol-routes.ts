@@ -230,7 +230,7 @@ const ROUTES: readonly AdapterRoute[] = [
     right: "read",
     forUsers: true,
     summary:
-      "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds thoughts, sources, data, progress and the steps of called agents.",
+      "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds thoughts, sources, data, progress and the steps of subagents.",
   },
 ];
 

@@ -50,7 +50,7 @@ export const accessKeyView = z
     addedAt: time,
     expiresAt: optional(time),
     madeBy: optional(z.string()).describe(
-      "`owner`, the name of a key, or a person. Absent if the key was made below feature level 3.",
+      "`owner`, the name of a key, or a person. An old key may lack it.",
     ),
   })
   .meta({ id: "Key" });
