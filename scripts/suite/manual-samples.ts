@@ -1,9 +1,9 @@
 /** Compiles the manual's TypeScript in the project of `triad init`, against the packed package. */
-import { mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert, type Checks } from "./checks.ts";
 import type { OutsideProject, Ran } from "./outside-project.ts";
-import { readBlocks, USER_PAGES } from "./page-samples.ts";
+import { readUserBlocks } from "./page-samples.ts";
 
 /** Each line after the first has one mistyped option. */
 const MISTAKES = `import { defineAgent, defineTeam, defineTool } from "triad"; import { z } from "zod";
@@ -22,8 +22,8 @@ function writeFile(path: string, text: string): void {
 }
 
 /** Each page gets a folder. What a sample declares for a whole program must not reach the others. */
-function writeSamples(folder: string): void {
-  for (const { page, line, language, text } of USER_PAGES.flatMap(readBlocks)) {
+function writeSamples(root: string, folder: string): void {
+  for (const { page, line, language, text } of readUserBlocks(root)) {
     if (language !== "ts") continue;
     const name = /^\/\/ ([\w./-]+\.ts)\b/.exec(text)?.[1] ?? `line-${line}.ts`;
     const program = /^declare module /m.test(text) ? "declaring" : "plain";
@@ -49,7 +49,11 @@ export async function checkManualSamples(
     return outside.run("npx", ["tsc", "-p", join(folder, program), ...flags], project);
   };
   await checks.check("the manual's samples compile, with declarations", async () => {
-    writeSamples(folder);
+    writeSamples(root, folder);
+    copyFileSync(
+      join(project, "simulated-model.ts"),
+      join(folder, "plain/README.md/simulated-model.ts"),
+    );
     // One page uses this client, which its reader has installed.
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(

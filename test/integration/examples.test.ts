@@ -20,7 +20,7 @@ import {
 import { dirname, join, resolve } from "node:path";
 import { Script } from "node:vm";
 import { commandOf, freePorts, killMarked, marked, markedEnvironment } from "@triad/testkit";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { type Block, readBlocks } from "../../scripts/suite/page-samples.ts";
 
 const root = resolve(import.meta.dirname, "../..");
@@ -37,7 +37,7 @@ const COMMAND_MS = 120_000;
 /** The port in the examples. The test replaces it by a free one. */
 const DOCUMENTED_PORT = "7070";
 
-const blocks = PAGES.flatMap(readBlocks);
+const blocks = PAGES.flatMap((page) => readBlocks(root, page));
 /** These examples have their own tests, which run the team with a fake model. */
 const isRunBeside = (page: string): boolean => page.startsWith("examples/");
 const SHELL: ReadonlySet<string> = new Set(["sh", "bash"]);
@@ -47,6 +47,7 @@ const NO_EXAMPLE: ReadonlySet<string> = new Set([
   "jsx",
   "sql", // protocols/all-chats.ts runs the query.
   "typescript", // Files of an application: `scripts/test existing-app` builds and runs them.
+  // The reference has that language too: comment-examples.test.ts compiles its examples.
   "python",
   "",
   "text",
@@ -193,6 +194,11 @@ beforeAll(async () => {
     writeFileSync(file, addCheck(block));
     cpSync(join(import.meta.dirname, "support/sample-checks.ts"), join(dirname(file), "check.ts"));
   }
+  // The README's files lie in the project of `triad init`.
+  cpSync(
+    join(root, "packages/cli/template/simulated-model.ts"),
+    join(folder, "types/README-md/simulated-model.ts"),
+  );
 });
 
 afterAll(async () => {
@@ -225,7 +231,7 @@ function run(
 
 /** The file that a TypeScript block names in its first line, else a name from its position. */
 const fileOf = ({ text, page, line, language }: Block): string =>
-  /^\/\/ ([\w./-]+\.tsx?)\b/.exec(text)?.[1] ??
+  /^\/\/ ([\w./-]+\.(?:tsx?|mjs))\b/.exec(text)?.[1] ??
   `${page.replaceAll(/\W/g, "-")}-${line}.${language}`;
 
 /** What a block declares for a whole program must not reach the others. */
@@ -269,7 +275,7 @@ function runClients(page: string): string {
   const programs = blocks.filter(
     (one) =>
       pages.includes(one.page) &&
-      SOURCE.has(one.language) &&
+      (SOURCE.has(one.language) || fileOf(one) === "client.mjs") &&
       one.text.includes("TriadClient.connect("),
   );
   return programs
@@ -353,6 +359,21 @@ describe("the examples in the documentation", () => {
     succeed(`"${process.execPath}" ${imports} -e ""`);
   });
 
+  it("of the README's project run as they stand, without a key", () => {
+    const team = blocks.find((block) => block.page === "README.md" && fileOf(block) === "desk.ts");
+    writeFileSync(join(folder, "desk.ts"), team?.text ?? "");
+    cpSync(
+      join(root, "packages/cli/template/simulated-model.ts"),
+      join(folder, "simulated-model.ts"),
+    );
+    onTestFinished(() => void succeed("scripts/triad down"));
+    succeed("scripts/triad up --team desk.ts --detach", {
+      TRIAD_COORDINATORS: "1",
+      TRIAD_WORKERS: "1",
+    });
+    expect(runClients("README.md")).toBe("Order 7 is paid back (simulated).\n");
+  });
+
   // Other pages use a running cluster; these pages cover the same commands.
   const startsCluster = (command: string): boolean =>
     reasonOf(command) === undefined && /\btriad up\b/.test(command);
@@ -393,6 +414,7 @@ describe("the examples in the documentation", () => {
     if (page !== TEAM_PAGE) return;
     expect(seen).toContain("Take a book about bees with you; back in three weeks.");
     expect(seen).toMatch(/verified/);
+    expect(seen).toMatch(/\S\n\[completed\]$/m);
     expect(seen).toMatch(/^completed$/m);
   });
 });
