@@ -3,15 +3,19 @@
  * operators are valid.
  */
 import { spawnSync } from "node:child_process";
-import { globSync, readFileSync } from "node:fs";
-import { delimiter, join, resolve } from "node:path";
-import { describe, expect, it } from "vitest";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join, resolve } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { collectSiteFiles } from "../scripts/site/pages.ts";
 import { findDeadLinks, listLinks } from "../scripts/suite/page-links.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const pages = [
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
+  "llms.txt",
   "SECURITY.md",
   ...globSync("{docs,examples,research}/**/*.md", { cwd: root, exclude: ["**/node_modules"] }),
 ];
@@ -33,6 +37,42 @@ describe("the index of the manual", () => {
         (page) => !listed.has(page),
       ),
     ).toEqual(["README.md"]);
+  });
+});
+
+describe("the site", () => {
+  function writeFolder(files: Iterable<readonly [string, string | Buffer]>): string {
+    const folder = mkdtempSync(join(tmpdir(), "triad-site-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    for (const [path, content] of files) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), content);
+    }
+    return folder;
+  }
+
+  it("has all that its pages link to", () => {
+    const site = writeFolder(collectSiteFiles(root));
+    const sitePages = globSync("**/*.md", { cwd: site });
+    expect(sitePages).toContain("project/CHANGELOG.md");
+    expect(sitePages.flatMap((page) => findDeadLinks(join(site, page)))).toEqual([]);
+  });
+
+  it("hides checks, keeps samples, and links to the repository's code", () => {
+    const sample = "```js\nsteps[0](turn); // <!-- stays -->\n```\n";
+    const project = writeFolder([
+      ["docs/README.md", `${sample}<!-- check\nassert(1);\n-->[code](../a.ts)`],
+      ["a.ts", ""],
+    ]);
+    expect(collectSiteFiles(project).get("index.md")).toBe(`${sample}code`);
+    expect(collectSiteFiles(project, "https://git.example").get("index.md")).toBe(
+      `${sample}[code](https://git.example/a.ts)`,
+    );
+  });
+
+  it.each(["gone.md", "#gone"])("is not built with a dead link to %s", (target) => {
+    const project = writeFolder([["docs/README.md", `[a link](${target})`]]);
+    expect(() => collectSiteFiles(project)).toThrow(`docs/README.md has dead links: ${target}`);
   });
 });
 

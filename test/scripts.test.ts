@@ -116,7 +116,10 @@ beforeEach(() => {
   bin = join(folder, "bin");
   mkdirSync(bin);
   for (const tool of TOOLS) link(tool);
-  cpSync(join(root, "scripts"), join(checkout, "scripts"), { recursive: true });
+  cpSync(join(root, "scripts"), join(checkout, "scripts"), {
+    recursive: true,
+    filter: (path) => path !== join(root, "scripts/site"),
+  });
   // The script must not find tools of the test's own machine.
   const bootstrap = join(checkout, "scripts/bootstrap");
   writeFileSync(

@@ -1,0 +1,52 @@
+/** The settings of VitePress. `../main.ts` writes the pages that it reads. */
+import { readFileSync } from "node:fs";
+import { defineConfig } from "vitepress";
+import { parseContents } from "../../reference/contents.ts";
+import { toAnchor } from "../../suite/page-links.ts";
+import { search } from "./search.ts";
+
+const contents = parseContents(
+  readFileSync(new URL("../../../docs/README.md", import.meta.url), "utf8"),
+);
+
+export default defineConfig({
+  title: "Triad",
+  description: "Durable teams of LLM agents",
+  srcDir: ".pages",
+  outDir: "dist",
+  head: [["link", { rel: "icon", href: "data:," }]],
+  ignoreDeadLinks: "localhostLinks",
+  // Pages are plain Markdown, so `<id>`, `{ a }` and `{{input}}` are text.
+  markdown: {
+    html: false,
+    attrs: { disable: true },
+    anchor: { slugify: toAnchor },
+    config({ renderer: { rules } }) {
+      for (const name of ["text", "code_inline"]) {
+        const render = rules[name];
+        if (render) rules[name] = (...args) => render(...args).replaceAll("{{", "&#123;&#123;");
+      }
+    },
+  },
+  vite: {
+    // The search's index is one large file, which is loaded at the first search.
+    build: { chunkSizeWarningLimit: 2000 },
+    // The workspace's tsconfig.json names a target that this esbuild does not know.
+    esbuild: { tsconfigRaw: "{}" },
+  },
+  themeConfig: {
+    nav: [
+      { text: "Get started", link: "/start/getting-started" },
+      { text: "Reference", link: "/reference/define-agent" },
+      { text: "Changelog", link: "/project/CHANGELOG" },
+      { text: "Internals", link: "/internals/" },
+    ],
+    sidebar: contents.map(({ title, pages }, index) => ({
+      text: title,
+      collapsed: index > 0,
+      items: pages.map((page) => ({ text: page.title.replaceAll("`", ""), link: `/${page.path}` })),
+    })),
+    outline: [2, 3],
+    search: { provider: "local", options: search },
+  },
+});
