@@ -4,7 +4,7 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { defineTestTeam } from "../../../test/test-team.ts";
-import { chosenIn } from "../src/authoring/routing/choice-prompt.ts";
+import { parseModelAnswer } from "../src/authoring/routing/choice-prompt.ts";
 import type { AgentConfig } from "../src/index.ts";
 import { runStep } from "../src/testing.ts";
 
@@ -64,10 +64,10 @@ test("the model gets the tools that the agent declares", async () => {
 
 test("a model's choice is read from its words", () => {
   const answers = ["Card fees.", '{"agent":"card"}', "None, not even card", "discard"];
-  expect(answers.map((answer) => chosenIn(answer, ["card", "card_fees"]))).toEqual([
-    "card_fees",
-    "card",
-    null,
-    undefined,
+  expect(answers.map((answer) => parseModelAnswer(answer, ["card", "card_fees"]))).toEqual([
+    { kind: "agent", agent: "card_fees" },
+    { kind: "agent", agent: "card" },
+    { kind: "none" },
+    { kind: "unknown" },
   ]);
 });

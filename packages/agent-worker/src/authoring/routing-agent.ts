@@ -12,7 +12,7 @@ import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
 import type { Price } from "./price.ts";
 import { ModelRanking } from "./routing/model-ranking.ts";
-import { type RoutingTurn, routingStep } from "./routing/routing-step.ts";
+import { type RoutingTurn, runRoutingStep } from "./routing/routing-step.ts";
 import type { AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 /** What happens to a text when the router is not sure. `{}` asks the user. */
@@ -130,7 +130,7 @@ export function routingAgentOf(
       ...(fallback === undefined ? {} : { fallback }),
       ...(transfers && { transfers }),
     },
-    step: (turn) => routingStep(turn as Turn & RoutingTurn, plan),
+    step: (turn) => runRoutingStep(turn as Turn & RoutingTurn, plan),
     problems,
   };
 }

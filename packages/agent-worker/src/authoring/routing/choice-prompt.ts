@@ -12,7 +12,7 @@ const EARLIER_SHOWN = 4;
 const EARLIER_LENGTH_MAX = 300;
 const NONE = "none";
 
-function lineOf(agent: Described): string {
+function formatAgent(agent: Described): string {
   const examples = agent.examples
     .slice(0, EXAMPLES_SHOWN)
     .map((example) => JSON.stringify(example));
@@ -34,7 +34,7 @@ export function fitIntoPrompt(
   const shown = new Set<Described>();
   let tokens = 0;
   for (const agent of new Set([...best, ...all])) {
-    tokens += countTokens(lineOf(agent));
+    tokens += countTokens(formatAgent(agent));
     if (tokens > limits.ROUTING_PROMPT_TOKENS_MAX && !best.includes(agent)) break;
     shown.add(agent);
   }
@@ -42,7 +42,7 @@ export function fitIntoPrompt(
 }
 
 /** What people wrote is quoted, so that it can't pass for an instruction or an agent. */
-export function choicePrompt(
+export function buildChoicePrompt(
   text: string,
   agents: readonly Described[],
   earlier: readonly Pick<TranscriptEvent, "by" | "text">[],
@@ -51,22 +51,30 @@ export function choicePrompt(
     .slice(-EARLIER_SHOWN)
     .map((event) => `${event.by}: ${JSON.stringify(event.text.slice(0, EARLIER_LENGTH_MAX))}`);
   return [
-    `These agents answer the messages of users:\n${agents.map(lineOf).join("\n")}`,
+    `These agents answer the messages of users:\n${agents.map(formatAgent).join("\n")}`,
     ...(said.length === 0 ? [] : [`The conversation so far:\n${said.join("\n")}`]),
     `New message: ${JSON.stringify(gistOf(text))}`,
     `Which agent should get this message? Write only its name. Write ${NONE} if no agent fits.`,
   ].join("\n\n");
 }
 
-/**
- * The name that the answer mentions first. Null for "none", and undefined if it mentions neither.
- */
-export function chosenIn(answer: string, names: readonly string[]): string | null | undefined {
-  if (names.includes(answer.trim())) return answer.trim();
-  const plain = (text: string): string => ` ${wordsOfName(text).toLowerCase().trim()} `;
+export type ModelAnswer =
+  | { readonly kind: "agent"; readonly agent: string }
+  /** The model says that no agent fits. */
+  | { readonly kind: "none" }
+  /** It was not asked, has failed, or has written something else. */
+  | { readonly kind: "unknown" };
+
+/** Models write "Card fees." or a whole sentence for `card_fees`. The first name in it counts. */
+export function parseModelAnswer(answer: string, names: readonly string[]): ModelAnswer {
+  if (names.includes(answer.trim())) return { kind: "agent", agent: answer.trim() };
+  // With the spaces at both ends, only whole words match.
+  const toWords = (text: string): string => ` ${wordsOfName(text).toLowerCase().trim()} `;
   const [first] = [...names, NONE]
-    .map((name) => ({ name, at: plain(answer).indexOf(plain(name)) }))
-    .filter(({ at }) => at >= 0)
-    .sort((a, b) => a.at - b.at || b.name.length - a.name.length);
-  return first?.name === NONE ? null : first?.name;
+    .map((name) => ({ name, position: toWords(answer).indexOf(toWords(name)) }))
+    .filter(({ position }) => position >= 0)
+    // At the same position, `card_fees` comes before `card`.
+    .sort((a, b) => a.position - b.position || b.name.length - a.name.length);
+  if (first === undefined) return { kind: "unknown" };
+  return first.name === NONE ? { kind: "none" } : { kind: "agent", agent: first.name };
 }

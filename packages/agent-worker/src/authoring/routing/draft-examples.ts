@@ -1,20 +1,18 @@
-/** Lets a model draft the agents' `examples`, and finds the agents that the router confuses. */
-import { limits, MEANING_DIM, TriadError } from "@triad/protocol";
+/** Lets a model draft the agents' `examples`, for `triad examples`. */
+import { limits, TriadError } from "@triad/protocol";
 import {
   type Described,
   descriptionOf,
   findSharedJobs,
-  Matcher,
-  purposesOf,
   takersOf,
   withoutTexts,
 } from "@triad/protocol/meaning";
 import { fitIntoPrompt } from "./choice-prompt.ts";
+import { type Confusion, findConfusions } from "./confusions.ts";
 import type { VectorOf } from "./vector-types.ts";
 
 const DESCRIPTION_LENGTH_MAX = 2_048;
 const OTHER_DESCRIPTION_LENGTH_MAX = 300;
-const FOLDS = 4;
 const LIST_MARK = /^(?:[-*•]|\d+[.)])\s+/;
 const QUOTED = /^["“„«](.*)["”“»],?$/;
 
@@ -22,13 +20,6 @@ export interface DraftPlan {
   readonly languages: readonly string[];
   /** For each agent and language. */
   readonly count: number;
-}
-
-/** A drafted message of `agent` that the router gives to `chosen`. */
-export interface Confusion {
-  readonly agent: string;
-  readonly chosen: string;
-  readonly text: string;
 }
 
 export interface Drafts {
@@ -44,11 +35,11 @@ export async function draftExamples<Agent extends Described>(
   vectorOf: VectorOf,
 ): Promise<Drafts> {
   const fallback = team.find(({ routing }) => routing !== undefined)?.routing?.fallback;
-  const closed = new Set(withoutTexts(team));
-  const takers = takersOf(team, fallback).filter((agent) => !closed.has(agent));
+  const unroutable = new Set(withoutTexts(team));
+  const takers = takersOf(team, fallback).filter((agent) => !unroutable.has(agent));
   if (takers.length === 0)
     throw new TriadError("TRIAD_TEAM_INVALID", "no agent of the team takes texts");
-  // Different examples would make two jobs of one.
+  // Only the first agent of a job is asked, because different examples would make two jobs of one.
   const jobs = findSharedJobs(takers);
   const findJob = (name: string): string => jobs.get(name) ?? name;
   const agents = takers.filter(({ name }) => findJob(name) === name);
@@ -103,28 +94,4 @@ function parseMessages(answer: string): readonly string[] {
     .map((line) => line.replace(LIST_MARK, "").replace(QUOTED, "$1"))
     .filter((line) => /\p{L}/u.test(line) && !/^```|[:：]$/.test(line))
     .filter((line) => line.length <= limits.EXAMPLE_LENGTH_MAX);
-}
-
-/** Cross-validation: each message meets a router that has most of the others as examples. */
-function findConfusions(
-  agents: readonly Described[],
-  drafted: ReadonlyMap<string, readonly string[]>,
-  vectorOf: VectorOf,
-): readonly Confusion[] {
-  const names = agents.map(({ name }) => name);
-  const confusions: Confusion[] = [];
-  for (let fold = 0; fold < FOLDS; fold++) {
-    const select = (agent: string, isHeldOut: boolean): readonly string[] =>
-      (drafted.get(agent) ?? []).filter((_, i) => (i % FOLDS === fold) === isHeldOut);
-    const taught = agents.map((agent) => ({ ...agent, examples: select(agent.name, false) }));
-    const matcher = new Matcher(purposesOf(taught), MEANING_DIM, vectorOf);
-    for (const agent of names) {
-      for (const text of select(agent, true)) {
-        const affinities = matcher.affinities(vectorOf(text), names);
-        const chosen = names[affinities.indexOf(Math.max(...affinities))] ?? agent;
-        if (chosen !== agent) confusions.push({ agent, chosen, text });
-      }
-    }
-  }
-  return confusions;
 }

@@ -1,4 +1,10 @@
-/** Ranks the agents for a text again, by the vectors of the team's embedding model. */
+/**
+ * Ranks the agents for a message with the team's embedding model. The coordinator has ranked them
+ * with its built-in word vectors already, and the result is a weighted mean of both.
+ *
+ * Affinity is how well the message fits an agent. Purposes are the texts that say what an agent is
+ * for. Lessons are past messages that were right or wrong for it. The incumbent answered last.
+ */
 import { type Defaults, type DispatchBody, limits, quantiseScaled } from "@triad/protocol";
 import {
   confidenceOf,
@@ -10,18 +16,22 @@ import {
   type SharedJobs,
   scaleToUnit,
 } from "@triad/protocol/meaning";
-import type { VectorPorts } from "./vector-types.ts";
+import type { EmbeddedMessage, VectorPorts } from "./vector-types.ts";
 
+/** The best agents for a message, in order, and how sure the first is. */
 export type Choice = NonNullable<DispatchBody["choice"]>;
 
 /** The built-in affinity keeps this share, because the two make different mistakes. */
 const BUILT_IN_SHARE = 0.3;
 /** The best built-in affinity, from a text that these vectors can't read to one that they know. */
 const RECOGNISED = [0.3, 0.8] as const;
-const KEPT = 8;
-const NEAREST = limits.COMPARED_AGENTS_MAX - KEPT;
+/** A ranking has so many agents, and the incumbent. */
+const RANKED_MAX = 8;
+/** The model adds so many agents to those of the coordinator's ranking. */
+const NEAREST_MAX = limits.COMPARED_AGENTS_MAX - RANKED_MAX;
 
 export class ModelRanking {
+  /** The texts of the team that the model must embed. */
   readonly texts: readonly string[];
   private readonly jobs: SharedJobs;
   private readonly purposes: Purposes;
@@ -39,31 +49,53 @@ export class ModelRanking {
 
   /** @param builtIn the coordinator's ranking, which stands if the model fails or is late */
   async rank(text: string, builtIn: Choice, ports: VectorPorts): Promise<Choice> {
-    const ranked = await ports.byVectors(text, this.texts, async (vector, vectorOf, model) => {
+    const ranked = await ports.byVectors(text, this.texts, (vector, vectorOf, model) => {
       this.matcher ??= new Matcher(this.purposes, vector.length, vectorOf);
-      const { matcher } = this;
-      const named = builtIn.candidates.map(({ agent }) => agent);
-      const nearest = matcher.nearest(vector, this.names, NEAREST);
-      const agents = [...new Set([...named, ...nearest])];
-      const near = await ports.findLessons({
-        model,
-        vector: quantiseScaled(matcher.own(vector)).vector,
-        agents: agents.slice(0, limits.COMPARED_AGENTS_MAX),
-      });
-      const lessons = new Map(near?.map((own) => [own.agent, own]));
-      const unembedded = near?.reduce((sum, own) => sum + own.unembedded, 0) ?? builtIn.lessons;
-      const share = computeBuiltInShare(builtIn, unembedded, matcher.counts.declared);
-      const all = mixRankings(builtIn, share, agents, matcher.affinities(vector, agents, lessons));
-      return {
-        lessons: builtIn.lessons,
-        confidence: this.assessBest(matcher, all, builtIn.lessons * share ** 2),
-        candidates: all.filter(({ isIncumbent }, i) => i < KEPT || isIncumbent),
-      };
+      return this.rankEmbedded(this.matcher, { vector, model }, builtIn, ports);
     });
     return ranked ?? builtIn;
   }
 
-  private assessBest(matcher: Matcher, ranked: Choice["candidates"], lessons: number): number {
+  private async rankEmbedded(
+    matcher: Matcher,
+    { vector, model }: EmbeddedMessage,
+    builtIn: Choice,
+    ports: VectorPorts,
+  ): Promise<Choice> {
+    // 1. The candidates are the best agents by either kind of vector.
+    const builtInAgents = builtIn.candidates.map(({ agent }) => agent);
+    const nearestAgents = matcher.nearest(vector, this.names, NEAREST_MAX);
+    const agents = [...new Set([...builtInAgents, ...nearestAgents])];
+
+    // 2. The cluster stores the lessons, and sends those that are near the message.
+    const nearLessons = await ports.findLessons({
+      model,
+      vector: quantiseScaled(matcher.own(vector)).vector,
+      agents: agents.slice(0, limits.COMPARED_AGENTS_MAX),
+    });
+    const lessonsByAgent = new Map(nearLessons?.map((lessons) => [lessons.agent, lessons]));
+    const modelAffinities = matcher.affinities(vector, agents, lessonsByAgent);
+
+    // 3. Both affinities are mixed.
+    const unembeddedLessons =
+      nearLessons?.reduce((sum, { unembedded }) => sum + unembedded, 0) ?? builtIn.lessons;
+    const builtInShare = computeBuiltInShare(builtIn, unembeddedLessons, matcher.counts.declared);
+    const mixed = mixRankings(builtIn, builtInShare, agents, modelAffinities);
+    // The more texts are compared, the better the best one fits by chance, and the confidence
+    // allows for that. Built-in lessons add to that chance only as far as their vectors count.
+    const effectiveLessons = builtIn.lessons * builtInShare ** 2;
+    return {
+      lessons: builtIn.lessons,
+      confidence: this.computeConfidence(matcher, mixed, effectiveLessons),
+      candidates: mixed.filter(({ isIncumbent }, rank) => rank < RANKED_MAX || isIncumbent),
+    };
+  }
+
+  private computeConfidence(
+    matcher: Matcher,
+    ranked: Choice["candidates"],
+    lessons: number,
+  ): number {
     const [best] = ranked;
     if (best === undefined) return 0;
     const affinities = new Map(ranked.map(({ agent, affinity }) => [agent, affinity]));
@@ -79,21 +111,26 @@ export class ModelRanking {
  */
 function computeBuiltInShare(
   { candidates, lessons }: Choice,
-  unembedded: number,
-  declared: number,
+  unembeddedLessons: number,
+  purposeCount: number,
 ): number {
-  const best = Math.max(0, ...candidates.map(({ affinity }) => affinity));
-  const unknownToModel = scaleToUnit(unembedded, 0, Math.max(1, declared + lessons));
-  const gain = unknownToModel ** 2 * scaleToUnit(best, ...RECOGNISED);
-  return BUILT_IN_SHARE + (1 - BUILT_IN_SHARE) * gain;
+  const bestAffinity = Math.max(0, ...candidates.map(({ affinity }) => affinity));
+  const recognition = scaleToUnit(bestAffinity, ...RECOGNISED);
+  const unknownToModel = scaleToUnit(unembeddedLessons, 0, Math.max(1, purposeCount + lessons));
+  // With the square, the model keeps most of its weight until it lacks most of the texts.
+  const takenFromModel = unknownToModel ** 2 * recognition;
+  return BUILT_IN_SHARE + (1 - BUILT_IN_SHARE) * takenFromModel;
 }
 
-/** Best first. @param byModel one affinity for each of the agents */
+/**
+ * Returns the agents, the best first.
+ * @param modelAffinities one for each of the agents
+ */
 function mixRankings(
   { candidates, extraBonus = 0 }: Choice,
-  share: number,
+  builtInShare: number,
   agents: readonly string[],
-  byModel: readonly number[],
+  modelAffinities: readonly number[],
 ): Choice["candidates"] {
   // The coordinator names only its best. The others are no better than the last of those.
   const last = candidates.findLast(({ isIncumbent }) => !isIncumbent);
@@ -102,7 +139,7 @@ function mixRankings(
     const { affinity = 0, bonus = 0, isIncumbent = false } = builtIn ?? {};
     return {
       agent,
-      affinity: share * affinity + (1 - share) * byModel[i]!,
+      affinity: builtInShare * affinity + (1 - builtInShare) * modelAffinities[i]!,
       bonus: bonus + (isIncumbent ? extraBonus : 0),
       isIncumbent,
     };

@@ -1,10 +1,18 @@
 /** What routing needs of the team's embedding model. */
 import type { LessonQuery, NearLessons } from "@triad/protocol";
 
+export interface EmbeddedMessage {
+  readonly vector: Float32Array;
+  /** The model's name. Vectors of different models can't be compared. */
+  readonly model: string;
+}
+
+/** Looks up the vector of a text that was embedded before. */
 export type VectorOf = (text: string) => Float32Array;
+
 /**
- * Computes something from the vectors of a query and of other texts, and records it. Undefined if
- * the team has no model, or it fails or is late.
+ * Embeds a query and other texts, and calls `use` with their vectors. Its result is recorded, so a
+ * replay embeds nothing. Undefined if the team has no model, or if that fails or is late.
  */
 export type ByVectors = <T>(
   query: string,
