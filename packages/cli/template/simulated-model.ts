@@ -9,6 +9,13 @@ type Request = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Message = Request["prompt"][number];
 type Answer = { readonly text: string } | { readonly tool: string; readonly input?: object };
 
+const ABOUT_REFUNDS = /refund|money|pay.* back/i;
+const ABOUT_ORDERS = /order|parcel|package|deliver/i;
+const USAGE = {
+  inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 },
+  outputTokens: { total: 0, text: 0, reasoning: 0 },
+};
+
 /** What the customer wrote. Triad's notes are left out. */
 function wordsOf(message: Message): string {
   const parts = message.role === "user" ? message.content : [];
@@ -28,11 +35,25 @@ function resultOf(message: Message | undefined): string | undefined {
     : JSON.stringify(part.output);
 }
 
+/** Answers the prompts of `triad examples` and of `routing.model`, always in English. */
+function helpRouter(prompt: string): string | undefined {
+  const [, agent] = /^The agent "(.+?)" answers users/.exec(prompt) ?? [];
+  if (agent === "orders") return "Where is my order?\nWhen will my order come?\nMy order is late.";
+  if (agent === "refunds") return "I want a refund.\nRefund my money.\nPlease pay me back.";
+  if (agent !== undefined) return `I have a question about ${agent}.`;
+  const [, message] = /^New message: (.*)/m.exec(prompt) ?? [];
+  if (message === undefined) return undefined;
+  if (ABOUT_REFUNDS.test(message)) return "refunds";
+  return ABOUT_ORDERS.test(message) ? "orders" : "none";
+}
+
 function decide({ prompt, tools = [] }: Request): Answer {
   const has = (tool: string): boolean => tools.some(({ name }) => name === tool);
   const said = prompt.map(wordsOf).filter((words) => words !== "");
+  const forRouter = helpRouter(said.at(-1) ?? "");
+  if (forRouter !== undefined) return { text: forRouter };
   const order = Number(said.at(-1)?.match(/\d+/)?.[0]);
-  const wantsRefund = /refund|money|pay.* back/i.test(said.at(-1) ?? "");
+  const wantsRefund = ABOUT_REFUNDS.test(said.at(-1) ?? "");
   const result = resultOf(prompt.at(-1));
   if (Number.isNaN(order))
     return {
@@ -50,39 +71,44 @@ function decide({ prompt, tools = [] }: Request): Answer {
   return wantsRefund ? { tool: "transfer_to_refunds" } : { text: result };
 }
 
+/** The answer in the form of the AI SDK. */
+function respond(request: Request) {
+  const answer = decide(request);
+  const part =
+    "tool" in answer
+      ? ({
+          type: "tool-call",
+          toolCallId: crypto.randomUUID(),
+          toolName: answer.tool,
+          input: JSON.stringify(answer.input ?? {}),
+        } as const)
+      : ({ type: "text", text: answer.text } as const);
+  const unified = "tool" in answer ? "tool-calls" : "stop";
+  return { part, finishReason: { unified, raw: undefined } } as const;
+}
+
 /** @param wordMs how long the model takes for each word */
 export function simulatedModel(wordMs = 0): MockLanguageModelV4 {
   return new MockLanguageModelV4({
     provider: "simulated",
     modelId: "shop",
+    async doGenerate(request) {
+      const { part, finishReason } = respond(request);
+      return { content: [part], finishReason, usage: USAGE, warnings: [] };
+    },
     async doStream(request) {
-      const answer = decide(request);
-      const usage = {
-        inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 },
-        outputTokens: { total: 0, text: 0, reasoning: 0 },
-      };
+      const { part, finishReason } = respond(request);
       const parts =
-        "tool" in answer
-          ? [
-              {
-                type: "tool-call",
-                toolCallId: crypto.randomUUID(),
-                toolName: answer.tool,
-                input: JSON.stringify(answer.input ?? {}),
-              } as const,
-            ]
+        part.type === "tool-call"
+          ? [part]
           : [
               { type: "text-start", id: "text" } as const,
-              ...answer.text
+              ...part.text
                 .split(/(?= )/)
                 .map((delta) => ({ type: "text-delta", id: "text", delta }) as const),
               { type: "text-end", id: "text" } as const,
             ];
-      const finish = {
-        type: "finish",
-        finishReason: { unified: "tool" in answer ? "tool-calls" : "stop", raw: undefined },
-        usage,
-      } as const;
+      const finish = { type: "finish", finishReason, usage: USAGE } as const;
       return {
         stream: simulateReadableStream({ chunks: [...parts, finish], chunkDelayInMs: wordMs }),
       };

@@ -4,8 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { defineTeam } from "@triad/agent-worker";
+import { testConversation } from "@triad/agent-worker/testing";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import { generateText } from "ai";
 import { expect, onTestFinished, test } from "vitest";
+import { simulatedModel } from "../template/simulated-model.ts";
 import { runTriad } from "./run-triad.ts";
 
 const ANSWERS = {
@@ -30,7 +34,7 @@ const model = {
 };
 const agent = (name, description) => ({ name, description, instructions: "Help." });
 export default defineTeam({ defaults: "${NEWEST_DEFAULTS}", name: "shop", model, routing: { fallback: "person" }, agents: [
-  agent("billing", "Handles invoices and refunds."), agent("spare", "Handles invoices and refunds."),
+  ...["billing", "spare"].map((name) => ({ ...agent(name, "Handles invoices and refunds."), capabilities: { billing: 0.8 } })),
   agent("shipping", "Tracks parcels."), agent("person", "Asks the staff."),
   { ...agent("vault", "Pays out."), internal: true },
 ] });`;
@@ -56,4 +60,29 @@ test("it writes a module, names confused agents, and never replaces a reviewed f
   });
 
   expect((await draft("English")).err).toContain("exists already");
+});
+
+test("the simulated model of a new project drafts examples", async () => {
+  const cwd = mkdtempSync(join(tmpdir(), "triad-examples-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const ran = await runTriad(
+    ["examples", join(import.meta.dirname, "../template/team.ts"), "--out", "examples.ts"],
+    { cwd },
+  );
+  expect(ran.code, ran.err).toBe(0);
+  const { examples } = await import(pathToFileURL(join(cwd, "examples.ts")).href);
+  expect(examples.refunds).toContain("I want a refund.");
+});
+
+test("the simulated model of a new project chooses as the routing model", async () => {
+  const model = simulatedModel();
+  const agents = ["orders", "refunds"].map((name) => ({ name, instructions: "Help." }));
+  const routing = { model, modelBelow: 1 };
+  const team = defineTeam({ name: "shop", defaults: NEWEST_DEFAULTS, model, routing, agents });
+  const chat = testConversation(team, {
+    model: async ({ prompt }) => (await generateText({ model, prompt })).text,
+  });
+  expect((await chat.say("The kettle is broken, so please pay it back.")).agent).toBe("refunds");
+  expect(chat.modelRequests[0]?.agent).toBe("triad-router");
+  expect(chat.warnings).toEqual([]);
 });
