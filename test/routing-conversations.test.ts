@@ -14,7 +14,11 @@ const BILLING = describeAgent("billing", "Handles invoices, payments and refunds
 const SHIPPING = describeAgent("shipping", "Tracks parcels and deliveries.");
 const PROFILE = describeAgent("profile", "Changes the password, phone number or e-mail.");
 const PERSON = describeAgent("person", "Asks the staff.");
-const TWIN = { ...BILLING, name: "spare" };
+const TWINS = ["billing", "spare"].map((name) => ({
+  ...BILLING,
+  name,
+  capabilities: { billing: 0.8 },
+}));
 const AGENTS = [BILLING, SHIPPING, PROFILE];
 const WITH_FALLBACK = { agents: [...AGENTS, PERSON], routing: { fallback: "person" } };
 const REFUND = "Please refund the payment of my last invoice.";
@@ -127,14 +131,17 @@ test("the next message ends the router's question", async () => {
   expect(chat.transcript).toHaveLength(length);
 });
 
-test.each([[[BILLING]], [AGENTS]])("agents with one job raise no doubt (%#)", async (agents) => {
-  const { play } = openShop({
-    agents: [...agents, TWIN, PERSON],
-    routing: { fallback: "person", minConfidence: 0.8 },
-  });
-  expect(await play(REFUND)).toMatch(/billing|spare/);
-  expect(await play(UNRELATED)).toBe("person");
-});
+test.each([[[]], [[SHIPPING, PROFILE]]])(
+  "agents with one job raise no doubt (%#)",
+  async (agents) => {
+    const { play } = openShop({
+      agents: [...TWINS, ...agents, PERSON],
+      routing: { fallback: "person", minConfidence: 0.8 },
+    });
+    expect(await play(REFUND)).toMatch(/billing|spare/);
+    expect(await play(UNRELATED)).toBe("person");
+  },
+);
 
 describe("transfers", () => {
   const routing = { transfers: true };
@@ -149,7 +156,7 @@ describe("transfers", () => {
   test("the fallback is offered, but no internal agent and none with the same job", async () => {
     const vault = { ...describeAgent("vault", "Pays out."), internal: true };
     const { play, calls } = openShop({
-      agents: [...AGENTS, TWIN, vault, PERSON],
+      agents: [...TWINS, SHIPPING, PROFILE, vault, PERSON],
       routing: { ...routing, fallback: "person" },
     });
     await play(REFUND);

@@ -29,12 +29,13 @@ const usual = (more: Partial<AgentConfig> = {}) =>
 const spare = agent("spare", { translate: 0.3 });
 const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
   defineTestTeam({ name: "desk", failover: true, agents, ...more });
+const BY_SIMILARITY = { defaults: "0.7" } as const;
 const TRANSLATE = { requires: { translate: 1 } };
 
-it("gives the step to the agent whose capabilities are most alike, and then to the next", async () => {
+it("with 0.7, gives the step to the agent whose capabilities are most alike, and then to the next", async () => {
   const alike = agent("alike", { translate: 0.2, law: 0.2 });
   const run = (agents: AnyTeamConfig["agents"]) =>
-    testConversation(teamOf(agents)).say("Good day", TRANSLATE);
+    testConversation(teamOf(agents, BY_SIMILARITY)).say("Good day", TRANSLATE);
   expect(await run([usual(), spare, alike, agent("lawyer", { law: 0.9 })])).toMatchObject({
     status: "completed",
     output: "alike",
@@ -107,10 +108,10 @@ const instructed = (output?: z.ZodType) =>
       }),
       defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"] }),
     ],
-    { model: "openai:any" },
+    { model: "openai:any", ...BY_SIMILARITY },
   );
 
-it("takes the router's next choice for a text, also after rounds without tools, and asks its model anew", async () => {
+it("with 0.7, takes the router's next choice for a text, also after rounds without tools, and asks its model anew", async () => {
   const chat = testConversation(instructed(z.object({ ok: z.boolean() })), {
     model: (_request, { agent: name }) => `words of ${name}`,
   });
@@ -121,14 +122,17 @@ it("takes the router's next choice for a text, also after rounds without tools, 
   });
 });
 
-it("keeps the job that the routing model has chosen against the router", async () => {
+it("with 0.7, keeps the job that the routing model has chosen against the router", async () => {
   const description = "Handles refunds.";
   const agents = [
     agent("shipping", {}, { description: "Tracks parcels." }),
     agent("billing", {}, { description, step: fails }),
     agent("twin", {}, { description }),
   ];
-  const team = teamOf(agents, { routing: { model: "openai:simulated", modelBelow: 1 } });
+  const team = teamOf(agents, {
+    ...BY_SIMILARITY,
+    routing: { model: "openai:simulated", modelBelow: 1 },
+  });
   const chat = testConversation(team, { model: ["billing"] });
   expect((await chat.say("The parcel was not worth it.")).output).toBe("twin");
 });
@@ -151,10 +155,16 @@ it("replaces an agent that has only read, however many rounds it took", async ()
     defineAgent({
       name: "usual",
       instructions: "A",
+      capabilities: { orders: 0.8 },
       examples: ["Refund my order"],
       tools: { find },
     }),
-    defineAgent({ name: "spare", instructions: "B", examples: ["Where is my order"] }),
+    defineAgent({
+      name: "spare",
+      instructions: "B",
+      capabilities: { orders: 0.8 },
+      examples: ["Where is my order"],
+    }),
   ];
   let rounds = 0;
   const chat = testConversation(teamOf(agents, { model: "openai:any" }), {
@@ -207,12 +217,14 @@ it("never goes back to an agent that failed in an earlier round", async () => {
     defineAgent({
       name: "usual",
       instructions: "A",
+      capabilities: { orders: 0.8 },
       examples: ["Refund my order"],
       tools: { find },
     }),
     defineAgent({
       name: "spare",
       instructions: "B",
+      capabilities: { orders: 0.8 },
       examples: ["Where is my order"],
       tools: { find },
     }),

@@ -6,6 +6,7 @@
 export type { FreeKey } from "./commands/free-key.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
+export { guessSharedJobs } from "./compat/guessed-jobs.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
 export {
   type EventRange,
@@ -24,6 +25,7 @@ export {
 } from "./conversation/omitted-calls.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
+export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export { SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";

@@ -113,6 +113,8 @@ export type {
   Settled,
   ShowOptions,
   Situation,
+  SkillName,
+  SkillNames,
   SlotValues,
   StepAgentOptions,
   StepCall,

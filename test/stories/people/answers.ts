@@ -1,10 +1,12 @@
 /** Answers questions through the API. The staff looks into the ledger, and tells the truth. */
+
 import { isDeepStrictEqual } from "node:util";
 import type { EffectView, EffectWord } from "triad/client";
 import type { Play } from "../play.ts";
 import type { ActionOptions } from "../script/story.ts";
 import type { Question } from "../task-list.ts";
 import { type Payment, stands } from "../world/bank.ts";
+import { findJob } from "../world/contract.ts";
 import { unlessRefused } from "./requests.ts";
 
 export async function answerThroughApi(
@@ -91,7 +93,8 @@ function findUnrecorded(
     const isOfStep = question?.includes("an earlier try may have happened")
       ? payment.tries.every(({ isAnswered }) => !isAnswered)
       : payment.tries.some(
-          ({ call }) => call.task === row.task && call.step === step && call.agent === agent,
+          ({ call }) =>
+            call.task === row.task && call.step === step && call.agent === findJob(agent),
         );
     return isOfStep && !effects.some((other) => hasReceipt(other, payment));
   });

@@ -1,7 +1,7 @@
 /** One team for all stories. Each story has a space, and its tools are built from its traits. */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
-import type { DefaultsVersion } from "@triad/protocol";
+import { type DefaultsVersion, getDefaults } from "@triad/protocol";
 import { tool as defineSdkTool } from "ai";
 import {
   defineAgent,
@@ -16,16 +16,20 @@ import type { Traits } from "../script/story.ts";
 import {
   CUT_VALUE,
   FORBIDDEN,
+  findJob,
   PADDING,
   type PaymentOrder,
   SENDER_TOOL,
   type Sender,
   type Setup,
+  SPARE,
   TOKENS_PER_RESPONSE,
   type UndoOrder,
 } from "../world/contract.ts";
 
 const { WORLD_URL, DEFAULTS, GUARDED, VERSION } = process.env;
+const hasJobs =
+  Boolean(GUARDED) && getDefaults({ defaults: DEFAULTS as DefaultsVersion }).jobsAreSkills;
 /** The world holds a response back while other stories get ready for a kill. */
 const STEP_TIMEOUT_MS = 900_000;
 const inputSchema = z.object({ order: z.string() });
@@ -151,7 +155,14 @@ async function createTools(turn: Turn): Promise<Record<string, Tool>> {
   const space = conversation.split("@").at(-1)!;
   const setup: Setup = setups.get(space) ?? JSON.parse(await post(space, "setup"));
   setups.set(space, setup);
-  const sender: Sender = { space, task, step, agent, user, input: turn.input.slice(0, 80) };
+  const sender: Sender = {
+    space,
+    task,
+    step,
+    agent: findJob(agent),
+    user,
+    input: turn.input.slice(0, 80),
+  };
   const tools: Record<string, Tool> = {
     [SENDER_TOOL]: defineTool({
       description: JSON.stringify(sender),
@@ -179,6 +190,13 @@ const createAgent = (name: string, fields: Partial<InstructedAgentConfig> = {}) 
     concurrency: 256,
     ...fields,
   });
+
+/** The agent and a spare one share a skill of its name, which `entry`, `handoffs` and `calls` mean. */
+function createJob(name: string, fields: Partial<InstructedAgentConfig>) {
+  if (!hasJobs) return [createAgent(name, fields)];
+  const skilled = { ...fields, capabilities: { [name]: 0.8 } };
+  return [createAgent(name, skilled), createAgent(name + SPARE, skilled)];
+}
 
 const askClerk = defineTool({
   description: "Calls the clerk.",
@@ -212,11 +230,12 @@ export default defineTeam({
   model: `openai-compatible:${WORLD_URL}/v1#simulated`,
   price: { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE },
   entry: "desk",
+  failover: hasJobs,
   ...(GUARDED && { memory: true, guardrails: [refuseForbidden] }),
   agents: [
-    createAgent("desk", { handoffs: ["back"], calls: ["clerk"] }),
-    createAgent("back", { handoffs: ["desk"], calls: ["clerk"], show: { calls: true } }),
-    createAgent("clerk", { handoffs: ["deputy"], calls: ["runner"] }),
+    ...createJob("desk", { handoffs: ["back"], calls: ["clerk"] }),
+    ...createJob("back", { handoffs: ["desk"], calls: ["clerk"], show: { calls: true } }),
+    ...createJob("clerk", { handoffs: ["deputy"], calls: ["runner"] }),
     createAgent("deputy", { calls: ["runner"] }),
     createAgent("runner"),
     createAgent("member1", { calls: ["clerk"], capabilities: { vote: 0.9 } }),

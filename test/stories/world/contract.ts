@@ -49,3 +49,7 @@ export const PADDING: Readonly<Record<"message" | "data" | "question", string>> 
 
 /** A tool adds this to its result if it has not got a whole value. */
 export const CUT_VALUE = "value-was-cut";
+
+/** Ends the name of a job's second agent. The simulated model plays both alike. */
+export const SPARE = "-spare";
+export const findJob = (agent: string): string => agent.replace(SPARE, "");

@@ -1,5 +1,5 @@
 /** What `triad examples` needs of a worker: a team with its real models. */
-import { getCutShort, TriadError } from "@triad/protocol";
+import { getCutShort, getDefaults, TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import { type DraftPlan, type Drafts, draftExamples } from "../authoring/routing/draft-examples.ts";
 import { VECTORS } from "../text-vectors.ts";
@@ -31,5 +31,5 @@ export async function draftTeamExamples(
       );
     return response.text;
   };
-  return draftExamples(team.agents, plan, ask, VECTORS.of);
+  return draftExamples(team.agents, plan, ask, VECTORS.of, getDefaults(team));
 }

@@ -3,7 +3,7 @@
  * pass.
  */
 
-import type { AgentName, ModelLimits, Show } from "@triad/protocol";
+import type { AgentName, ModelLimits, Show, SkillName } from "@triad/protocol";
 import type {
   AnswerGuardrail,
   Instructions,
@@ -35,8 +35,8 @@ export interface CommonAgentOptions {
    */
   readonly examples?: readonly string[];
   /**
-   * How good the agent is at each skill, from 0 to 1. The router uses this for tasks with
-   * `requires`, and corrects it by the agent's results. Default: no skills.
+   * How good the agent is at each skill, from 0 to 1. Agents with the same skill share its work,
+   * and can replace each other. The router corrects the value by ratings. Default: no skills.
    */
   readonly capabilities?: Readonly<Record<string, number>>;
   /** Only hand-offs and calls reach the agent, never a request. Default: false. */
@@ -129,14 +129,14 @@ export interface AgentOptions<Tools = ToolTable>
   readonly tools?: Tools | ((turn: Turn) => Tools | Promise<Tools>);
   /**
    * The agents that may take over the conversation. The model gets a tool `transfer_to_NAME` for
-   * each. Default: none.
+   * each. Name a skill to let the router choose among the agents that have it. Default: none.
    */
-  readonly handoffs?: readonly (AgentName | Handoff)[];
+  readonly handoffs?: readonly (AgentName | SkillName | Handoff)[];
   /**
    * The subagents. The model gets a tool `ask_NAME` for each, whose result is that agent's answer.
-   * Default: none.
+   * Name a skill to let the router choose among the agents that have it. Default: none.
    */
-  readonly calls?: readonly AgentName[];
+  readonly calls?: readonly (AgentName | SkillName)[];
   /**
    * The schema of the answer. The task's output is then JSON. Default: the answer is text.
    * @example output: z.object({ urgent: z.boolean() })
@@ -205,7 +205,7 @@ export interface StepAgentOptions<M extends Models = Models> extends CommonAgent
    * The agents that it may hand off to. With this list, the agent also gets the next message of its
    * conversation. Default: any agent.
    */
-  readonly handoffs?: readonly AgentName[];
+  readonly handoffs?: readonly (AgentName | SkillName)[];
   /**
    * Token budgets for the conversation and the facts in the prompt. Default: shares of
    * `contextTokens`.

@@ -284,6 +284,7 @@ const teamSchema = z.strictObject({
   learnFrom: z.exactOptional(z.string()),
   variants: z.exactOptional(variantsSchema),
   variantLimits: z.exactOptional(variantLimitsSchema),
+  ratingWeight: z.exactOptional(z.number().min(0).max(100)),
   failover: z.exactOptional(z.boolean()),
   onClose: z.exactOptional(aFunction<() => unknown>()),
   agents: z.array(agentSchema).min(1).max(limits.AGENTS_MAX),
@@ -336,6 +337,8 @@ export function defineTeam(config: TeamOptions): TeamDefinition {
     ...scoreProblems(parsed.data),
     ...chatProblems(parsed.data),
   );
+  if (team.ratingWeight !== undefined && !getDefaults(team).followsMatrix)
+    problems.push('ratingWeight: it needs `defaults: "0.8"`');
   // The agents that Triad adds need the default pool.
   if (new Set([DEFAULT_POOL, ...team.agents.map(getPool)]).size > limits.POOLS_MAX)
     problems.push(`a team can have at most ${limits.POOLS_MAX} pools`);
@@ -417,6 +420,7 @@ export function defineTeam(config: TeamOptions): TeamDefinition {
     ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
     ...(team.onClose === undefined ? {} : { onClose: team.onClose }),
     ...(team.userFileMib === undefined ? {} : { userFileMib: team.userFileMib }),
+    ...(team.ratingWeight === undefined ? {} : { ratingWeight: team.ratingWeight }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0)

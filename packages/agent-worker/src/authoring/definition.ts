@@ -48,7 +48,13 @@ export interface AgentDefinition
 export interface TeamDefinition
   extends Pick<
     TeamManifest,
-    "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats" | "defaults" | "userFileMib"
+    | "description"
+    | "cancelOnDisconnect"
+    | "userRetentionMs"
+    | "chats"
+    | "defaults"
+    | "userFileMib"
+    | "ratingWeight"
   > {
   readonly name: string;
   readonly skills: readonly string[];

@@ -32,6 +32,12 @@ import type { LoopTurn } from "./loop-turn.ts";
 import { getModelLabel } from "./model-label.ts";
 import type { ModelFunction } from "./model-pick.ts";
 import { FREE, type Price } from "./price.ts";
+import {
+  findNamedSkills,
+  listHolders,
+  type NamedSkills,
+  type SkilledTeam,
+} from "./routing/skill-names.ts";
 import type { AfterRound } from "./sdk-agent/sdk-hooks.ts";
 import { translateAgent } from "./sdk-agent/translate-agent.ts";
 import { findToolProblem } from "./tool-fields.ts";
@@ -68,12 +74,15 @@ interface LoopFields extends LoopHooks, Guardrails {
 export interface InstructedDefinition
   extends Pick<
       AgentManifest,
-      "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText"
+      "instructed" | "handoffs" | "calls" | "isEntry" | "entrySkill" | "internal" | "holdsText"
     >,
     LoopFields {
   /** The team's. `getDefaults(agent)` gives its settings. */
   readonly defaults?: DefaultsVersion;
   readonly outageWaitMs?: number;
+  /** The names in `handoffs` and in `calls` that are skills. */
+  readonly handoffSkills?: NamedSkills;
+  readonly callSkills?: NamedSkills;
   readonly toolsOf?: (turn: Turn) => unknown;
   readonly settings?: ModelSettings;
   /** The models after the first. */
@@ -270,6 +279,7 @@ const PROMPT = "{{input:text}}";
 
 interface Checked extends AgentFields {
   readonly name: string;
+  readonly capabilities: Readonly<Record<string, number>>;
   readonly prompt: { readonly template: string; readonly version: number };
   readonly model?: Models | undefined;
   readonly price: Price;
@@ -300,14 +310,14 @@ export function modelsOf({
 }
 
 type Defined<A> = Omit<A, keyof Checked> &
-  Pick<Checked, "name" | "prompt" | "step"> &
+  Pick<Checked, "name" | "capabilities" | "prompt" | "step"> &
   DeclaredModel &
   InstructedDefinition & { readonly tools?: Readonly<Record<string, Tool>> };
 
 /** After the check: the agent in the form that steps and the manifest use. */
 export function defined<A extends Checked>(
   agent: A,
-  team: TeamFields & Partial<Pick<Checked, "model" | "price" | "limits">>,
+  team: TeamFields & SkilledTeam & Partial<Pick<Checked, "model" | "price" | "limits">>,
 ): Defined<A> {
   const {
     instructions,
@@ -336,13 +346,21 @@ export function defined<A extends Checked>(
     roundsMax: agent.roundsMax ?? team.roundsMax ?? limits.ROUNDS_MAX_DEFAULT,
   };
   const repeatsMax = agent.repeatsMax ?? team.repeatsMax ?? getDefaults(team).repeatsMax;
+  const entrySkill = listHolders(team, team.entry).length > 0 ? team.entry : undefined;
+  const isEntry =
+    entrySkill === undefined
+      ? agent.name === team.entry
+      : internal !== true && Object.hasOwn(agent.capabilities, entrySkill);
   const optional = {
     [typeof tools === "function" ? "toolsOf" : "tools"]: tools,
     fallbacks: fallbacks.length === 0 ? undefined : fallbacks,
     handoffs: handoffs.length === 0 ? undefined : handoffs,
     calls: calls.length === 0 ? undefined : calls,
     settings: (own ?? team.settings) && { ...team.settings, ...own },
-    isEntry: agent.name === team.entry || undefined,
+    handoffSkills: findNamedSkills(team, agent.name, handoffs),
+    callSkills: findNamedSkills(team, agent.name, calls),
+    isEntry: isEntry || undefined,
+    entrySkill: isEntry ? entrySkill : undefined,
     internal: internal || undefined,
     repeatsMax: agent.step === oneRound ? repeatsMax : undefined,
     defaults: team.defaults,
@@ -369,13 +387,23 @@ export function instructedProblems(
   },
 ): readonly string[] {
   const byName = new Map(team.agents.map((agent) => [agent.name, agent]));
-  const entry = team.entry === undefined ? undefined : byName.get(team.entry);
+  const listNamed = (name: string): readonly Checked[] => {
+    const holders = listHolders(team, name);
+    return holders.length > 0 ? holders : [byName.get(name) ?? []].flat();
+  };
+  const describeUnknown = (name: string): string => {
+    const noAgent = `the team has no agent "${name}"`;
+    if (getDefaults(team).jobsAreSkills) return `${noAgent}, and no agent has such a skill`;
+    const isSkill = team.agents.some(({ capabilities }) => Object.hasOwn(capabilities, name));
+    return isSkill ? `${noAgent}; to name a skill, set \`defaults: "0.8"\`` : noAgent;
+  };
+  const entries = team.entry === undefined ? [] : listNamed(team.entry);
   return [
-    ...(team.entry !== undefined && entry === undefined
-      ? [`entry: the team has no agent "${team.entry}"`]
+    ...(team.entry !== undefined && entries.length === 0
+      ? [`entry: ${describeUnknown(team.entry)}`]
       : []),
-    ...(entry?.internal === true
-      ? [`entry: "${entry.name}" is internal, so no message may go to it`]
+    ...(entries.length > 0 && entries.every(({ internal }) => internal === true)
+      ? [`entry: "${entries[0]?.name}" is internal, so no message may go to it`]
       : []),
     ...(byName.get(team.routing?.fallback ?? "")?.internal === true
       ? ["routing.fallback: it is internal, so no message may go to it"]
@@ -384,12 +412,18 @@ export function instructedProblems(
       ? ["agents: all are internal, so none could get a message"]
       : []),
     ...team.agents.flatMap((agent) =>
-      agentProblems(agent, byName).map((problem) => `agent "${agent.name}"${problem}`),
+      agentProblems(agent, listNamed, describeUnknown).map(
+        (problem) => `agent "${agent.name}"${problem}`,
+      ),
     ),
   ];
 }
 
-function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): readonly string[] {
+function agentProblems(
+  agent: Checked,
+  listNamed: (name: string) => readonly Checked[],
+  describeUnknown: (name: string) => string,
+): readonly string[] {
   const { instructions, handoffs = [], calls = [], tools = {}, step } = agent;
   const problems: string[] = [];
   const isLoop = step === oneRound;
@@ -398,8 +432,8 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
     ["calls", ASK, calls],
   ] as const) {
     for (const [i, to] of list.entries()) {
-      if (!team.has(to)) problems.push(`, ${field}: the team has no agent "${to}"`);
-      else if (to === agent.name && field === "handoffs")
+      if (listNamed(to).length === 0) problems.push(`, ${field}: ${describeUnknown(to)}`);
+      else if (listNamed(to).every(({ name }) => name === agent.name) && field === "handoffs")
         problems.push(`, ${field}: it can't hand off to itself`);
       else if (list.indexOf(to) < i) problems.push(`, ${field}: "${to}" is listed twice`);
       else if (isLoop && Object.hasOwn(tools, prefix + to))

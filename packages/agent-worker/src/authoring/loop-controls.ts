@@ -1,6 +1,6 @@
 /** Types of the hooks with which an author steers the loop. They have the names of the AI SDK. */
 
-import type { AgentName } from "@triad/protocol";
+import type { AgentName, SkillName } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ModelSettings, Situation, ToolChoice } from "./instructed-agent.ts";
 import type { PickOptions, RequestSituation } from "./model-pick.ts";
@@ -96,8 +96,8 @@ export interface LoopHooks {
 
 /** A hand-off for which the model must give an input. The next agent reads it. */
 export interface Handoff {
-  /** The next agent. */
-  readonly to: AgentName;
+  /** The next agent, or its skill. */
+  readonly to: AgentName | SkillName;
   /** The schema of what the model tells that agent. Default: no input. */
   readonly inputSchema?: AnswerSchema<unknown>;
 }

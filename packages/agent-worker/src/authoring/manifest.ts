@@ -57,6 +57,7 @@ export function manifestOf(team: TeamDefinition): TeamManifest {
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
     ...(team.userFileMib === undefined ? {} : { userFileMib: team.userFileMib }),
+    ...(team.ratingWeight === undefined ? {} : { ratingWeight: team.ratingWeight }),
     skills: team.skills,
     negotiation: team.negotiation,
     agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(
@@ -110,6 +111,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     ...(agent.description === undefined ? {} : { description: agent.description }),
     ...(agent.toolTexts === undefined ? {} : { toolTexts: agent.toolTexts }),
     ...(agent.routing === undefined ? {} : { routing: agent.routing }),
+    ...(agent.entrySkill === undefined ? {} : { entrySkill: agent.entrySkill }),
     ...Object.fromEntries(
       AGENT_FIELDS_OF_LEVEL_3.flatMap((field) =>
         agent[field] === undefined ? [] : [[field, agent[field]]],

@@ -7,7 +7,12 @@ import {
   ROUTING_AGENT,
   wordsOfName,
 } from "@triad/protocol";
-import { CONFIDENCE_OF_CHANCE, type Described, takersOf } from "@triad/protocol/meaning";
+import {
+  CONFIDENCE_OF_CHANCE,
+  type Described,
+  findSharedJobs,
+  takersOf,
+} from "@triad/protocol/meaning";
 import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
 import type { Price } from "./price.ts";
@@ -111,6 +116,7 @@ export function routingAgentOf(
     among,
     agents,
     ranking,
+    jobs: findSharedJobs(defaults.jobsAreSkills ? takersOf(team, fallback) : [], defaults),
     modelBelow: has.model ? settings.modelBelow : 0,
   };
   const problems: string[] = [];

@@ -62,7 +62,8 @@ export interface TeamOptions {
    */
   readonly outageWaitMs?: number;
   /**
-   * The agent that gets a message if no other keeps the conversation. Default: the router chooses.
+   * The agent that gets a message if no other keeps the conversation. If it names a skill, the best
+   * agent with that skill does. Default: the router chooses by the text.
    */
   readonly entry?: string;
   /**
@@ -71,10 +72,15 @@ export interface TeamOptions {
    */
   readonly routing?: RoutingConfig;
   /**
-   * If an agent that the router chose fails for good, the most similar one takes its step. Default:
-   * false.
+   * If an agent fails for good, another one with the same skills takes its step. An agent that was
+   * asked for by name is not replaced. Default: false.
    */
   readonly failover?: boolean;
+  /**
+   * How much ratings count among agents with the same skill, from 0 to 100. An agent that is rated
+   * 1 % better may be this many per cent slower. With 0, ratings don't count. Default: 6.
+   */
+  readonly ratingWeight?: number;
   /** They check each message before any agent gets it. Default: none. */
   readonly guardrails?: readonly MessageGuardrail[];
   /** They check each answer before the user gets it. No text is streamed then. Default: none. */

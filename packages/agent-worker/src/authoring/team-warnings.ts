@@ -3,14 +3,16 @@ import { getDefaults } from "@triad/protocol";
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";
 import { FREE, isFree, type Price } from "./price.ts";
+import { formatNames, type JobAgent, listJobWarnings } from "./routing/job-warnings.ts";
+import type { SkilledTeam } from "./routing/skill-names.ts";
 
-const NAMES_SHOWN = 10;
-
-type Agent = Described &
+type Agent = JobAgent &
   Partial<Pick<AgentDefinition, "price" | "changes" | "tools" | "defaults" | "ignoresTelemetry">>;
 
-export function teamWarnings({ agents }: { readonly agents: readonly Agent[] }): readonly string[] {
+export function teamWarnings(team: SkilledTeam<Agent>): readonly string[] {
+  const { agents } = team;
   return [
+    ...listJobWarnings(team),
     ...textWarnings(agents),
     ...priceWarnings(agents),
     ...agents.flatMap(feeWarnings),
@@ -57,13 +59,10 @@ function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
 }
 
 function textWarnings(agents: readonly Described[]): readonly string[] {
-  const names = withoutTexts(agents).map(({ name }) => name);
-  if (names.length === 0) return [];
-  const listed =
-    names.slice(0, NAMES_SHOWN).join(", ") +
-    (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "");
+  const closed = withoutTexts(agents);
+  if (closed.length === 0) return [];
   return [
-    `these agents have no \`examples\`, so the router gives them no bare texts: ${listed}. ` +
+    `these agents have no \`examples\`, so the router gives them no bare texts: ${formatNames(closed)}. ` +
       "They are reached by name or by skills. To let one get texts, give it `examples`",
   ];
 }

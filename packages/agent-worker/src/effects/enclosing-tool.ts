@@ -34,8 +34,9 @@ export function describeEnclosingTool({ kind, order }: EffectCall): EffectIntend
   const tool = enclosingTool.getStore();
   if (tool === undefined || UNMARKED.has(kind)) return undefined;
   const { name, input, toolCallId, digest } = tool;
-  // The tools for an agent's `calls` are known by the call of that agent.
-  if (order !== undefined && name === ASK + order.to) return undefined;
+  // The tools for an agent's `calls` are known by the call of that agent or skill.
+  const callee = order && (order.to ?? Object.keys(order.requires ?? {}).join());
+  if (callee !== undefined && name === ASK + callee) return undefined;
   return {
     name,
     arguments: JSON.stringify(input).slice(0, INPUT_LENGTH_MAX).toWellFormed(),

@@ -3,13 +3,7 @@
  * effects apply to one round. The agent goes on by handing off to itself.
  */
 
-import {
-  type Dispatch,
-  encodeRound,
-  kindOf,
-  type MessagePart,
-  markPrivateParts,
-} from "@triad/protocol";
+import { encodeRound, kindOf, type MessagePart, markPrivateParts } from "@triad/protocol";
 import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import {
@@ -29,7 +23,7 @@ import { addTransfers } from "./transfers.ts";
 export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   const { turn, dispatch, agent, generation } = context;
   const commit = (round: RoundResult): StepResult =>
-    toStepResult(round, dispatch, generation.toolFacts.privateCalls);
+    toStepResult(round, context, generation.toolFacts.privateCalls);
   // Like a summary, a note takes a step, and does not count as a round.
   const commitNote = (part: MessagePart): StepResult =>
     commit({ messages: [createTriadMessage(agent.name, part)], next: { kind: "summary" } });
@@ -57,18 +51,22 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
 /** @param privateCalls the ids of the calls that have used the user's memory */
 function toStepResult(
   { messages, next }: RoundResult,
-  { agent, user, userFacts }: Dispatch,
+  context: RoundContext,
   privateCalls: ReadonlySet<string>,
 ): StepResult {
+  const { agent, user, userFacts } = context.dispatch;
   const hasMemory = user !== undefined && userFacts !== undefined;
   const round = encodeRound(hasMemory ? markPrivateParts(user, messages, privateCalls) : messages);
   switch (next.kind) {
     case "round":
     case "summary":
       return withExtras(createHandoffResult({ to: agent }), { round, goesOn: next.kind });
-    case "handoff":
+    case "handoff": {
+      const isSkill = context.agent.handoffSkills?.has(next.to) === true;
+      const receiver = isSkill ? { requires: { [next.to]: 1 } } : { to: next.to };
       // A hand-written step gets the input as the text that was handed on.
-      return withExtras(createHandoffResult({ to: next.to, output: next.input }), { round });
+      return withExtras(createHandoffResult({ ...receiver, output: next.input }), { round });
+    }
     case "finish": {
       const result = createFinishResult({ output: next.output });
       return messages.length === 0 ? result : withExtras(result, { round });

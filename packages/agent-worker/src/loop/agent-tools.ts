@@ -15,6 +15,7 @@ import {
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/definition.ts";
+import type { NamedSkills } from "../authoring/routing/skill-names.ts";
 import { findToolProblem, isPageTool, omitAbsentTools } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { markPrivate } from "../effects/call-marks.ts";
@@ -32,16 +33,23 @@ const REQUEST = z.object({
 
 type Team = ReadonlyMap<string, { readonly description?: string }>;
 
-const describeAgent = (team: Team, name: string): string => team.get(name)?.description ?? "";
+const DESCRIPTIONS_MAX = 3;
+
+/** A skill has the descriptions of its first agents. */
+function describeAgent(team: Team, name: string, skills: NamedSkills | undefined): string {
+  const agents = skills?.get(name) ?? [name];
+  const descriptions = new Set(agents.flatMap((agent) => team.get(agent)?.description ?? []));
+  return [...descriptions].slice(0, DESCRIPTIONS_MAX).join(" ");
+}
 
 /** They never run: `splitHandoffs` answers their calls. */
 export function createHandoffTools(
-  { handoffs: names = [], handoffInputs = {} }: AgentDefinition,
+  { handoffs: names = [], handoffInputs = {}, handoffSkills }: AgentDefinition,
   team: Team,
 ): ToolSet {
   const tools = names.map((to) => {
     const description =
-      `Hands the conversation over to the agent ${to}. ${describeAgent(team, to)}`.trim();
+      `Hands the conversation over to the agent ${to}. ${describeAgent(team, to, handoffSkills)}`.trim();
     const inputSchema = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : NOTHING;
     return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
@@ -50,7 +58,7 @@ export function createHandoffTools(
 
 /** @param idOf the id of a call within its step, by the model's id for it */
 export function createAgentTools(
-  agent: Pick<AgentDefinition, "calls" | "defaults">,
+  agent: Pick<AgentDefinition, "calls" | "callSkills" | "defaults">,
   team: Team,
   turn: Turn,
   getEffectId: (toolCallId: string) => string | undefined,
@@ -71,13 +79,14 @@ export function createAgentTools(
   const tools = (agent.calls ?? []).map((to) => {
     const tool: Tool = {
       description:
-        `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to)}`.trim(),
+        `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to, agent.callSkills)}`.trim(),
       inputSchema: REQUEST,
       effect: false,
       ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
       async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
         const id = getEffectId(toolCallId);
-        const called = await turn.call(to, id === undefined ? { input } : { input, id });
+        const callee = agent.callSkills?.has(to) === true ? { requires: { [to]: 1 } } : to;
+        const called = await turn.call(callee, id === undefined ? { input } : { input, id });
         callReports.set(toolCallId, called.callReport);
         return called.output;
       },

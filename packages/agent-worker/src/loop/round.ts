@@ -53,6 +53,7 @@ import {
   requireAnswer,
 } from "./round-messages.ts";
 import { joinServerInstructions } from "./server-notes.ts";
+import { describeHandoff } from "./transfers.ts";
 
 export interface RoundResult {
   /** What the round adds to the conversation. */
@@ -141,7 +142,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
 }
 
 async function finishWithTools(
-  { turn, dispatch, agent, generation, loadHistory }: RoundContext,
+  { turn, dispatch, agent, team, generation, loadHistory }: RoundContext,
   modelCall: ModelCallResult,
   tools: ToolSet,
 ): Promise<RoundResult> {
@@ -180,7 +181,7 @@ async function finishWithTools(
   // 5. The model reads the results in the next round, unless it has handed off or `stopWhen` is
   //    met.
   if (handoff !== undefined) {
-    messages.push(createTriadMessage(agent.name, { type: "handoff", to: handoff.to }));
+    messages.push(createTriadMessage(agent.name, describeHandoff(agent, team, handoff.to)));
     return { messages, next: { kind: "handoff", ...handoff } };
   }
   const stop =

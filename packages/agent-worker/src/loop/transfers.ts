@@ -1,5 +1,12 @@
 /** With `routing.transfers`, an agent that the text chose can hand off to the others. */
-import { limits, ROUTING_AGENT, TOOL_PREFIX, TRANSFER } from "@triad/protocol";
+import {
+  getDefaults,
+  limits,
+  type MessagePart,
+  ROUTING_AGENT,
+  TOOL_PREFIX,
+  TRANSFER,
+} from "@triad/protocol";
 import { findSharedJobs, takersOf } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/definition.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
@@ -19,12 +26,29 @@ export function addTransfers(
   const offered = takers.filter(
     ({ name }) => takers.length <= OFFERED_MAX || [...nearest, fallback, agent.name].includes(name),
   );
-  const jobs = findSharedJobs(offered);
+  const jobs = findSharedJobs(offered, getDefaults(agent));
   const findJob = (name: string): string => jobs.get(name) ?? name;
   const canNameTool = (tool: string): boolean =>
     (TOOL_PREFIX + tool).length <= limits.NAME_LENGTH_MAX && !Object.hasOwn(ownTools, tool);
+  const reachedBySkill = new Set([...(agent.handoffSkills?.values() ?? [])].flat());
   const others = offered
     .map(({ name }) => name)
+    .filter((name) => !reachedBySkill.has(name))
     .filter((name) => findJob(name) !== findJob(agent.name) && canNameTool(TRANSFER + name));
   return { ...agent, handoffs: [...new Set([...(agent.handoffs ?? []), ...others])] };
+}
+
+/** A hand-off to a skill, and a transfer, go to a job. Each of its agents must know that it is meant. */
+export function describeHandoff(
+  agent: AgentDefinition,
+  team: RoundContext["team"],
+  to: string,
+): MessagePart {
+  const holders = agent.handoffSkills?.get(to);
+  if (holders !== undefined) return { type: "handoff", to, agents: holders };
+  const isDeclared = team.get(agent.name)?.handoffs?.includes(to) === true;
+  if (isDeclared || !getDefaults(agent).jobsAreSkills) return { type: "handoff", to };
+  const jobs = findSharedJobs([...team.values()], getDefaults(agent));
+  const agents = [...jobs.keys()].filter((name) => jobs.get(name) === jobs.get(to));
+  return { type: "handoff", to, ...(agents.length > 0 && { agents }) };
 }

@@ -111,7 +111,7 @@ describe("a model that stays away", () => {
 
   const BOOKS = { description: "Books rooms." };
   test.each<[string, object, object, Partial<AnyTeamConfig>, number]>([
-    ["at once by one with its description", BOOKS, BOOKS, {}, 2],
+    ["at once by one with its description, with 0.7", BOOKS, BOOKS, { defaults: "0.7" }, 2],
     [
       "at once by one with its skill",
       { capabilities: { rooms: 1 } },
@@ -119,7 +119,13 @@ describe("a model that stays away", () => {
       {},
       2,
     ],
-    ["after all attempts by one with another job", BOOKS, { description: "Cooks." }, {}, 4],
+    [
+      "after all attempts by one with another job, with 0.7",
+      BOOKS,
+      { description: "Cooks." },
+      { defaults: "0.7" },
+      4,
+    ],
     ["after all attempts under older defaults", BOOKS, BOOKS, { defaults: "0.6" }, 4],
   ])("has its agent replaced %s", async (_how, first, second, team, attempt) => {
     const model = simulateModel("other", () => "Booked.");

@@ -2,7 +2,8 @@
  * `triad explain`: a dry run of a routing decision. It shows each part of every candidate's score.
  */
 
-import { reasonInWords } from "@triad/protocol/words";
+import type { CandidateScore } from "@triad/protocol";
+import { describeDecision } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, table } from "../terminal/output.ts";
@@ -33,14 +34,30 @@ export async function runExplain(
     json(view);
     return EXIT.done;
   }
-  const verdict = `${view.agent} would get this task: ${reasonInWords(view.rule ?? view.reason)}.`;
-  if (view.rule !== undefined) {
+  const verdict = `${view.agent} would get this task: ${describeDecision(view)}.`;
+  if (view.reason === "named") {
     data(`${verdict}\nThe router compares no agents.`);
     return EXIT.done;
   }
+  if (view.candidates.length === 0) {
+    data("no agent is a candidate");
+    return EXIT.done;
+  }
+  data(formatScores(view.candidates));
+  if (view.jobCandidates !== undefined) {
+    data(
+      "\nThe text chooses the job. Among its agents, the capability matrix and the load decide:",
+    );
+    data(formatScores(view.jobCandidates));
+  }
+  data(`\n${verdict}\nA higher score is better. Only the differences count.`);
+  return EXIT.done;
+}
+
+function formatScores(scores: readonly CandidateScore[]): string {
   // Takes the parts from the answer, not from a fixed list: a newer cluster may use parts that this
   // version does not know.
-  const candidates = view.candidates.map((c) => ({
+  const candidates = scores.map((c) => ({
     ...c,
     parts: new Map(Object.entries(c.parts)),
   }));
@@ -50,15 +67,6 @@ export async function runExplain(
     c.score.toFixed(3),
     ...parts.map((part) => (c.parts.get(part) ?? 0).toFixed(3)),
   ]);
-  data(
-    rows.length === 0
-      ? "no agent is a candidate"
-      : table(
-          ["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())],
-          rows,
-          { texts: ["AGENT"] },
-        ),
-  );
-  if (rows.length > 0) data(`\n${verdict}\nA higher score is better. Only the differences count.`);
-  return EXIT.done;
+  const titles = parts.map((part) => (TITLES.get(part) ?? part).toUpperCase());
+  return table(["AGENT", "SCORE", ...titles], rows, { texts: ["AGENT"] });
 }

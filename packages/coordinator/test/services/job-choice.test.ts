@@ -1,5 +1,4 @@
-/** Agents with one job, through the real rules and on a virtual clock. None declares a skill. */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+/** Agents with one job under `defaults: "0.7"`, on a virtual clock. None declares a skill. */
 import { SeededRandom } from "@triad/testkit";
 import { expect, it } from "vitest";
 import { chooseWithinJob, type ModelStates } from "../../src/leader/router/job-choice.ts";
@@ -27,7 +26,7 @@ function createOffice(seed = 1) {
     capabilities: {},
     models: [{ label: name }],
   }));
-  const team = manifest({ agents, defaults: NEWEST_DEFAULTS });
+  const team = manifest({ agents, defaults: "0.7" });
   state.apply([registerTeam(team), registerWorker("w1", "b1", team)], 0);
   let count = 0;
 
@@ -43,7 +42,10 @@ function createOffice(seed = 1) {
     }));
     const request = { requires: undefined, hasText: true, incumbent: undefined, explore };
     const routed = route(request, candidates) as RoutedAgent;
-    return chooseWithinJob(state.tx, routed, request, candidates, models).agent;
+    return chooseWithinJob(state.tx, routed, request, candidates, {
+      models,
+      buildCandidates: () => [],
+    }).agent;
   };
 
   const run = (agent: string, serviceMs: number | "fails", user = `user ${count}`): string => {

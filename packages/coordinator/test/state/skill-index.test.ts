@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SkillIndex } from "../../src/rules/state/store/skill-index.ts";
 
+const TEXTS = { prompt: { template: "", version: 1 }, examples: [] };
 const skill = fc.constantFrom("a", "b", "c", "d", "__proto__", "constructor");
 const capabilities = fc
   .array(fc.tuple(skill, fc.constantFrom(0.2, 0.5, 0.9)))
@@ -14,7 +15,11 @@ test("the skill index finds the agents that have all required skills, the best o
       fc.array(capabilities, { maxLength: 30 }),
       fc.array(fc.uniqueArray(skill), { maxLength: 5 }),
       (team, questions) => {
-        const agents = team.map((declared, n) => ({ name: `a${n}`, capabilities: declared }));
+        const agents = team.map((declared, n) => ({
+          ...TEXTS,
+          name: `a${n}`,
+          capabilities: declared,
+        }));
         const index = new SkillIndex(agents);
         for (const skills of [...questions, ...questions]) {
           const able = agents.filter((agent) =>
@@ -35,7 +40,7 @@ test("the skill index finds the agents that have all required skills, the best o
 });
 
 test("the skill index returns the same list for the same skills in any order", () => {
-  const index = new SkillIndex([{ name: "x", capabilities: { a: 1, b: 1 } }]);
+  const index = new SkillIndex([{ ...TEXTS, name: "x", capabilities: { a: 1, b: 1 } }]);
   expect(index.listAgentsWith(["b", "a"])).toBe(index.listAgentsWith(["a", "b"]));
   expect(index.listAgentsWith([])).toEqual(["x"]);
 });

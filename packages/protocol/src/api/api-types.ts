@@ -437,10 +437,12 @@ export interface ExplainView {
   readonly score: number;
   readonly runnerUp: string | null;
   readonly reason: RouteReason;
-  /** If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation. */
+  /** Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps the conversation. */
   readonly rule?: RouteRule;
   readonly requires: Requirements | null;
   readonly candidates: readonly CandidateScore[];
+  /** If a text has chosen a job that several agents share: their scores by the capability matrix and the load. `reason` and `runnerUp` are then about these. */
+  readonly jobCandidates?: JobCandidates;
   /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
   readonly confidence?: Confidence;
 }
@@ -634,6 +636,8 @@ export interface IntervalView {
   readonly low: number;
   readonly high: number;
 }
+
+export type JobCandidates = readonly CandidateScore[];
 
 /** Present if the entry stands for several steps: the rounds of one agent's model. GET /v1/tasks/:id/steps/:n has each of them. */
 export interface JoinedView {
@@ -871,8 +875,10 @@ export interface RoutingDecision {
   readonly runnerUp: string | null;
   /** The best first, at most eight. */
   readonly candidates: readonly CandidateScore[];
+  /** If a text has chosen a job that several agents share: their scores by the capability matrix and the load. `reason` and `runnerUp` are then about these. */
+  readonly jobCandidates?: JobCandidates;
   readonly reason: RouteReason;
-  /** If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation. */
+  /** Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps the conversation. */
   readonly rule?: RouteRule;
   /** The agents that had the step before and failed for good. The router chose the first. */
   readonly replaces?: readonly string[];

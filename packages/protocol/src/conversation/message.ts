@@ -140,7 +140,8 @@ export type TriadPart =
   | { readonly type: "checked"; readonly text?: string }
   /** The answer before it could not be used, and the model was told this. */
   | { readonly type: "again"; readonly text: string }
-  | { readonly type: "handoff"; readonly to: string }
+  /** If `to` stands for a job, `agents` are those that may get it. */
+  | { readonly type: "handoff"; readonly to: string; readonly agents?: readonly string[] }
   /** A task has ended. `text` is its status, with the code of its error. */
   | {
       readonly type: "ended";

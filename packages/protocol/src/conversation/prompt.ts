@@ -230,8 +230,8 @@ function renderRound(
     cut,
   });
   // A model does not know its agent's name.
-  if (last?.type === "handoff" && last.to === reader.agent)
-    return [...shown, createNote(`You are ${reader.agent}. Go on with the user's message above.`)];
+  if (last?.type === "handoff" && (last.agents ?? [last.to]).includes(reader.agent))
+    return [...shown, createNote(`You are ${last.to}. Go on with the user's message above.`)];
   // Another model's turn was paused. A history must not end with an answer.
   return shown.at(-1)?.role === "assistant" && !isAnswer ? [...shown, createNote("Go on.")] : shown;
 }

@@ -24,3 +24,13 @@ const REASONS: Readonly<Record<Reason, string>> = {
 export function reasonInWords(reason: string): string {
   return Object.hasOwn(REASONS, reason) ? REASONS[reason as Reason] : reason;
 }
+
+/** An entry that names a skill leaves a choice, so its decision has both a rule and a reason. */
+export function describeDecision({
+  rule,
+  reason,
+}: Pick<RoutingDecision, "rule" | "reason">): string {
+  return rule === "entry" && reason !== "named"
+    ? `it has the skill of the team's entry (${reasonInWords(reason)})`
+    : reasonInWords(rule ?? reason);
+}

@@ -2,13 +2,14 @@
  * Compares texts by their meaning. Pure. Coordinators route with it, and workers search
  * conversations.
  */
+
 export { CONFIDENCE_OF_CHANCE, confidenceOf } from "./confidence.ts";
+export { describeJobs, findSharedJobs, type TeamJobs } from "./jobs.ts";
 export { type Lessons, Matcher } from "./matcher.ts";
 export {
   type Described,
   declaresJob,
   descriptionOf,
-  findSharedJobs,
   type Purposes,
   purposesOf,
   type SharedJobs,

@@ -68,8 +68,14 @@ export class Matcher {
   /**
    * @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter
    *   than 1 counts less.
+   * @param spares agents that have the job of another one, and add no texts to the team
    */
-  constructor(purposes: Purposes, dim: number, vectorOf: (text: string) => Float32Array) {
+  constructor(
+    purposes: Purposes,
+    dim: number,
+    vectorOf: (text: string) => Float32Array,
+    spares: ReadonlySet<string> = new Set(),
+  ) {
     this.vectorOf = vectorOf;
     this.common = new Float32Array(dim);
     const means = [...purposes].map(([agent, texts]) => {
@@ -77,8 +83,10 @@ export class Matcher {
       const mean = new Float32Array(dim);
       for (const vector of summed.map((text) => vectorOf(text)))
         addTo(mean, vector, 1 / summed.length / (lengthOf(vector) || 1));
-      addTo(this.common, mean, texts.length);
-      this.counts.declared += texts.length;
+      if (!spares.has(agent)) {
+        addTo(this.common, mean, texts.length);
+        this.counts.declared += texts.length;
+      }
       return { agent, texts, mean };
     });
     // Less than the mean, because the mean of a few texts is mostly these texts.

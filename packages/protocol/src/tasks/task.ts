@@ -105,6 +105,8 @@ const routing = z.object({
   runnerUp: name.nullable(),
   /** Best first. */
   candidates: list(candidate, 8),
+  /** If a text has chosen a job: its agents, as the matrix scores them. From feature level 7. */
+  jobCandidates: optional(list(candidate, 8)),
   reason: z.enum(ALL_ROUTE_REASONS),
   /**
    * If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had
@@ -115,12 +117,12 @@ const routing = z.object({
   /** Set if the text says little (leader/router/short-messages.ts). From feature level 6. */
   textKind: optional(z.enum(["greeting", "vague", "reply"])),
   /**
-   * If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps
+   * Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps
    * the conversation. From feature level 3.
    */
   rule: optional(z.enum(["entry", "keeps"])),
   /**
-   * The agents that have failed for good before this one got the step. Only apply sets it. From
+   * The agents that have failed for good before this one got the step. Apply decides it. From
    * feature level 3.
    */
   replaces: optional(list(token, 8)),

@@ -251,6 +251,33 @@ const ROWS = {
     ],
     without: [false, "only declared skills count, and only new agents are tried"],
   }),
+  followsMatrix: defineRow({
+    "0.8": [
+      true,
+      "only the [capability matrix](../agents/routing.md#how-the-matrix-chooses) and the load choose among the agents of a job, and ratings count before time",
+    ],
+    without: [
+      false,
+      'speed counts nearly as much as ratings, and there is no `ratingWeight`. With `"0.7"`, the last dozen attempts decide, of which one user has at most five',
+    ],
+  }),
+  jobsAreSkills: defineRow({
+    "0.8": [
+      true,
+      "[a job is a declared skill](../agents/routing.md#several-agents-for-one-job). `entry`, `handoffs` and `calls` may name one. Failover needs one, and also works in a running chat",
+    ],
+    without: [
+      false,
+      "equal descriptions make one job, and those fields name agents. Failover takes the agent with the most similar skills, one with the same description, or the router's next choice. It replaces no agent that keeps a conversation or got a transfer",
+    ],
+  }),
+  readsClosings: defineRow({
+    "0.8": [
+      true,
+      'after ["Anything else?"](../agents/routing.md#a-change-of-subject), a clear request goes to its own agent',
+    ],
+    without: [false, "the last agent keeps its bonus, and any question mark raises it"],
+  }),
   detectsShortMessages: defineRow({
     "0.7": [
       true,

@@ -78,14 +78,16 @@ const agent = z.object({
    */
   instructed: optional(z.enum(["rounds", "step"])),
   /**
-   * The agents that it may hand off to. If there are some, it also gets the conversation's next
+   * The agents or skills that it may hand off to. If there are some, it also gets the conversation's next
    * message.
    */
   handoffs: optional(list(token, limits.AGENTS_MAX, 1)),
-  /** The agents that its model may call. */
+  /** The agents or skills that its model may call. */
   calls: optional(list(token, limits.AGENTS_MAX, 1)),
   /** It gets the messages that no other agent keeps. */
   isEntry: optional(z.literal(true)),
+  /** The team's `entry` names this skill of the agent. From feature level 7. */
+  entrySkill: optional(token),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
   /** Its model and its fallback models, as limits and outages name them. From level 6. */
@@ -206,6 +208,8 @@ export const manifestSchema = z.object({
   defaults: optional(z.enum(DEFAULTS_VERSIONS)),
   /** The limit for all files of one user. From feature level 5. */
   userFileMib: optional(z.number().min(0)),
+  /** How much ratings count against time, among the agents of a job. From feature level 7. */
+  ratingWeight: optional(z.number().min(0).max(100)),
   skills: list(token, limits.SKILLS_MAX),
   negotiation,
   agents: list(agent, limits.AGENTS_MAX, 1),

@@ -580,6 +580,10 @@ const decision = z.object({
   score: finite,
   runnerUp: name.nullable(),
   reason: text(32),
+  /** The rows of the capability matrix that learn from the step. Absent before 0.8.0. */
+  skills: optional(list(token, limits.SKILLS_MAX)),
+  rule: optional(text(32)),
+  replaces: optional(list(token, 8)),
 });
 const decisions = z.object({
   kind: z.literal("decisions"),

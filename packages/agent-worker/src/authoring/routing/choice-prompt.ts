@@ -58,7 +58,7 @@ export function buildChoicePrompt(
   ].join("\n\n");
 }
 
-export type ModelAnswer =
+export type ModelVerdict =
   | { readonly kind: "agent"; readonly agent: string }
   /** The model says that no agent fits. */
   | { readonly kind: "none" }
@@ -66,7 +66,7 @@ export type ModelAnswer =
   | { readonly kind: "unknown" };
 
 /** Models write "Card fees." or a whole sentence for `card_fees`. The first name in it counts. */
-export function parseModelAnswer(answer: string, names: readonly string[]): ModelAnswer {
+export function parseModelAnswer(answer: string, names: readonly string[]): ModelVerdict {
   if (names.includes(answer.trim())) return { kind: "agent", agent: answer.trim() };
   // With the spaces at both ends, only whole words match.
   const toWords = (text: string): string => ` ${wordsOfName(text).toLowerCase().trim()} `;

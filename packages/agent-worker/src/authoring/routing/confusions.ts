@@ -1,6 +1,6 @@
 /** Finds the agents that the router would confuse, from the examples that a model has drafted. */
-import { MEANING_DIM } from "@triad/protocol";
-import { type Described, Matcher, purposesOf } from "@triad/protocol/meaning";
+import { type Defaults, MEANING_DIM } from "@triad/protocol";
+import { type Described, describeJobs, Matcher } from "@triad/protocol/meaning";
 import type { VectorOf } from "./vector-types.ts";
 
 const FOLDS = 4;
@@ -17,6 +17,7 @@ export function findConfusions(
   agents: readonly Described[],
   drafted: ReadonlyMap<string, readonly string[]>,
   vectorOf: VectorOf,
+  defaults: Defaults,
 ): readonly Confusion[] {
   const names = agents.map(({ name }) => name);
   const confusions: Confusion[] = [];
@@ -26,7 +27,7 @@ export function findConfusions(
       ...agent,
       examples: (drafted.get(agent.name) ?? []).filter((_, i) => !isHeldOut(i)),
     }));
-    const matcher = new Matcher(purposesOf(taught), MEANING_DIM, vectorOf);
+    const matcher = new Matcher(describeJobs(taught, defaults).purposes, MEANING_DIM, vectorOf);
     for (const agent of names) {
       const heldOut = (drafted.get(agent) ?? []).filter((_, i) => isHeldOut(i));
       for (const text of heldOut) {

@@ -1,5 +1,5 @@
 /** Lets a model draft the agents' `examples`, for `triad examples`. */
-import { limits, TriadError } from "@triad/protocol";
+import { type Defaults, limits, TriadError } from "@triad/protocol";
 import {
   type Described,
   descriptionOf,
@@ -33,6 +33,7 @@ export async function draftExamples<Agent extends Described>(
   { languages, count }: DraftPlan,
   ask: (agent: Agent, prompt: string) => Promise<string>,
   vectorOf: VectorOf,
+  defaults: Defaults,
 ): Promise<Drafts> {
   const fallback = team.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   const unroutable = new Set(withoutTexts(team));
@@ -40,7 +41,7 @@ export async function draftExamples<Agent extends Described>(
   if (takers.length === 0)
     throw new TriadError("TRIAD_TEAM_INVALID", "no agent of the team takes texts");
   // Only the first agent of a job is asked, because different examples would make two jobs of one.
-  const jobs = findSharedJobs(takers);
+  const jobs = findSharedJobs(takers, defaults);
   const findJob = (name: string): string => jobs.get(name) ?? name;
   const agents = takers.filter(({ name }) => findJob(name) === name);
   const drafted = new Map<string, readonly string[]>();
@@ -61,7 +62,7 @@ export async function draftExamples<Agent extends Described>(
     examples: Object.fromEntries(
       takers.map(({ name }) => [name, drafted.get(findJob(name)) ?? []]),
     ),
-    confusions: findConfusions(agents, drafted, vectorOf),
+    confusions: findConfusions(agents, drafted, vectorOf, defaults),
   };
 }
 

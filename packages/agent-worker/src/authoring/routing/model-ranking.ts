@@ -9,12 +9,10 @@ import { type Defaults, type DispatchBody, limits, quantiseScaled } from "@triad
 import {
   confidenceOf,
   type Described,
-  findSharedJobs,
+  describeJobs,
   Matcher,
-  type Purposes,
-  purposesOf,
-  type SharedJobs,
   scaleToUnit,
+  type TeamJobs,
 } from "@triad/protocol/meaning";
 import type { EmbeddedMessage, VectorPorts } from "./vector-types.ts";
 
@@ -33,24 +31,22 @@ const NEAREST_MAX = limits.COMPARED_AGENTS_MAX - RANKED_MAX;
 export class ModelRanking {
   /** The texts of the team that the model must embed. */
   readonly texts: readonly string[];
-  private readonly jobs: SharedJobs;
-  private readonly purposes: Purposes;
+  private readonly jobs: TeamJobs;
   private readonly names: readonly string[];
   private readonly defaults: Defaults;
   private matcher: Matcher | undefined;
 
   constructor(agents: readonly Described[], defaults: Defaults) {
-    this.jobs = findSharedJobs(defaults.drawsAmongAgents ? agents : []);
-    this.purposes = purposesOf(agents, this.jobs);
-    this.names = [...this.purposes.keys()];
-    this.texts = Matcher.textsFor(this.purposes);
+    this.jobs = describeJobs(agents, defaults);
+    this.names = [...this.jobs.purposes.keys()];
+    this.texts = Matcher.textsFor(this.jobs.purposes);
     this.defaults = defaults;
   }
 
   /** @param builtIn the coordinator's ranking, which stands if the model fails or is late */
   async rank(text: string, builtIn: Choice, ports: VectorPorts): Promise<Choice> {
     const ranked = await ports.byVectors(text, this.texts, (vector, vectorOf, model) => {
-      this.matcher ??= new Matcher(this.purposes, vector.length, vectorOf);
+      this.matcher ??= new Matcher(this.jobs.purposes, vector.length, vectorOf, this.jobs.spares);
       return this.rankEmbedded(this.matcher, { vector, model }, builtIn, ports);
     });
     return ranked ?? builtIn;
@@ -100,7 +96,7 @@ export class ModelRanking {
     if (best === undefined) return 0;
     const affinities = new Map(ranked.map(({ agent, affinity }) => [agent, affinity]));
     return this.defaults.routesByProbability
-      ? matcher.estimateProbability(best.agent, affinities, this.jobs)
+      ? matcher.estimateProbability(best.agent, affinities, this.jobs.shared)
       : confidenceOf([...affinities.values()], matcher.counts.declared + lessons);
   }
 }

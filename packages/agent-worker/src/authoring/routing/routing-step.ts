@@ -12,7 +12,7 @@ import type { StepResult, Turn } from "../turn.ts";
 import {
   buildChoicePrompt,
   fitIntoPrompt,
-  type ModelAnswer,
+  type ModelVerdict,
   parseModelAnswer,
 } from "./choice-prompt.ts";
 import type { Choice, ModelRanking } from "./model-ranking.ts";
@@ -33,6 +33,8 @@ export interface RoutingTurn
 export interface RoutingPlan {
   /** All but the routing agent, by name. */
   readonly agents: ReadonlyMap<string, Described>;
+  /** For each agent that shares a declared job: the first agent with that job. */
+  readonly jobs: ReadonlyMap<string, string>;
   /** Absent without an embedding model. */
   readonly ranking: ModelRanking | undefined;
   /** The routing model is asked below this confidence. 0 if the team has none. */
@@ -104,7 +106,7 @@ async function askModel(
   turn: RoutingTurn,
   { confidence, candidates }: Choice,
   plan: RoutingPlan,
-): Promise<ModelAnswer> {
+): Promise<ModelVerdict> {
   const offered = confidence < plan.modelBelow ? selectOfferedAgents(candidates, plan) : [];
   if (offered.length === 0) return { kind: "unknown" };
   const earlier = turn.transcript.filter(
@@ -133,9 +135,10 @@ async function askModel(
 async function askUser(
   turn: RoutingTurn,
   { candidates }: Choice,
-  { words }: RoutingPlan,
+  { words, jobs }: RoutingPlan,
 ): Promise<string | undefined> {
-  const names = candidates.slice(0, OFFERED_TO_USER).map(({ agent }) => agent);
+  const oneForEachJob = new Set(candidates.map(({ agent }) => jobs.get(agent) ?? agent));
+  const names = [...oneForEachJob].slice(0, OFFERED_TO_USER);
   if (names.length === 0) return undefined;
   const answer = await turn.ask(words.question, {
     id: "agent",

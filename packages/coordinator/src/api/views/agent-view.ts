@@ -79,7 +79,7 @@ export function explainView(
   decision: RoutingDecision,
   requires: Requirements | undefined,
 ): ExplainView {
-  const { score, runnerUp, reason, rule, candidates, confidence } = decision;
+  const { score, runnerUp, reason, rule, candidates, jobCandidates, confidence } = decision;
   return {
     agent,
     score,
@@ -88,6 +88,7 @@ export function explainView(
     ...(rule && { rule }),
     requires: requires ?? null,
     candidates,
+    ...(jobCandidates && { jobCandidates }),
     ...(confidence === undefined ? {} : { confidence }),
   };
 }

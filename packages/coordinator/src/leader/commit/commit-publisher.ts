@@ -70,5 +70,8 @@ function toDecision(pick: Assignment, fence: number) {
     score: routing.score,
     runnerUp: routing.runnerUp,
     reason: routing.reason,
+    skills: Object.keys(pick.requires),
+    ...(routing.rule && { rule: routing.rule }),
+    ...(routing.replaces && { replaces: routing.replaces }),
   };
 }

@@ -320,12 +320,13 @@ const LEADER = "time of the leader";
 function getQueueGroupKey(task: TaskRecord): string {
   const { step } = task;
   if (step === null) return "";
-  const reservedAgents = step.members.flatMap(({ state, agent }) =>
-    state === "waiting" && agent !== null ? [agent] : [],
+  const reservedAgents = step.members.flatMap(({ state, agent, alternatives }) =>
+    state === "waiting" && agent !== null ? (alternatives?.agents ?? [agent]) : [],
   );
   return JSON.stringify([
     reservedAgents,
     Object.keys(step.requires ?? {}).sort(),
+    step.askedBy,
     step.members.length,
     getAsker(task),
     task.rounds !== undefined,

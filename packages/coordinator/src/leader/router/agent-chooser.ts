@@ -9,7 +9,12 @@
  * entry.
  */
 
-import type { Assignment, Requirements } from "@triad/protocol";
+import {
+  type Assignment,
+  type Requirements,
+  ROUTING_AGENT,
+  type RoutingDecision,
+} from "@triad/protocol";
 import {
   type EnsemblePick,
   type RoutedAgent,
@@ -19,9 +24,11 @@ import {
   routeEnsemble,
   routeNamed,
 } from "../../rules/routing/router.ts";
+import { getRouterSettings, type RouterSettings } from "../../rules/routing/router-settings.ts";
 import type { MatchResult, RoutedText } from "../../rules/routing/text-match.ts";
 import { getAsker, listRequiredSkills } from "../../rules/state/learning/candidates.ts";
-import { type FixedAgent, findFixedAgent } from "../../rules/state/learning/first-agent.ts";
+import { hashCustomer } from "../../rules/state/learning/customer-hash.ts";
+import { findFixedAgent, isForAnybody } from "../../rules/state/learning/first-agent.ts";
 import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type {
   ConversationRecord,
@@ -39,7 +46,7 @@ import {
   type SelectorPorts,
 } from "./candidate-selector.ts";
 import { chooseFallbackAgent } from "./doubt.ts";
-import { chooseWithinJob, type ModelStates } from "./job-choice.ts";
+import { chooseByMatrix, chooseWithinJob, type JobPorts, type ModelStates } from "./job-choice.ts";
 import { addContext, classifyText } from "./short-messages.ts";
 
 export interface ChooserPorts extends SelectorPorts {
@@ -75,10 +82,19 @@ export class AgentChooser {
     member: Member,
     entryPicks: readonly Assignment[],
   ): AgentChoice | undefined {
+    const jobs = this.createJobPorts(tx, entryPicks, task.id);
+    const alternative = this.chooseAlternative(tx, task, step, member, jobs);
+    if (alternative !== undefined) return alternative;
+
+    const settings = getRouterSettings(tx.team());
     const text = this.readRoutedText(tx, task);
     const isFirstStep = step.n <= 1;
     const taken = listTakenAgents(task, step, member, entryPicks);
-    const avoided = listAvoidedAgents(tx, task, isFirstStep ? null : text.incumbent);
+    const avoided = listAvoidedAgents(
+      tx,
+      task,
+      step.askedBy ?? (isFirstStep ? null : text.incumbent),
+    );
     const unwanted = [...taken, ...avoided];
 
     // 1. Collect the candidates. A member may have its agent already, as after a hand-off by name.
@@ -97,35 +113,69 @@ export class AgentChooser {
       incumbentBonus: matched?.incumbentBonus,
       exclude: taken,
       explore: this.ports.rng(),
+      customer: hashCustomer(task),
     };
     const best =
       member.agent === null
-        ? routeAvoiding(request, avoided, candidates)
-        : routeNamed(member.agent, request, candidates);
+        ? routeAvoiding(request, avoided, candidates, settings)
+        : routeNamed(member.agent, request, candidates, settings);
     if ("refused" in best) return undefined;
     this.selector.updateShortlist(selection, best);
 
     // 3. With a low confidence, the fallback or the routing agent takes a first step instead.
     let routed = best;
     if (isFirstStep && task.strategy.kind === "single") {
-      const isNamedByRule = step.named !== null && task.to === undefined;
-      const fixed = isNamedByRule
-        ? findFixedAgent(tx, tx.conversation(task.conversation), task)
-        : undefined;
       const mayHandOff = task.maxTransitions > 0;
-      routed = applyConfidence(tx, addFixedReason(fixed, best), text, matched, mayHandOff);
+      routed = applyConfidence(
+        tx,
+        addRule(findRule(tx, task, step), best),
+        text,
+        matched,
+        mayHandOff,
+      );
     }
 
     // 4. Otherwise the step may still go to another agent with the same job.
     if (routed.agent === best.agent)
-      routed = chooseWithinJob(
-        tx,
-        routed,
-        { ...request, exclude: unwanted },
-        candidates,
-        this.models,
-      );
+      routed = chooseWithinJob(tx, routed, { ...request, exclude: unwanted }, candidates, jobs);
     return { routed: keepFirstDecision(tx, member, routed), candidates };
+  }
+
+  /**
+   * After a failover, a transfer or the routing agent, a member has a list of agents for its job.
+   * Undefined without one, or if none of them can work now. The member's own agent then gets it.
+   */
+  private chooseAlternative(
+    tx: StateReader,
+    task: TaskRecord,
+    step: OpenStep,
+    member: Member,
+    jobs: JobPorts,
+  ): AgentChoice | undefined {
+    if (member.alternatives === undefined) return undefined;
+    const { agents, skills } = member.alternatives;
+    const request: RoutingRequest = {
+      requires: Object.fromEntries(skills.map((skill) => [skill, step.requires?.[skill] || 1])),
+      hasText: false,
+      incumbent: findIncumbentBeforeRouting(tx, task, step),
+      // A task that has met a failure gets the best agent.
+      explore: member.start === 0 ? this.ports.rng() : 1,
+      customer: hashCustomer(task),
+    };
+    const candidates = jobs.buildCandidates(agents);
+    const routed = chooseByMatrix(tx, request, candidates, jobs.models);
+    return routed && { routed: keepFirstDecision(tx, member, routed), candidates };
+  }
+
+  private createJobPorts(
+    tx: StateReader,
+    entryPicks: readonly Assignment[],
+    task: string,
+  ): JobPorts {
+    return {
+      models: this.models,
+      buildCandidates: (names) => this.selector.buildCandidates(tx, names, entryPicks, task),
+    };
   }
 
   /** A different agent for each member, the best first. Undefined if there are too few. */
@@ -150,7 +200,12 @@ export class AgentChooser {
       task.id,
       step.members.length,
     );
-    const outcome = routeEnsemble(request, selection.candidates, step.members.length);
+    const outcome = routeEnsemble(
+      request,
+      selection.candidates,
+      step.members.length,
+      getRouterSettings(tx.team()),
+    );
     if ("refused" in outcome) return undefined;
     if (outcome.picks[0] !== undefined) this.selector.updateShortlist(selection, outcome.picks[0]);
     return outcome.picks;
@@ -166,38 +221,38 @@ export class AgentChooser {
     conversation?: ConversationRecord,
   ): RoutedAgent | undefined {
     const text = addContext(tx, this.ports.index.texts, message, conversation);
+    const settings = getRouterSettings(tx.team());
+    const jobs = this.createJobPorts(tx, NO_PICKS, "");
+    const asksForSkills = listRequiredSkills(requires ?? {}).length > 0;
+    const fixed = asksForSkills ? undefined : findFixedAgent(tx, conversation);
     const request: RoutingRequest = {
-      requires,
+      requires: fixed?.requires ?? requires,
       hasText: text.embedding !== null,
       incumbent: text.incumbent ?? undefined,
       // Turns exploration off, so that the explanation follows from the numbers alone.
       explore: 1,
     };
-    const fixed =
-      listRequiredSkills(requires ?? {}).length === 0
-        ? findFixedAgent(tx, conversation)
-        : undefined;
-    if (fixed !== undefined) {
-      const named = routeNamed(
-        fixed.agent,
-        request,
-        this.selector.buildCandidates(tx, [fixed.agent], NO_PICKS, ""),
-      );
-      return "refused" in named ? undefined : addFixedReason(fixed, named);
+    if (fixed !== undefined && fixed.requires === undefined) {
+      const named = routeNamed(fixed.agent, request, jobs.buildCandidates([fixed.agent]), settings);
+      return "refused" in named ? undefined : addRule(fixed.rule, named);
     }
     const { candidates, matched } = this.selector.selectCandidates(
       tx,
-      { requires: requires ?? null, asker: "user" },
+      { requires: request.requires ?? null, asker: "user" },
       text,
       [],
       NO_PICKS,
       "",
     );
-    const routed = route({ ...request, incumbentBonus: matched?.incumbentBonus }, candidates);
+    const routed = route(
+      { ...request, incumbentBonus: matched?.incumbentBonus },
+      candidates,
+      settings,
+    );
     if ("refused" in routed) return undefined;
-    const confirmed = applyConfidence(tx, routed, text, matched, true);
+    const confirmed = applyConfidence(tx, addRule(fixed?.rule, routed), text, matched, true);
     return confirmed.agent === routed.agent
-      ? chooseWithinJob(tx, confirmed, request, candidates, this.models)
+      ? chooseWithinJob(tx, confirmed, request, candidates, jobs)
       : confirmed;
   }
 
@@ -246,16 +301,39 @@ function routeAvoiding(
   request: RoutingRequest,
   avoided: readonly string[],
   candidates: readonly RoutingCandidate[],
+  settings: RouterSettings,
 ): ReturnType<typeof route> {
-  const away = route({ ...request, exclude: [...(request.exclude ?? []), ...avoided] }, candidates);
-  return "refused" in away && avoided.length > 0 ? route(request, candidates) : away;
+  const away = route(
+    { ...request, exclude: [...(request.exclude ?? []), ...avoided] },
+    candidates,
+    settings,
+  );
+  return "refused" in away && avoided.length > 0 ? route(request, candidates, settings) : away;
 }
 
-/** Says why an agent that no request has named gets the step without a comparison. */
-function addFixedReason(fixed: FixedAgent | undefined, routed: RoutedAgent): RoutedAgent {
-  return fixed?.agent === routed.agent
-    ? { ...routed, decision: { ...routed.decision, rule: fixed.rule } }
-    : routed;
+/** The routing agent's step comes between the incumbent's last answer and this step. */
+function findIncumbentBeforeRouting(
+  tx: StateReader,
+  task: TaskRecord,
+  step: OpenStep,
+): string | undefined {
+  const before = tx.step(task.id, step.n - 1);
+  if (before?.agent !== ROUTING_AGENT) return undefined;
+  return before.routing.candidates.find(({ parts }) => parts.incumbent > 0)?.agent;
+}
+
+/** The team's rule that has named the agent or the skill of a first step, if no request has. */
+function findRule(tx: StateReader, task: TaskRecord, step: OpenStep): RoutingDecision["rule"] {
+  if (task.inheritedJob !== undefined) return task.to === undefined ? undefined : "keeps";
+  if (task.to !== undefined || !isForAnybody(task)) return undefined;
+  if (listRequiredSkills(step.requires ?? {}).length > 0) return "entry";
+  if (step.named === null) return undefined;
+  const fixed = findFixedAgent(tx, tx.conversation(task.conversation), task);
+  return fixed?.agent === step.named ? fixed.rule : undefined;
+}
+
+function addRule(rule: RoutingDecision["rule"], routed: RoutedAgent): RoutedAgent {
+  return rule === undefined ? routed : { ...routed, decision: { ...routed.decision, rule } };
 }
 
 /**
@@ -292,6 +370,7 @@ function keepFirstDecision(tx: StateReader, member: Member, routed: RoutedAgent)
     decision: {
       ...routed.decision,
       ...(first.textKind && { textKind: first.textKind }),
+      ...(member.alternatives && first.replaces && { replaces: first.replaces }),
       // The transfer tool depends on the decision, and a replay must find the same tool.
       ...(readRoutingSettings(tx)?.transfers && first),
       reason: member.because === "retry" ? "retry" : "lost",

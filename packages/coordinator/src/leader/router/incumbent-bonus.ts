@@ -6,13 +6,17 @@
  *
  * `Readability` says how well the word table of the built-in embedding covers the message.
  */
-import { type Readability, scaleToUnit } from "@triad/protocol/meaning";
+import { CONFIDENCE_OF_CHANCE, type Readability, scaleToUnit } from "@triad/protocol/meaning";
 
 /** For a team without `defaults`. */
 export const FIXED_BONUS = 0.35;
 
 /** Applies if the agent has asked something. "My booking code is 7HD" then is no new subject. */
 const QUESTION_FACTOR = 1.5;
+
+/** Above 0, because the bonus also marks the incumbent in a decision. */
+export const NEW_REQUEST_BONUS = 0.001;
+const NEW_REQUEST_LEAD = 0.12;
 
 const REPLY_BONUS = 0.45;
 const SENTENCE_BONUS = 0.31;
@@ -40,8 +44,21 @@ export function computeIncumbentBonus(
   const clarity = reader === "model" || hasChineseSigns ? 1 : scaleToUnit(english, ...ENGLISH);
   const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
   const bonus = REPLY_BONUS + measureSubstance(readability) * (forSentence - REPLY_BONUS);
-  // With more, "Where is my parcel?" could not leave an agent that has asked "Anything else?".
+  // With more, "Where is my parcel?" could not leave an agent that has asked something.
   return followsQuestion ? Math.min(REPLY_BONUS, QUESTION_FACTOR * bonus) : bonus;
+}
+
+/**
+ * Whether a message after "Anything else?" is clearly for another agent. "No, thanks" and "How long
+ * will it take?" are not, and stay.
+ */
+export function isNewRequest(
+  best: { readonly confidence: number; readonly affinity: number },
+  incumbentAffinity: number,
+): boolean {
+  // A message that is only far from the incumbent is not near to anybody yet.
+  const lead = best.affinity - Math.max(0, incumbentAffinity);
+  return best.confidence >= CONFIDENCE_OF_CHANCE && lead >= NEW_REQUEST_LEAD;
 }
 
 /** 0 for a short reply, and 1 for a sentence that can have a subject of its own. */

@@ -13,6 +13,7 @@ import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts
 import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { classifyAnswer, QUESTION_MARK } from "./closings.ts";
 import { isShortReply } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import type { TeamTexts } from "./team-texts.ts";
@@ -31,7 +32,6 @@ const BARE_GREETING_CONTENT_MAX = 0.5;
 const BARE_GREETING_LETTERS_MAX = 9;
 /** Four signs. The table lacks many signs, so a longer text only seems to say little. */
 const CHINESE_GREETING_LETTERS_MAX = 10;
-const QUESTION_MARK = /[?？؟]/;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
 /** Transfers need it with any defaults, or greetings would teach the router. */
@@ -106,7 +106,9 @@ export function addContext(
     if (!lacksSubject(tx, texts, alone)) return alone;
   }
   const answer = earlier[0]?.output;
-  return { ...text, followsQuestion: typeof answer === "string" && QUESTION_MARK.test(answer) };
+  if (typeof answer !== "string") return text;
+  if (getDefaults(tx.team()).readsClosings) return { ...text, follows: classifyAnswer(answer) };
+  return { ...text, follows: QUESTION_MARK.test(answer) ? "question" : "statement" };
 }
 
 function lacksSubject(tx: StateReader, texts: TeamTexts, text: RoutedText): boolean {

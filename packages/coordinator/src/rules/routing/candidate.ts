@@ -2,12 +2,12 @@
  * An agent as the router sees it: its skill statistics, its current load, and its affinity to the
  * text. The caller collects these.
  */
-import type { SkillStatistics } from "@triad/protocol";
+import type { MatrixRow } from "./matrix-row.ts";
 
 export interface RoutingCandidate {
   readonly agent: string;
   /** Its rows of the capability matrix M, one per declared skill. */
-  readonly skills: Readonly<Record<string, SkillStatistics>>;
+  readonly skills: Readonly<Record<string, MatrixRow>>;
   /** Steps assigned to it, including those appended but not yet applied. */
   readonly inFlight: number;
   /** Places for its steps on all live workers, free and used. */

@@ -5,7 +5,7 @@
  *
  * A decision takes these steps: find the eligible candidates, score each one, and take the least
  * loaded of those close to the best. The incumbent stays unless the choice leads by more than the
- * incumbent's bonus. Now and then a new agent is tried instead.
+ * incumbent's bonus. Now and then another agent is tried instead.
  *
  * Affinity is how well the message fits an agent. The incumbent is the agent of the conversation's
  * last step.
@@ -19,8 +19,12 @@
 
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
+import { pickNewcomer } from "../released/routing/newcomers.ts";
 import type { RoutingCandidate } from "./candidate.ts";
-import { computePoolMean, sumMeasurements } from "./expectation.ts";
+import { computePoolMean } from "./expectation.ts";
+import { pickForExploration } from "./exploration.ts";
+import { ANONYMOUS } from "./matrix-row.ts";
+import type { RoutingRequest } from "./request.ts";
 import { ROUTER_DEFAULTS, type RouterSettings } from "./router-settings.ts";
 import { type SkillShare, toSkillShares } from "./statistics.ts";
 import {
@@ -31,26 +35,11 @@ import {
 } from "./utility.ts";
 
 export type { RoutingCandidate } from "./candidate.ts";
+export type { RoutingRequest } from "./request.ts";
 export { ROUTER_DEFAULTS, type RouterSettings } from "./router-settings.ts";
 
 /** Most candidates shown in a decision. */
 const SHOWN_MAX = 8;
-
-export interface RoutingRequest {
-  readonly requires: Requirements | undefined;
-  /** Whether the request has a text with an embedding. Otherwise affinities have no meaning. */
-  readonly hasText: boolean;
-  /** The agent of the conversation's last step. */
-  readonly incumbent: string | undefined;
-  /** Replaces the bonus in the settings. In units of cosine. */
-  readonly incumbentBonus?: number | undefined;
-  /** Agents that must not be chosen, such as the one that hands off. */
-  readonly exclude?: readonly string[];
-  /**
-   * A random number in [0, 1). If it is below `exploreShare`, a new agent is tried. Absent: never.
-   */
-  readonly explore?: number;
-}
 
 export interface RoutedAgent {
   readonly agent: string;
@@ -102,7 +91,15 @@ export function rankCandidates(
   };
   return eligible
     .map((candidate, order) =>
-      scoreCandidate(candidate, order, required, incumbent, poolMean, settings),
+      scoreCandidate(
+        candidate,
+        order,
+        required,
+        incumbent,
+        poolMean,
+        settings,
+        request.customer ?? ANONYMOUS,
+      ),
     )
     .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
 }
@@ -140,12 +137,12 @@ export function chooseCandidate(
   if (ranked.length === 1) return { picked: best, reason: "only" };
   const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
 
-  // 1. Now and then a new agent is tried. Not for a text alone: given to an agent for another
+  // 1. Now and then another agent is tried. Not for a text alone: given to an agent for another
   //    subject, it teaches nothing and costs a wrong answer.
   const mayExplore = incumbent === undefined && hasRequiredSkills;
-  const newcomer = mayExplore ? pickNewcomer(request, ranked, settings) : undefined;
-  if (newcomer !== undefined)
-    return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
+  const pick = settings.ratingWeight === undefined ? pickNewcomer : pickForExploration;
+  const tried = mayExplore ? pick(request, ranked, settings) : undefined;
+  if (tried !== undefined) return { picked: tried, reason: tried === best ? "best" : "explore" };
 
   // 2. Among nearly equal scores, the load decides.
   const nearBest = ranked.filter((scored) => best.score - scored.score <= settings.nearTie);
@@ -171,31 +168,6 @@ function findLeastLoaded(best: ScoredCandidate, near: readonly ScoredCandidate[]
     (least, scored) => (scored.utilisation < least.utilisation ? scored : least),
     best,
   );
-}
-
-/**
- * Returns the agent with the fewest steps (`samples`), if it is new while others are not.
- */
-function pickNewcomer(
-  request: RoutingRequest,
-  ranked: readonly ScoredCandidate[],
-  settings: RouterSettings,
-): ScoredCandidate | undefined {
-  const isDrawn = request.explore !== undefined && request.explore < settings.exploreShare;
-  if (!isDrawn) return undefined;
-  const isNew = ({ samples }: ScoredCandidate): boolean => samples < settings.newBelowSamples;
-  if (ranked.every(isNew)) return undefined;
-
-  const [best] = ranked as readonly [ScoredCandidate];
-  // If its other skills show that it takes much longer, we would only learn that it is slow.
-  const isWorthTrying = ({ candidate, expectedMs }: ScoredCandidate): boolean =>
-    sumMeasurements(candidate).steps < settings.newBelowSamples ||
-    expectedMs <= settings.exploreSlowdown * best.expectedMs;
-  const newest = ranked.reduce(
-    (least, scored) => (scored.samples < least.samples && isWorthTrying(scored) ? scored : least),
-    best,
-  );
-  return isNew(newest) ? newest : undefined;
 }
 
 /** Adds the scores and the reason, which are stored with the step to explain the choice. */

@@ -11,8 +11,8 @@ export interface RoutedText {
   readonly lastTurn: Uint8Array | null;
   /** The agent of the conversation's last step. */
   readonly incumbent: string | null;
-  /** The incumbent's last answer has asked the user something. */
-  readonly followsQuestion?: boolean;
+  /** How the incumbent's last answer has ended. "Anything else?" is a closing. */
+  readonly follows?: "question" | "closing" | "statement";
 }
 
 export interface TextAffinity {

@@ -51,13 +51,21 @@ export const routeRule = z.exactOptional(
   z
     .enum(["entry", "keeps"])
     .describe(
-      "If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation.",
+      "Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps the conversation.",
+    ),
+);
+export const jobCandidates = z.exactOptional(
+  z
+    .array(candidateScore)
+    .describe(
+      "If a text has chosen a job that several agents share: their scores by the capability matrix and the load. `reason` and `runnerUp` are then about these.",
     ),
 );
 export const routingDecision = z.object({
   score: z.number(),
   runnerUp: z.string().nullable(),
   candidates: z.array(candidateScore).describe("The best first, at most eight."),
+  jobCandidates,
   reason: routeReason,
   rule: routeRule,
   replaces: optional(z.array(z.string())).describe(

@@ -8,6 +8,7 @@ import { versionScoreView } from "./scores.ts";
 import {
   candidateScore,
   confidence,
+  jobCandidates,
   requirements,
   routeReason,
   routeRule,
@@ -196,6 +197,7 @@ export const explainView = z
     rule: routeRule,
     requires: requirements.nullable(),
     candidates: z.array(candidateScore),
+    jobCandidates,
     confidence,
   })
   .meta({ id: "Explanation" });

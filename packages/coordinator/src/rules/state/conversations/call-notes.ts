@@ -16,6 +16,7 @@ import {
   markPrivateParts,
   parsedJson,
 } from "@triad/protocol";
+import { nameCallee } from "../learning/jobs.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -83,7 +84,7 @@ export function toToolCall(
   }
   const { call: calledTaskId = "" } = effect;
   return {
-    toolName: ASK + (tx.task(calledTaskId)?.to ?? "agent"),
+    toolName: ASK + (nameCallee(tx, tx.task(calledTaskId)) ?? "agent"),
     input: { input: truncateText(tx.input(calledTaskId)?.input ?? "", INPUT_LENGTH_MAX) },
   };
 }

@@ -16,6 +16,7 @@ export type Asker = "user" | "agent";
  * an ensemble's answers.
  */
 export function getAsker({ parent, step }: TaskRecord): Asker {
+  if (step?.askedBy !== undefined) return "agent";
   return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true)
     ? "agent"
     : "user";

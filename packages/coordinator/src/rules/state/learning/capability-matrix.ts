@@ -3,11 +3,10 @@
  * This reads an agent's rows. One that declares no skills can have a single row for all its work,
  * so that it can be compared too.
  */
-import { getDefaults, type Requirements, type SkillStatistics } from "@triad/protocol";
-import { createStatistics, toSkillShares } from "../../routing/statistics.ts";
+import { getDefaults, type SkillStatistics } from "@triad/protocol";
+import { createStatistics } from "../../routing/statistics.ts";
 import type { AgentRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { hashToFraction } from "../store/version-choice.ts";
 
 /**
  * The row of an agent without skills. No request can require it, and `failover` does not count it
@@ -16,7 +15,6 @@ import { hashToFraction } from "../store/version-choice.ts";
 export const OWN_JOB = "*";
 /** The starting quality is below 1, so that ratings can raise it as well as lower it. */
 const UNTRIED = createStatistics(0.8);
-const JOB_HASHES = 65_536;
 
 export function readMatrixRows(
   tx: StateReader,
@@ -27,9 +25,3 @@ export function readMatrixRows(
 
 export const hasOwnJob = (tx: StateReader, skills: AgentRecord["skills"]): boolean =>
   Object.keys(skills).length === 0 && getDefaults(tx.team()).drawsAmongAgents;
-
-/** Equal for steps that need the same skills. */
-export function hashJob(requires: Requirements): number {
-  const skills = toSkillShares(requires).map(({ skill }) => skill);
-  return Math.floor(hashToFraction(skills.join(" ")) * JOB_HASHES);
-}

@@ -1,14 +1,15 @@
 /**
  * Decides whether a new message skips the router. If the agent that answered last declares
- * `handoffs`, it keeps the conversation. Otherwise the team's `entry` agent gets the message. If
- * there is neither, the router chooses.
+ * `handoffs`, it keeps the conversation. Otherwise the team's `entry` gets the message: an agent,
+ * or one with that skill. If there is neither, the router chooses.
  */
 
+import type { Requirements } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, readAgentManifest, readTeamSettings } from "../store/version-choice.ts";
-import { listRequiredSkills } from "./candidates.ts";
+import { listCapableAgents, listRequiredSkills } from "./candidates.ts";
 
 /** Whether the task asks for no skills and no ensemble. */
 export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
@@ -18,6 +19,8 @@ export function isForAnybody({ requires, strategy }: TaskRecord): boolean {
 export interface FixedAgent {
   readonly agent: string;
   readonly rule: "keeps" | "entry";
+  /** Set if the entry is a skill. Any agent with it will do. */
+  readonly requires?: Requirements;
 }
 
 /**
@@ -33,7 +36,11 @@ export function findFixedAgent(
   const last = conversation === undefined ? undefined : findKeepingAgent(tx, conversation, version);
   if (last !== undefined) return { agent: last, rule: "keeps" };
   const { entry } = readTeamSettings(tx, version);
-  return entry === undefined ? undefined : { agent: entry, rule: "entry" };
+  if (entry === undefined) return undefined;
+  const skill = readAgentManifest(tx, version, entry)?.entrySkill;
+  // The router knows the skills of the current version, which may lack that of another one.
+  const isRoutable = skill !== undefined && listCapableAgents(tx, [skill], "user").length > 0;
+  return { agent: entry, rule: "entry", ...(isRoutable && { requires: { [skill]: 1 } }) };
 }
 
 function findKeepingAgent(
@@ -53,13 +60,4 @@ function beganWithCall(tx: StateReader, conversation: string): boolean {
   return (
     first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined
   );
-}
-
-/** Null: the router chooses. */
-export function chooseFirstAgent(
-  tx: StateReader,
-  task: TaskRecord,
-  conversation: ConversationRecord,
-): string | null {
-  return (isForAnybody(task) ? findFixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
 }

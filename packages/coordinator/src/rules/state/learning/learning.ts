@@ -15,10 +15,10 @@ import {
   type Requirements,
   type SkillStatistics,
 } from "@triad/protocol";
-import { addAttempt, type RecentAttempt } from "../../routing/recent-attempts.ts";
+import { hashJob } from "../../released/routing/job-hash.ts";
+import { addAttempt, type RecentAttempt } from "../../released/routing/recent-attempts.ts";
+import { getRowLearner, type RowLearner } from "../../routing/row-learner.ts";
 import {
-  observeCommitted,
-  observeFailed,
   observeQuality,
   PRIOR_WEIGHT,
   type StepMeasure,
@@ -29,7 +29,7 @@ import { keys } from "../records/keys.ts";
 import type { AgentRecord, TaskRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
-import { hashJob, hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
+import { hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import { hashCustomer } from "./customer-hash.ts";
 
 /** After a pause of this length, the earlier ratings count half. */
@@ -58,6 +58,10 @@ function updateSkills(
   });
 }
 
+function getLearner({ tx, at }: Application, task: TaskRecord): RowLearner {
+  return getRowLearner(tx.team(), at, hashCustomer(task));
+}
+
 /** @param measure absent if the attempt has failed */
 function addRecentAttempt(
   { tx, at }: Application,
@@ -66,7 +70,8 @@ function addRecentAttempt(
   requires: Requirements,
   measure?: StepMeasure,
 ): Pick<AgentRecord, "attempts"> {
-  if (!getDefaults(tx.team()).drawsAmongAgents) return {};
+  const { drawsAmongAgents, followsMatrix } = getDefaults(tx.team());
+  if (!drawsAmongAgents || followsMatrix) return {};
   const about = [at, hashCustomer(task), hashJob(requires)] as const;
   const attempt: RecentAttempt = measure ? [...about, measure.serviceMs, measure.costUsd] : about;
   return { attempts: addAttempt(tx.agent(name)?.attempts ?? [], attempt) };
@@ -94,9 +99,10 @@ export function learnCommitted(
     step === undefined
       ? {}
       : { latest: [...(before?.latest ?? []).slice(1 - limits.PROFILE_STEPS), step] };
+  const learner = getLearner(app, task);
   const update = (stats: SkillStatistics, share: number): SkillStatistics => {
-    const committed = observeCommitted(stats, share, measure);
-    return quality === null ? committed : observeQuality(committed, share, quality);
+    const committed = learner.observeCommitted(stats, share, measure);
+    return quality === null ? committed : learner.observeQuality(committed, share, quality);
   };
   updateSkills(app, name, requires, update, {
     steps,
@@ -115,7 +121,7 @@ export function learnFailed(
   version?: string,
 ): void {
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
-  updateSkills(app, name, requires, observeFailed, {
+  updateSkills(app, name, requires, getLearner(app, task).observeFailed, {
     failures,
     ...addRecentAttempt(app, task, name, requires),
     ...addVersionFigures(app, name, version, { failures: 1 }),
@@ -157,7 +163,7 @@ export function learnQuality(
   const fading = RATINGS_FADE_MS / (RATINGS_FADE_MS + Math.max(0, app.at - lastAt));
   const update = (stats: SkillStatistics, share: number): SkillStatistics => {
     const qualityWeight = Math.max(PRIOR_WEIGHT, stats.qualityWeight * fading);
-    return observeQuality({ ...stats, qualityWeight }, share, quality);
+    return getLearner(app, task).observeQuality({ ...stats, qualityWeight }, share, quality);
   };
   updateSkills(app, name, requires, update, {
     ...versionFigures,

@@ -10,6 +10,7 @@ import type { TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
 import { isForAnybody } from "./first-agent.ts";
+import { declaresHandoff } from "./jobs.ts";
 
 /** After so many, the agent that has the message must answer. */
 const TRANSFERS_MAX = 3;
@@ -23,6 +24,7 @@ const STEPS_READ_MAX = 64;
 export function countTransfers(tx: StateReader, task: TaskRecord): number | undefined {
   if (tx.agent(ROUTING_AGENT) === undefined) return undefined;
   if (task.to !== undefined || task.parent !== undefined || !isForAnybody(task)) return undefined;
+  if (task.inheritedJob !== undefined) return undefined;
   const version = chooseVersion(tx, task);
   if (readAgentManifest(tx, version, ROUTING_AGENT)?.routing?.transfers !== true) return undefined;
   if (findFirstDecision(tx, task)?.rule !== undefined) return undefined;
@@ -34,8 +36,8 @@ export function countTransfers(tx: StateReader, task: TaskRecord): number | unde
     left--;
     if (step.agent === ROUTING_AGENT) continue;
     const from = readAgentManifest(tx, version, step.agent);
-    const to = tx.step(task.id, n + 1)?.agent ?? task.step?.named ?? "";
-    if (from?.instructed !== "rounds" || from.handoffs?.includes(to) === true) return undefined;
+    const to = tx.step(task.id, n + 1)?.agent ?? task.step?.members[0]?.agent ?? "";
+    if (from?.instructed !== "rounds" || declaresHandoff(tx, from, to)) return undefined;
     transfers++;
   }
   return transfers;

@@ -35,7 +35,8 @@ import type {
   Usage,
   ViewReport,
 } from "@triad/protocol";
-import type { RecentAttempt } from "../../routing/recent-attempts.ts";
+import type { RecentAttempt } from "../../released/routing/recent-attempts.ts";
+import type { MatrixRow } from "../../routing/matrix-row.ts";
 import type {
   AccessKeyRecord,
   AuditRangeRecord,
@@ -131,16 +132,18 @@ export interface TeamRecord {
   /** From level 5 on, like `userFileMib`. */
   readonly defaults?: DefaultsVersion;
   readonly userFileMib?: number;
+  /** From level 7 on. */
+  readonly ratingWeight?: number;
   /** The pools of its agents, if one of them names any. From level 5 on. */
   readonly pools?: readonly string[];
 }
 
 export interface AgentRecord {
   readonly manifest: AgentManifest;
-  readonly skills: Readonly<Record<string, SkillStatistics>>;
+  readonly skills: Readonly<Record<string, MatrixRow>>;
   /** The only row of an agent without skills. This and the next two need `drawsAmongAgents`. */
-  readonly ownJob?: SkillStatistics;
-  /** The oldest first. */
+  readonly ownJob?: MatrixRow;
+  /** The oldest first. Only with `defaults: "0.7"`. */
   readonly attempts?: readonly RecentAttempt[];
   /** Who gave its latest ratings, and when. */
   readonly raters?: readonly (readonly [customer: number, at: number])[];
@@ -176,6 +179,11 @@ export interface Member extends TrialMarks {
    * chooses.
    */
   readonly agent: string | null;
+  /** From level 7 on, until it is assigned: the agents with its job, among which the router chooses. */
+  readonly alternatives?: {
+    readonly agents: readonly string[];
+    readonly skills: readonly string[];
+  };
   /** parked: waits for a person's answer, a called task or a time, and occupies no worker. */
   readonly state: "waiting" | "assigned" | "parked" | "finished" | "failed";
   readonly attempt: number;
@@ -226,6 +234,8 @@ export interface OpenStep {
   readonly requires: Requirements | null;
   /** The agent that was asked for by name. null: the router chooses. */
   readonly named: string | null;
+  /** From level 7 on: the agent that has asked for these skills. Another one gets the step. */
+  readonly askedBy?: string;
   readonly members: readonly Member[];
   /** From level 1 on: this step joins the answers of the previous one. */
   readonly joins?: true;
@@ -334,6 +344,8 @@ export interface TaskRecord extends Labels {
    * below.
    */
   readonly steers?: true;
+  /** From level 7 on: it has taken over a job from the task that it steers, and not a named agent. */
+  readonly inheritedJob?: Pick<OpenStep, "requires" | "askedBy">;
   /** Its step is delayed until an announced message arrives (expected-message.ts). */
   readonly expectsMessage?: true;
   /** See OpenTask. */

@@ -2,10 +2,12 @@
  * Finds the agents that declare given skills, at the same cost for ten agents and for ten thousand.
  * The index is derived from the team's declarations, which never change under one digest.
  */
-import type { AgentManifest } from "@triad/protocol";
+
+import type { Described } from "@triad/protocol/internal";
+import { describeDeclaredJob } from "@triad/protocol/internal";
 import type { Transaction } from "./transaction.ts";
 
-type AgentDeclarations = readonly Pick<AgentManifest, "name" | "capabilities" | "internal">[];
+type AgentDeclarations = readonly Described[];
 
 /**
  * Limits the cached results for combinations of skills, because clients can combine skills as they
@@ -20,10 +22,14 @@ export class SkillIndex {
   private readonly single = new Map<string, readonly string[]>();
   private readonly combined = new Map<string, readonly string[]>();
   private readonly all: readonly string[];
+  private readonly agents: AgentDeclarations;
+  /** Agent → all agents with its job. Made when a text first needs it. */
+  private jobs: ReadonlyMap<string, readonly string[]> | undefined;
   /** The same without the internal agents. */
   readonly forUsers: SkillIndex;
 
   constructor(agents: AgentDeclarations) {
+    this.agents = agents;
     const publicAgents = agents.filter(({ internal }) => internal !== true);
     this.forUsers = publicAgents.length === agents.length ? this : new SkillIndex(publicAgents);
     for (const { name, capabilities } of agents) {
@@ -55,6 +61,17 @@ export class SkillIndex {
     if (cache === this.combined && cache.size >= COMBINED_MAX) cache.clear();
     cache.set(key, able);
     return able;
+  }
+
+  /** The agents that share this one's routed texts, with itself. Empty if it declares no skill. */
+  listSameJob(agent: string): readonly string[] {
+    this.jobs ??= new Map(
+      [...Map.groupBy(this.agents, describeDeclaredJob)].flatMap(([job, same]) => {
+        const names = job === undefined ? [] : same.map(({ name }) => name);
+        return names.map((name) => [name, names] as const);
+      }),
+    );
+    return this.jobs.get(agent) ?? NOBODY;
   }
 
   private find(skills: readonly string[]): readonly string[] {

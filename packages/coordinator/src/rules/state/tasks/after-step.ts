@@ -15,11 +15,13 @@ import type {
   Usage,
   Verdict,
 } from "@triad/protocol";
+import { getDefaults } from "@triad/protocol";
 import { findExhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
 import { countCandidates } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
 import { countHandOff } from "../learning/handoff-counts.ts";
+import { listHandoffAlternatives, listJobAgents } from "../learning/jobs.ts";
 import { learnRouting } from "../learning/lessons.ts";
 import { formatNames } from "../records/format-names.ts";
 import type {
@@ -31,7 +33,7 @@ import type {
 } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { assignPicks } from "./assignment.ts";
-import { countMembers, createStep } from "./members.ts";
+import { countMembers, createStep, getJob } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { reuseStepRecords } from "./undo.ts";
 
@@ -70,7 +72,7 @@ export function openNextRound(
   step: OpenStep,
   picks: readonly Assignment[],
 ): void {
-  if (yieldToSteeringTask(app, task, conversation, step.named ?? "", picks)) return;
+  if (yieldToSteeringTask(app, task, conversation, step, picks)) return;
   app.putConversation(conversation);
   app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
 }
@@ -82,8 +84,8 @@ export function handOff(
   next: Extract<NextMove, { kind: "handoff" }>,
   { picks, joins, round }: CommitOptions,
 ): void {
-  if (round !== undefined && yieldToSteeringTask(app, task, conversation, next.to ?? "", picks))
-    return;
+  const step = createHandoffStep(app, task, conversation.lastAgent ?? "", next, joins);
+  if (round !== undefined && yieldToSteeringTask(app, task, conversation, step, picks)) return;
   const error = checkHandoff(app, task, next, joins === true);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });
@@ -91,21 +93,33 @@ export function handOff(
   }
   app.emit({ kind: "handoff" });
   app.putConversation(conversation);
-  const requires = next.to === undefined ? (next.requires ?? null) : null;
   if (joins === true) {
-    const step: OpenStep = { ...createStep(task.steps + 1, requires, next.to ?? null, 1), joins };
     app.putTask(assignPicks(app, reuseStepRecords(app, { ...task, step }), picks));
     return;
   }
-  countHandOff(
-    app,
-    conversation.lastAgent,
-    next.to ?? picks.find((pick) => pick.task === task.id)?.agent,
-  );
-  const step = createStep(task.steps + 1, requires, next.to ?? null, countMembers(task));
+  const picked = picks.find((pick) => pick.task === task.id)?.agent;
+  const isRouted = step.members[0]?.alternatives !== undefined;
+  countHandOff(app, conversation.lastAgent, isRouted ? picked : (next.to ?? picked));
   app.putTask(
     assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );
+}
+
+function createHandoffStep(
+  { tx }: Application,
+  task: TaskRecord,
+  from: string,
+  { to, requires }: Extract<NextMove, { kind: "handoff" }>,
+  joins: true | undefined,
+): OpenStep {
+  const needed = to === undefined ? (requires ?? null) : null;
+  const step = createStep(task.steps + 1, needed, to ?? null, joins ? 1 : countMembers(task));
+  if (joins) return { ...step, joins };
+  if (to === undefined)
+    return listJobAgents(tx, needed).length > 0 ? { ...step, askedBy: from } : step;
+  const alternatives = listHandoffAlternatives(tx, task, from, to);
+  if (alternatives === undefined) return step;
+  return { ...step, members: step.members.map((member) => ({ ...member, alternatives })) };
 }
 
 /**
@@ -186,26 +200,25 @@ export function finishTask(
  * If a message with `whenBusy: "steer"` is queued, ends this task and lets that one continue its
  * work. Returns whether it did. The conversation has all that the agent knows, so nothing is
  * undone.
- * @param to the next agent
+ * @param next the step that this task would take
  */
 function yieldToSteeringTask(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
-  to: string,
+  next: OpenStep,
   picks: readonly Assignment[],
 ): boolean {
   const steering = conversation.queue
     .map((id) => app.tx.task(id))
     .find((one) => one?.steers === true && one.step === null);
   if (steering === undefined) return false;
-  const inheritsAgent =
-    steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
+  const asksForNobody = steering.to === undefined && isForAnybody(steering);
   const { outputFiles, steered = [] } = task;
   for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, file);
   app.putTask({
     ...steering,
-    ...(inheritsAgent ? { to } : {}),
+    ...(asksForNobody && inheritReceiver(app, task, next)),
     ...(outputFiles && { outputFiles }),
     steered: [...steered, task.id].slice(-STEERED_KEPT),
   });
@@ -213,4 +226,19 @@ function yieldToSteeringTask(
   const error = { code: "TRIAD_INTERRUPTED", message, details: { steeredBy: steering.id } };
   endTask(app, task, conversation, "cancelled", { error, picks, keepsWork: true });
   return true;
+}
+
+/** Who gets the first step of the task that steers: the agent or the job that was next. */
+function inheritReceiver(
+  { tx }: Application,
+  task: TaskRecord,
+  next: OpenStep,
+): Pick<TaskRecord, "to" | "inheritedJob"> {
+  if (next.named === null) return next.askedBy === undefined ? {} : { inheritedJob: getJob(next) };
+  if (tx.agent(next.named) === undefined) return {};
+  // An agent that failover could have replaced in its next round can still be replaced.
+  const isReplaceable = task.choice?.step === next.n - 1 && task.choice.routing !== null;
+  return isReplaceable && getDefaults(tx.team()).jobsAreSkills
+    ? { to: next.named, inheritedJob: getJob(next) }
+    : { to: next.named };
 }

@@ -64,7 +64,8 @@ export function assignPicks(
     if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
     const member = current.step.members[pick.member];
     if (member === undefined || member.state !== "waiting" || member.retryAt > app.at) continue;
-    if (member.agent !== null && member.agent !== pick.agent) continue;
+    const isAlternative = member.alternatives?.agents.includes(pick.agent) === true;
+    if (member.agent !== null && member.agent !== pick.agent && !isAlternative) continue;
     // The budget may have run out since the leader made the pick.
     if (waitsForBudget(app.tx, current, app.at)) break;
     if (isBeingCancelled(app.tx, current)) break;
@@ -77,7 +78,10 @@ export function assignPicks(
       (other) => other.member !== member.member && other.agent === pick.agent,
     );
     if (isAgentTaken) continue;
-    current = assignMember(app, pinUserFacts(app, current, pick.worker), member, pick);
+    if (isAlternative && current.step.named !== null)
+      current = { ...current, step: { ...current.step, named: pick.agent } };
+    const chosen = member.alternatives === undefined ? member : clearAlternatives(member, pick);
+    current = assignMember(app, pinUserFacts(app, current, pick.worker), chosen, pick);
   }
   if (current.step?.members.some((member) => member.state === "waiting"))
     app.emit({ kind: "waiting", task: current.id });
@@ -157,6 +161,12 @@ export const clearOutage = ({ outage: _, ...member }: Member): Member => member;
  */
 export const clearWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
   clearOutage(member);
+
+/** Later starts replay this agent's calls, so no other may get them. */
+const clearAlternatives = (
+  { alternatives: _, ...member }: Member,
+  { agent }: Assignment,
+): Member => ({ ...member, agent });
 
 const clearVariant = ({ variant: _, ...member }: Member): Member => member;
 

@@ -51,7 +51,7 @@ export function collectCallContext(
 ): CallContext {
   const { tx } = app;
   const view = getPinnedView(tx, caller, place.member);
-  const earlierCalls = findEarlierCalls(tx, caller, place, view, order.to);
+  const earlierCalls = findEarlierCalls(tx, caller, place, view, order);
   const recalled = recallFacts(tx, earlierCalls);
   if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).sharesCallerContext) {
     const { facts, notes } = fitFacts(

@@ -43,7 +43,7 @@ import { chargeTask, sumStepUsage, sumUsage } from "../store/usage.ts";
 import { findVersionByWorkerId } from "../store/version-choice.ts";
 import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
 import { keepRoutingChoice } from "./failover.ts";
-import { createStep } from "./members.ts";
+import { createStep, getJob } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { clearStep } from "./undo.ts";
 import { settleUndoable } from "./undoable.ts";
@@ -141,7 +141,7 @@ export function commitStep(
 
   // 6. Go on with the next round, hand off, or finish.
   if (goesOn !== undefined) {
-    const nextRound = createStep(record.n + 1, task.step.requires, agent, 1);
+    const nextRound = { ...createStep(record.n + 1, null, agent, 1), ...getJob(task.step) };
     openNextRound(app, committed, conversation, nextRound, options.picks);
   } else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
   else if (next.kind === "finish")

@@ -11,6 +11,7 @@
  */
 
 import {
+  type CallOrder,
   CLUSTER_VOICE,
   decodeEvent,
   encodeRound,
@@ -22,6 +23,7 @@ import {
 import { HiddenEvents } from "@triad/protocol/internal";
 import { appendCopies, type CopiedEvent, countEventBytes } from "../conversations/copied-events.ts";
 import type { PinnedView } from "../conversations/pinned-view.ts";
+import { listJobAgents, nameCallee } from "../learning/jobs.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { readCalledTaskFacts } from "../store/called-facts.ts";
@@ -42,17 +44,20 @@ const OMISSION = " The oldest work is not shown.";
 const END = "Your earlier work ends here.";
 const CONVERSATION_FOLLOWS = " The conversation with the user follows.";
 
-/** The ended calls of this agent, the newest first. */
+/** The ended calls of the same agent or skill, the newest first. */
 export function findEarlierCalls(
   tx: StateReader,
   caller: TaskRecord,
   place: JournalAddress,
   view: PinnedView,
-  agent: string | undefined,
+  order: CallOrder,
 ): readonly TaskRecord[] {
   if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).calledAgentsRemember) return [];
+  const callee = nameCallee(tx, order);
+  const agents = order.to === undefined ? listJobAgents(tx, order.requires) : [order.to];
   // Only an agent with instructions remembers. One with its own step code does not.
-  if (agent === undefined || tx.agent(agent)?.manifest.instructed === undefined) return [];
+  const remembers = agents.every((agent) => tx.agent(agent)?.manifest.instructed !== undefined);
+  if (callee === undefined || !remembers) return [];
   const calls = new Map<string, TaskRecord>();
   let effectsRead = 0;
   for (const { task, step, member } of listEarlierSteps(tx, caller, place, view)) {
@@ -61,7 +66,11 @@ export function findEarlierCalls(
     for (const { call: calledTaskId } of tx.effects(task, step, member).toReversed()) {
       const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
       // Only calls for the same user count (E2).
-      if (called?.to === agent && called.phase === "ended" && called.user === caller.user)
+      if (
+        nameCallee(tx, called) === callee &&
+        called?.phase === "ended" &&
+        called.user === caller.user
+      )
         calls.set(called.id, called);
     }
     effectsRead += effectCount;

@@ -1,5 +1,5 @@
 /**
- * Gives the step of an agent that has failed for good to the most similar agent (the paper's
+ * Gives the step of an agent that has failed for good to another with its skills (the paper's
  * section 4.4). For example, a second billing agent with another model takes over. It stays the
  * same step, so that agent sees the whole conversation. A step that runs input guardrails continues
  * with that agent's model.
@@ -8,13 +8,13 @@
  * agent's tool loop is a step, with the outcome `continue` if another round follows.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
+ *   With `jobsAreSkills`, an agent that only keeps its conversation is replaced too.
  * - R2: An agent that has done more than ask models and read since it got the task is not replaced,
  *   because the other one could do it again.
- * - R3: The other agent is one that the router could have chosen for a user's request.
+ * - R3: The other agent is one that the router could have chosen for whoever has asked.
  */
 
 import {
-  type AgentManifest,
   CHECK_STEP,
   effectKind,
   getDefaults,
@@ -22,22 +22,20 @@ import {
   ROUTING_AGENT,
   type RoutingDecision,
   type TaskError,
-  withoutTexts,
 } from "@triad/protocol";
-import { listCapableAgents, listRequiredSkills } from "../learning/candidates.ts";
+import { findMostSimilarAgent, sharesDescription } from "../../released/routing/similar-agent.ts";
 import { countReplaced } from "../learning/count-scores.ts";
-import { chooseFirstAgent } from "../learning/first-agent.ts";
+import { listReplacements } from "../learning/jobs.ts";
 import { learnFailed } from "../learning/learning.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { clearWaits } from "./assignment.ts";
+import { createFirstStep } from "./first-step.ts";
 
 /** If so many fail at one step, the task is the cause. */
 const REPLACEMENTS_MAX = 2;
-/** Similarities that differ by less than this fraction are equal. */
-const ROUNDING_TOLERANCE = 1e-9;
 
 /** A call of a model, or a read that needs no undo. */
 function isSafeToRepeat(effect: EffectRecord): boolean {
@@ -45,12 +43,17 @@ function isSafeToRepeat(effect: EffectRecord): boolean {
   return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
 }
 
+interface Replacement extends Pick<Member, "alternatives"> {
+  readonly agent: string;
+  readonly routing: RoutingDecision;
+}
+
 /** The agent that would take the member's step, and the routing that says whom it replaces. */
 export function findReplacement(
   tx: StateReader,
   task: TaskRecord,
   failed: Member,
-): { readonly agent: string; readonly routing: RoutingDecision } | undefined {
+): Replacement | undefined {
   const { step } = task;
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
   if (step === null || manifest?.failover !== true || task.strategy.kind !== "single")
@@ -62,8 +65,14 @@ export function findReplacement(
     manifest.name,
   ];
   if (replaces.length > REPLACEMENTS_MAX) return undefined;
-  const agent = findMostSimilarAgent(tx, manifest, step, choice, replaces);
-  return agent === undefined ? undefined : { agent, routing: { ...failed.routing, replaces } };
+  const routing = { ...failed.routing, replaces };
+  if (!getDefaults(tx.team()).jobsAreSkills) {
+    const agent = findMostSimilarAgent(tx, manifest, step, choice, replaces);
+    return agent === undefined ? undefined : { agent, routing };
+  }
+  const alternatives = listReplacements(tx, step, manifest, replaces);
+  const [agent] = alternatives?.agents ?? [];
+  return alternatives && agent !== undefined ? { agent, alternatives, routing } : undefined;
 }
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
@@ -109,14 +118,6 @@ export function failOverAtOnce(
   return replaceAgent(app, task, failed, replacement);
 }
 
-function sharesDescription(
-  tx: StateReader,
-  { description }: AgentManifest,
-  other: string,
-): boolean {
-  return description !== undefined && description === tx.agent(other)?.manifest.description;
-}
-
 /**
  * A new message went to an agent that only a rejected version has. Returns the task as the current
  * version would have begun it, or undefined if R1 or R2 forbids that.
@@ -134,8 +135,9 @@ export function routeAgain(
   if (conversation === undefined || !isNew || !isGone || failed.attempt > limits.STARTS_MAX)
     return undefined;
   if (!hasOnlyRead(tx, task, task.step.n)) return undefined;
-  const agent = chooseFirstAgent(tx, { ...task, step: null }, conversation);
-  return replaceAgent(app, task, failed, { agent, routing: null });
+  const { named, requires } = createFirstStep(tx, { ...task, step: null }, conversation, 1, 1);
+  const step = { ...task.step, requires };
+  return replaceAgent(app, { ...task, step }, failed, { agent: named, routing: null });
 }
 
 function hasOnlyRead(tx: StateReader, task: TaskRecord, step: number): boolean {
@@ -148,7 +150,7 @@ function replaceAgent(
   { tx }: Application,
   task: TaskRecord & { readonly step: OpenStep },
   failed: Member,
-  { agent, routing }: Pick<Member, "agent" | "routing">,
+  { agent, alternatives, routing }: Pick<Member, "agent" | "alternatives" | "routing">,
 ): TaskRecord {
   const { step } = task;
   // `again` discards a recorded result. The other agent must not get this one's answers, and its
@@ -159,6 +161,7 @@ function replaceAgent(
   const member: Member = {
     ...clearWaits(failed),
     agent,
+    ...(alternatives && { alternatives }),
     state: "waiting",
     fence: 0,
     workerToken: 0,
@@ -222,7 +225,7 @@ function findRoutingChoice(
     // `keepRoutingChoice` has stored the answer for all earlier rounds.
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const previousStep = tx.step(task.id, n - 1);
-    if (previousStep?.outcome !== "continue") return acceptRouterChoice(routing, previousStep);
+    if (previousStep?.outcome !== "continue") return acceptRouterChoice(tx, routing, previousStep);
     routing = previousStep.routing;
   }
   return undefined;
@@ -230,70 +233,15 @@ function findRoutingChoice(
 
 /** The routing of an agent's first round, or undefined if the router did not choose it (R1). */
 function acceptRouterChoice(
+  tx: StateReader,
   routing: RoutingDecision | null,
   previousStep: StepRecord | undefined,
 ): RoutingDecision | undefined {
   if (routing === null || routing.reason === "fallback") return undefined;
   if (routing.reason !== "named") return routing;
+  if (routing.rule === "keeps" && getDefaults(tx.team()).jobsAreSkills) return routing;
   // The built-in routing agent hands off by name, but it chooses on the router's behalf.
   return previousStep?.agent === ROUTING_AGENT
     ? { ...routing, candidates: previousStep.routing.candidates }
     : undefined;
-}
-
-/**
- * By the cosine of the declared capabilities. If the agent declares none, one with its description,
- * or else the router's next choice for the text.
- */
-function findMostSimilarAgent(
-  tx: StateReader,
-  failed: AgentManifest,
-  step: OpenStep,
-  choice: RoutingDecision,
-  tried: readonly string[],
-): string | undefined {
-  const skills = listRequiredSkills(step.requires ?? {});
-  const readManifests = (names: readonly string[]): readonly AgentManifest[] =>
-    names.flatMap((name) => tx.agent(name)?.manifest ?? []);
-  // Without required skills, agents to which no message is routed are left out (R3).
-  const unroutable = new Set(
-    skills.length > 0
-      ? []
-      : withoutTexts(readManifests(tx.team()?.agents ?? [])).map(({ name }) => name),
-  );
-  const eligible = listCapableAgents(tx, skills, "user").filter(
-    (name) => !tried.includes(name) && !unroutable.has(name),
-  );
-  if (Object.keys(failed.capabilities).length === 0) {
-    const ranked = choice.candidates
-      .map(({ agent }) => agent)
-      .filter((name) => eligible.includes(name));
-    if (!getDefaults(tx.team()).drawsAmongAgents) return ranked[0];
-    // The failed agent may not have been the router's first choice, if a model or the user chose
-    // it. So an agent with its description comes before the router's ranking.
-    return (
-      [...ranked, ...eligible].find((name) => sharesDescription(tx, failed, name)) ?? ranked[0]
-    );
-  }
-  let best: { readonly name: string; readonly likeness: number } | undefined;
-  for (const { name, capabilities } of readManifests(eligible)) {
-    const likeness = computeSimilarity(failed.capabilities, capabilities);
-    // A tie goes to the earlier agent, which is better at the required skills.
-    if (likeness > (best?.likeness ?? 0) * (1 + ROUNDING_TOLERANCE)) best = { name, likeness };
-  }
-  return best?.name;
-}
-
-/** The square of the cosine, apart from a factor that is the same for every `other`. */
-function computeSimilarity(
-  own: AgentManifest["capabilities"],
-  other: AgentManifest["capabilities"],
-): number {
-  let [dotProduct, squaredLength] = [0, 0];
-  for (const skill of Object.keys(other).sort()) {
-    const quality = other[skill] ?? 0;
-    squaredLength += quality * quality;
-    if (Object.hasOwn(own, skill)) dotProduct += quality * (own[skill] ?? 0);
-  }
-  return squaredLength === 0 ? 0 : (dotProduct * dotProduct) / squaredLength;
 }

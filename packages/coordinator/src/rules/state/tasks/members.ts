@@ -43,3 +43,8 @@ export function createStep(
 export function countMembers(task: TaskRecord): number {
   return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
 }
+
+/** What was asked for. It holds for all rounds of the agent. */
+export function getJob({ requires, askedBy }: OpenStep): Pick<OpenStep, "requires" | "askedBy"> {
+  return askedBy === undefined ? { requires } : { requires, askedBy };
+}

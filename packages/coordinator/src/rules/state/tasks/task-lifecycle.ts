@@ -30,7 +30,6 @@ import { setFacts } from "../conversations/user-facts.ts";
 import { rememberExchange } from "../conversations/user-memory.ts";
 import { watchTasks } from "../conversations/watched-tasks.ts";
 import { checkNamedAgent, checkRequirements } from "../learning/candidates.ts";
-import { chooseFirstAgent } from "../learning/first-agent.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, OpenStep, TaskRecord } from "../records/records.ts";
 import { scheduleRemoval } from "../retention/retention.ts";
@@ -40,7 +39,8 @@ import { removeContext } from "../store/runtime-context.ts";
 import { removePartials } from "../store/step-outputs.ts";
 import { chargeTask, NO_USAGE, sumStepUsage } from "../store/usage.ts";
 import { abortOtherMembers, assignPicks, NO_MEMBER } from "./assignment.ts";
-import { countMembers, createStep } from "./members.ts";
+import { createFirstStep } from "./first-step.ts";
+import { countMembers } from "./members.ts";
 import { countTask } from "./task-counts.ts";
 import { applyStepUndone, beginUndo, chooseRetryStep } from "./undo.ts";
 
@@ -76,12 +76,7 @@ function beginCheck(
     return;
   }
   app.putConversation(conversation);
-  const step = createStep(
-    CHECK_STEP,
-    task.requires,
-    task.to ?? chooseFirstAgent(app.tx, task, conversation),
-    1,
-  );
+  const step = createFirstStep(app.tx, task, conversation, CHECK_STEP, 1);
   app.putTask(assignPicks(app, { ...task, phase: "open", status: "running", step }, picks));
 }
 
@@ -162,12 +157,7 @@ export function startTask(
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
     phase: "open",
     status: "running",
-    step: createStep(
-      1,
-      task.requires,
-      task.to ?? chooseFirstAgent(app.tx, task, conversation),
-      countMembers(task),
-    ),
+    step: createFirstStep(app.tx, task, conversation, 1, countMembers(task)),
   };
   const error = "error" in factsResult ? factsResult.error : checkServable(app, task);
   if (error !== undefined) {

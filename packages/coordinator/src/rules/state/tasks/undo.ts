@@ -13,6 +13,7 @@ import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
 import { dropEffectFiles, dropFilesFromStep, losesFiles } from "../conversations/answer-files.ts";
 import { isInRounds } from "../conversations/pinned-view.ts";
 import { watchTasks } from "../conversations/watched-tasks.ts";
+import { listJobAgents } from "../learning/jobs.ts";
 import { keys } from "../records/keys.ts";
 import type { UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
@@ -248,11 +249,12 @@ export function reuseStepRecords(
   const isNewStep = step.n > stepsMax + 1 || stepsMax === 0;
   const effects = isNewStep ? [] : app.tx.effects(task.id, step.n, 0);
   if (effects.length === 0) return task;
+  const agents = step.named === null ? listJobAgents(app.tx, step.requires) : [step.named];
   resetView(
     app,
     task,
     { task: task.id, step: step.n, member: 0 },
-    isInRounds(app.tx, task, step.named ?? ""),
+    agents.some((agent) => isInRounds(app.tx, task, agent)),
   );
   const { attempt, start } = findLatestStart(effects);
   const members = step.members.map((member) => ({

@@ -83,6 +83,7 @@ export function installTeam(
     ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
     ...(manifest.defaults === undefined ? {} : { defaults: manifest.defaults }),
     ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
+    ...(manifest.ratingWeight === undefined ? {} : { ratingWeight: manifest.ratingWeight }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...extraNames]);
   removeAgents(

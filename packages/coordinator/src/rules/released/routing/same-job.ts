@@ -1,29 +1,31 @@
 /**
+ * Only for teams with `defaults: "0.7"`.
+ *
  * Chooses among agents that do the same job, such as two billing agents with different models. This
  * is a multi-armed bandit. Each is scored by its latest attempts, and one is drawn by its chance of
  * being the best. One draw in twenty goes to the agent about which least is known. So an agent
  * whose model was down for a while can win its work back.
  */
 import type { Requirements, SkillStatistics } from "@triad/protocol";
-import { sharesOf } from "../variants/beliefs.ts";
-import { NO_EVIDENCE } from "../variants/evidence.ts";
-import type { RoutingCandidate } from "./candidate.ts";
-import {
-  computeHalfLifeMs,
-  type RecentAttempt,
-  type RecentSummary,
-  summarizeAttempts,
-} from "./recent-attempts.ts";
+import type { RoutingCandidate } from "../../routing/candidate.ts";
 import {
   chooseCandidate,
   describePick,
   type RoutedAgent,
   type RoutingRequest,
   rankCandidates,
-} from "./router.ts";
-import { ROUTER_DEFAULTS } from "./router-settings.ts";
-import { toSkillShares } from "./statistics.ts";
-import type { ScoredCandidate } from "./utility.ts";
+} from "../../routing/router.ts";
+import { ROUTER_DEFAULTS } from "../../routing/router-settings.ts";
+import { toSkillShares } from "../../routing/statistics.ts";
+import type { ScoredCandidate } from "../../routing/utility.ts";
+import { sharesOf } from "../../variants/beliefs.ts";
+import { NO_EVIDENCE } from "../../variants/evidence.ts";
+import {
+  computeHalfLifeMs,
+  type RecentAttempt,
+  type RecentSummary,
+  summarizeAttempts,
+} from "./recent-attempts.ts";
 
 export interface JobCandidate extends RoutingCandidate {
   /** Only those at this job. */

@@ -1,10 +1,12 @@
 /**
+ * Only for teams with `defaults: "0.7"`.
+ *
  * Short-term statistics of an agent: success rate, latency and cost of its latest attempts, with
  * exponential decay. The long-term ones (the capability matrix) average hundreds of steps, and
  * react too slowly when a model breaks or comes back. So the router uses these to choose among
  * agents that do the same job. A committed attempt is a successful one.
  */
-import { CUSTOMER_MAX } from "../variants/evidence.ts";
+import { CUSTOMER_MAX } from "../../variants/evidence.ts";
 
 /** `job` is a hash of the step's skills. A failed attempt has no time and no cost. */
 export type RecentAttempt = readonly [

@@ -1,0 +1,92 @@
+/**
+ * A job is a declared skill, in teams with `jobsAreSkills`. This finds the agents that can take each
+ * other's steps. The leader then chooses among them, by the capability matrix and the load.
+ */
+import { type AgentManifest, getDefaults, ROUTING_AGENT, withoutTexts } from "@triad/protocol";
+import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
+import { getSkillIndex } from "../store/skill-index.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
+import { listCapableAgents, listRequiredSkills } from "./candidates.ts";
+
+/** A waiting step stores the names of so many agents that could take it. */
+const ALTERNATIVES_MAX = 32;
+
+const hasJobs = (tx: StateReader): boolean => getDefaults(tx.team()).jobsAreSkills;
+
+/** The agents that share this one's routed texts, and itself first. */
+export function listSameJob(tx: StateReader, name: string, most: number): readonly string[] {
+  const fallback = tx.agent(ROUTING_AGENT)?.manifest.routing?.fallback;
+  const sameJob = name === fallback ? [] : getSkillIndex(tx).forUsers.listSameJob(name);
+  const others = sameJob.slice(0, most).filter((other) => other !== name && other !== fallback);
+  return [name, ...others];
+}
+
+/**
+ * The routing agent and a transfer name an agent, but they choose for the router, and so they mean
+ * its job. Undefined for any other hand-off, and if nobody shares that job.
+ */
+export function listHandoffAlternatives(
+  tx: StateReader,
+  task: TaskRecord,
+  from: string,
+  to: string,
+): Member["alternatives"] {
+  if (!hasJobs(tx) || task.strategy.kind !== "single") return undefined;
+  const { instructed, handoffs = [] } = readAgentManifest(tx, chooseVersion(tx, task), from) ?? {};
+  const isTransfer = instructed === "rounds" && !handoffs.includes(to);
+  if (from !== ROUTING_AGENT && !isTransfer) return undefined;
+  const agents = listSameJob(tx, to, ALTERNATIVES_MAX).filter((name) => name !== from);
+  const skills = Object.keys(tx.agent(to)?.manifest.capabilities ?? {}).sort();
+  return agents.length > 1 ? { agents, skills } : undefined;
+}
+
+/** The agents with the step's skills, or else with all skills of the one that has failed. */
+export function listReplacements(
+  tx: StateReader,
+  step: OpenStep,
+  failed: AgentManifest,
+  tried: readonly string[],
+): Member["alternatives"] {
+  const required = listRequiredSkills(step.requires ?? {}).toSorted();
+  const skills = required.length > 0 ? required : Object.keys(failed.capabilities).sort();
+  if (skills.length === 0) return undefined;
+  // A failure must not give a user an agent that his message could not have reached.
+  const asker = failed.internal === true || step.askedBy !== undefined ? "agent" : "user";
+  const closed = new Set(required.length > 0 ? [] : listAgentsWithoutTexts(tx));
+  const agents = listCapableAgents(tx, skills, asker)
+    .filter((name) => name !== step.askedBy && !tried.includes(name) && !closed.has(name))
+    .slice(0, ALTERNATIVES_MAX);
+  return { agents, skills };
+}
+
+export function listAgentsWithoutTexts(tx: StateReader): readonly string[] {
+  const team = (tx.team()?.agents ?? []).flatMap((name) => tx.agent(name)?.manifest ?? []);
+  return withoutTexts(team).map(({ name }) => name);
+}
+
+/** Whether `handoffs` of an agent names the other one, or a skill of it. */
+export function declaresHandoff(tx: StateReader, from: AgentManifest, to: string): boolean {
+  const skills = hasJobs(tx) ? (tx.agent(to)?.manifest.capabilities ?? {}) : {};
+  return (from.handoffs ?? []).some((name) => name === to || Object.hasOwn(skills, name));
+}
+
+/** What a call has named, as `calls` does: an agent, or one skill. */
+export function nameCallee(
+  tx: StateReader,
+  call:
+    | { readonly to?: string | undefined; readonly requires?: OpenStep["requires"] | undefined }
+    | undefined,
+): string | undefined {
+  const skills = hasJobs(tx) ? listRequiredSkills(call?.requires ?? {}) : [];
+  return call?.to ?? (skills.length === 1 ? skills[0] : undefined);
+}
+
+/** The agents that may get a step for these skills. Empty in a team without jobs. */
+export function listJobAgents(
+  tx: StateReader,
+  requires: OpenStep["requires"] | undefined,
+): readonly string[] {
+  const skills = hasJobs(tx) ? listRequiredSkills(requires ?? {}) : [];
+  return skills.length === 0 ? [] : listCapableAgents(tx, skills, "agent");
+}
