@@ -11,6 +11,7 @@ import {
   isDeprecated,
   isOpaque,
   isType,
+  LEAKED,
   listSignatures,
 } from "./public-types.ts";
 import { shownOf } from "./signatures.ts";
@@ -155,7 +156,10 @@ function writeDeprecated(): string {
       parseComment(nodes[0]?.comment.split("@deprecated")[1] ?? "").prose,
     ],
   );
-  return table(["name", "what to do"], rows);
+  return joinBlocks([
+    table(["name", "what to do"], rows),
+    `These can only be used with \`typeof\`, and are deprecated too: ${LEAKED.map(code).join(", ")}.`,
+  ]);
 }
 
 /** The generated part of each page, by the page's name. */

@@ -24,10 +24,16 @@ export const listSignatures = ({ nodes }: Declared): Declared["nodes"] =>
       nodes.length === 1 || (node.type !== "FunctionDeclaration" && !comment.includes("@hidden")),
   );
 
+/** The values whose types releases have exported by accident. */
+export const LEAKED: readonly string[] = [
+  ...SourceFile.at(resolve(ENTRIES, "compat.ts")).exports().keys(),
+];
+
 /** The exports of an entry file of `triad`, without the names that releases have leaked. */
 export function listExports(file: string): readonly (readonly [string, Declared])[] {
-  const leaked = SourceFile.at(resolve(ENTRIES, "compat.ts")).exports();
-  return [...SourceFile.at(resolve(ENTRIES, file)).exports()].filter(([name]) => !leaked.has(name));
+  return [...SourceFile.at(resolve(ENTRIES, file)).exports()].filter(
+    ([name]) => !LEAKED.includes(name),
+  );
 }
 
 /** What `triad` and `triad/testing` export. */
