@@ -13,6 +13,7 @@ import * as files from "../../packages/coordinator/src/api/http/shapes/files.ts"
 import * as observer from "../../packages/coordinator/src/api/http/shapes/observer.ts";
 import * as reports from "../../packages/coordinator/src/api/http/shapes/reports.ts";
 import * as requests from "../../packages/coordinator/src/api/http/shapes/requests.ts";
+import * as runTree from "../../packages/coordinator/src/api/http/shapes/run-tree.ts";
 import * as scores from "../../packages/coordinator/src/api/http/shapes/scores.ts";
 import { taskFilter } from "../../packages/coordinator/src/api/http/shapes/task-filter.ts";
 import * as tasks from "../../packages/coordinator/src/api/http/shapes/tasks.ts";
@@ -33,6 +34,7 @@ const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     below: "number",
     above: "number",
     oldChats: "boolean",
+    subagents: "boolean",
   },
   feedbackRequest: {},
   questionFilter: { limit: "number" },
@@ -66,6 +68,7 @@ const schemas = Object.entries({
   ...team,
   ...observer,
   ...reports,
+  ...runTree,
   ...requests,
   taskFilter,
 } as Readonly<Record<string, z.ZodType>>)

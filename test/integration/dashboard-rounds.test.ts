@@ -146,7 +146,14 @@ describe("rounds and refusals", () => {
       /Looking\..*called findTripnameAdareturned/,
     );
     await page.getByText("A guardrail refused the message.").waitFor();
-    await page.getByText(/spare in place of .*busy/).waitFor();
+    await page
+      .getByRole("complementary", { name: /Step 1/ })
+      .getByText(/spare in place of .*busy/)
+      .waitFor();
+    await page
+      .getByRole("treeitem", { name: /busy failed/ })
+      .first()
+      .waitFor();
     expect(await page.locator("main").textContent()).toMatch(
       /You are typist\..*Finds a trip\.|Finds a trip\..*You are typist\./s,
     );
@@ -164,7 +171,7 @@ describe("rounds and refusals", () => {
     page.on("requestfailed", (request) => void checks.delete(request));
     await page.goto(`${house.url}/#/conversations/${long.conversation}`);
     await page.getByText(`transcript intact, ${last + 2} events`).waitFor();
-    await page.getByLabel(`Steps 1–${last}, counter, finish`).waitFor();
+    await page.getByRole("treeitem", { name: /\d+ more/ }).waitFor();
     await page
       .getByRole("link", { name: /^summary, step/ })
       .first()
@@ -180,9 +187,9 @@ describe("rounds and refusals", () => {
     await page.locator(`[data-task="${long.task}"]`).waitFor({ state: "detached" });
     await page.locator(`[data-task="${refused.task}"]`).getByText("refused").waitFor();
     await page.goto(`${house.url}/#/agents/triage`);
-    expect(
-      await page.getByRole("region", { name: "Instructions" }).first().textContent(),
-    ).toContain("You are triage.");
+    expect(await page.getByRole("region", { name: "Prompt" }).first().textContent()).toContain(
+      "You are triage.",
+    );
     expect(mistakes).toEqual([]);
   });
 });

@@ -240,7 +240,7 @@ describe("the view of the agents", () => {
       reply.raw.write("{", () => reply.raw.destroy());
     });
     await using one = await open(h, "#/agents");
-    await one.page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    await one.page.getByRole("table", { name: "Capability matrix" }).waitFor();
     expect(asked).toBeGreaterThanOrEqual(2);
     expect(one.mistakes).toEqual([]);
   });
@@ -279,7 +279,7 @@ describe("the view of the agents", () => {
     const { page } = one;
     await page.getByText("live, from c1").waitFor();
     await page.getByRole("link", { name: "Agents", exact: true }).click();
-    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    await page.getByRole("table", { name: "Capability matrix" }).waitFor();
     expect(asked()).toBe(1);
     // The first overview is news, because it names the workers.
     h.observer.tell(named(h, 1_000, "early"));

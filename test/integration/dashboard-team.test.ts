@@ -61,7 +61,9 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
   await look("team-try");
 
   await view(/^Agents/);
-  await expect.poll(() => page.locator(".team-edge").allTextContents()).toEqual(["1", ""]);
+  await expect
+    .poll(() => page.locator(".team-edge").allTextContents())
+    .toEqual(["1 hand-off", "hand-off"]);
   await look("team-graph");
   await page.getByRole("link", { name: "refunds in the graph" }).click();
   await page.getByRole("row", { name: "refund asks for approval Pays an order back." }).waitFor();

@@ -141,24 +141,13 @@ describe("the page", () => {
     expect(one.mistakes).toEqual([]);
   });
 
-  it("shows a conversation of 200 hops with lanes, hand-offs, the checked chain, and what a step's prompt had room for", async () => {
+  it("shows a conversation of 200 hops with its hand-offs, the checked chain, and what a step's prompt had room for", async () => {
     await using one = await open(`#/conversations/${walk.conversation}`);
     const { page } = one;
     await page.getByText(/transcript intact, 202 events/).waitFor();
-    expect(await page.locator("a.bar.is-committed").count()).toBe(HOPS);
-    expect(await page.locator("g.arrow.is-handoff").count()).toBe(HOPS - 1);
-    // The picture is one tab stop, and "Fit" shows all of it.
-    expect(
-      await page
-        .locator("a.bar")
-        .evaluateAll((bars) => bars.filter((bar) => (bar as SVGAElement).tabIndex === 0).length),
-    ).toBe(1);
-    await page.getByRole("button", { name: "Fit" }).click();
-    expect(
-      await page.locator(".lanes-scroll").evaluate((box) => box.scrollWidth - box.clientWidth),
-    ).toBeLessThanOrEqual(0);
-    await page.getByRole("button", { name: "Larger" }).click();
-    await page.locator(`a.bar[data-key="${walk.task}/100/0"]`).click();
+    await page.getByRole("treeitem", { name: `${HOPS - 6} more` }).click();
+    await page.getByRole("tree").evaluate((box) => box.scrollTo(0, box.scrollHeight / 2));
+    await page.locator(`[data-key="${walk.task}/100/0"]`).getByText("hand-off from").click();
     await page.getByRole("heading", { name: /Step 100/ }).waitFor();
     expect(new URL(page.url()).hash).toBe(
       `#/conversations/${walk.conversation}?task=${walk.task}&step=100`,
@@ -169,9 +158,7 @@ describe("the page", () => {
       .getByRole("row", { name: /^walked/ });
     expect(await walked.getByRole("cell").allTextContents()).toEqual(["99", "100"]);
     // The arrow keys move from step to step.
-    await page.locator(`a.bar[data-key="${walk.task}/100/0"]`).focus();
-    await page.keyboard.press("ArrowRight");
-    await page.keyboard.press("Enter");
+    await page.getByRole("tree").press("ArrowDown");
     await page.getByRole("heading", { name: /Step 101/ }).waitFor();
     await page.getByRole("link", { name: "Close the step" }).click();
     await page.getByRole("heading", { name: /Step 101/ }).waitFor({ state: "detached" });
@@ -202,18 +189,18 @@ describe("the page", () => {
     expect(one.mistakes).toEqual([]);
   });
 
-  it("shows the quality of each agent at each skill, and an agent's recent steps", async () => {
+  it("shows the capability matrix, and an agent's recent steps", async () => {
     await using one = await open("#/agents");
     const { page } = one;
-    const heat = page.getByRole("table", { name: "Quality of each agent at each skill" });
-    await heat.waitFor();
-    expect(await heat.getByRole("row").count()).toBe(8);
-    await heat.getByRole("link", { name: "guide" }).click();
+    const matrix = page.getByRole("table", { name: "Capability matrix" });
+    await matrix.waitFor();
+    expect(await matrix.getByRole("link").count()).toBe(7);
+    await matrix.getByRole("link", { name: "guide" }).click();
     await page.getByRole("heading", { name: "guide", level: 1 }).waitFor();
     const row = page
-      .getByRole("table", { name: "Skills of guide" })
+      .getByRole("table", { name: "Capability matrix" })
       .getByRole("row", { name: /^sights/ });
-    await row.getByText(/very good|good/).waitFor();
+    await row.getByText("100 %").waitFor();
     // They come with another request.
     await expect
       .poll(() => page.getByRole("table", { name: "Recent steps" }).getByRole("row").count())
@@ -299,9 +286,9 @@ describe("the page of a cluster that requires a token", () => {
     expect(await violations(page)).toEqual([]);
     await page.getByLabel("Token").fill("a-long-secret");
     await page.getByRole("button", { name: "Open" }).click();
-    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    await page.getByRole("table", { name: "Capability matrix" }).waitFor();
     await page.reload();
-    await page.getByRole("table", { name: "Quality of each agent at each skill" }).waitFor();
+    await page.getByRole("table", { name: "Capability matrix" }).waitFor();
     expect(await page.evaluate(() => localStorage.length)).toBe(0);
     expect(one.mistakes).toEqual([]);
   });

@@ -103,6 +103,7 @@ describe.each([
           "resolve",
           "retry",
           "show",
+          "tree",
         ],
       ],
       ["submit --str", ["submit", "--strategy", "--stream"]],

@@ -22,6 +22,7 @@ import { useStore } from "./store.ts";
 import { AgentView } from "./views/agent.tsx";
 import { AgentsView } from "./views/agents.tsx";
 import { ClusterPage } from "./views/cluster.tsx";
+import { CompareView } from "./views/compare.tsx";
 import { ConversationView } from "./views/conversation.tsx";
 import { ExperimentsView } from "./views/experiments.tsx";
 import { HistoryView } from "./views/history.tsx";
@@ -49,7 +50,7 @@ const HISTORY: Place = {
   views: ["history", "log"],
 };
 const CLUSTER: Place = { name: "Cluster", key: "c", href: hrefs.cluster, views: ["cluster"] };
-const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try"] };
+const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try", "compare"] };
 const PLACES: readonly Place[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
   INBOX,
@@ -138,10 +139,20 @@ function viewOf(route: Route): ComponentChildren {
           refused={route.refused}
           low={route.low}
           failedCall={route.failedCall}
+          subagents={route.subagents}
         />
       );
     case "conversation":
-      return <ConversationView key={route.id} id={route.id} task={route.task} step={route.step} />;
+      return (
+        <ConversationView
+          key={route.id}
+          id={route.id}
+          task={route.task}
+          step={route.step}
+          call={route.call}
+          run={route.run}
+        />
+      );
     case "user":
       return (
         <UserView key={`${route.space} ${route.user}`} user={route.user} space={route.space} />
@@ -152,6 +163,15 @@ function viewOf(route: Route): ComponentChildren {
       return <AgentView key={route.name} name={route.name} />;
     case "try":
       return <TryView conversation={route.conversation} task={route.task} step={route.step} />;
+    case "compare":
+      return (
+        <CompareView
+          key={`${route.task} ${route.step}`}
+          task={route.task}
+          step={route.step}
+          tried={route.tried}
+        />
+      );
     case "inbox":
       return <InboxView agent={route.agent} />;
     case "usage":

@@ -1,4 +1,4 @@
-/** Describes scores and qualities in words. Pure. */
+/** Describes scores and attempts in words. Pure. */
 import { type AgentView, type CandidateScore, plural, whole } from "@triad/protocol/words";
 
 /** The parts of a score with their names for people, in the order in which they are drawn. */
@@ -21,36 +21,6 @@ export const PARTS = [
   readonly name: string;
   readonly means: string;
 }[];
-
-/** Weight of a quality's prior, in outcomes (docs/internals/theory.md). */
-const PRIOR_WEIGHT = 8;
-
-/** Near 0: based on many outcomes. 1: based on the prior alone. */
-export function uncertainty(samples: number): number {
-  return Math.sqrt(PRIOR_WEIGHT / (PRIOR_WEIGHT + Math.max(0, samples)));
-}
-
-export function qualityInWords(quality: number, samples: number): string {
-  const how =
-    quality >= 0.85
-      ? "very good"
-      : quality >= 0.65
-        ? "good"
-        : quality >= 0.45
-          ? "fair"
-          : quality >= 0.2
-            ? "weak"
-            : "poor";
-  const sure =
-    samples === 0
-      ? "as declared by its author"
-      : samples < 8
-        ? "based on few results"
-        : samples < 64
-          ? "based on some results"
-          : "based on many results";
-  return `${how}, ${sure}`;
-}
 
 /** "12 attempts, none succeeded". */
 export function attemptsInWords({

@@ -1,6 +1,7 @@
 /** Says in a sentence how a question ended that the reader did not answer. Pure. */
+
+import { answererWords } from "@triad/protocol/internal";
 import { textOf, type WaitingView } from "@triad/protocol/words";
-import { answererWords } from "./answerer.ts";
 import { clockTime } from "./format.ts";
 import type { ShownStep } from "./step-times.ts";
 

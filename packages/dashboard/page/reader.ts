@@ -33,3 +33,6 @@ const allows = (one: CallerIdentity | undefined, right: Right): boolean =>
 export const useMay = (right: Right): boolean => useStore(reader, (one) => allows(one, right));
 /** Whether the reader sees the whole cluster, and not only a space. */
 export const useSeesAll = (): boolean => useStore(reader, (one) => one?.space === undefined);
+/** Whether the reader has the right `operate` without a space. */
+export const useIsOperator = (): boolean =>
+  useStore(reader, (one) => one?.space === undefined && allows(one, "operate"));

@@ -16,12 +16,15 @@ export type Route =
       readonly refused?: true;
       readonly low?: string;
       readonly failedCall?: string;
+      readonly subagents?: true;
     }
   | {
       readonly view: "conversation";
       readonly id: string;
       readonly task: string;
       readonly step: number;
+      readonly call?: string;
+      readonly run?: string;
     }
   | { readonly view: "user"; readonly user: string; readonly space: string }
   | { readonly view: "agents" }
@@ -32,6 +35,12 @@ export type Route =
       readonly conversation: string;
       readonly task: string;
       readonly step: number;
+    }
+  | {
+      readonly view: "compare";
+      readonly task: string;
+      readonly step: number;
+      readonly tried: string;
     }
   | { readonly view: "inbox"; readonly agent: string }
   | ({ readonly view: "usage" } & UsageChoice)
@@ -74,11 +83,19 @@ export function parseRoute(hash: string): Route {
         since: word("since"),
         ...(word("refused") === "true" ? { refused: true } : {}),
         ...(word("failedCall") === "" ? {} : { failedCall: word("failedCall") }),
+        ...(word("subagents") === "true" ? { subagents: true } : {}),
         ...(word("low") === "" ? {} : { low: word("low") }),
       };
     case "conversations":
       if (second === "") break;
-      return { view: "conversation", id: decoded(second), task: word("task"), step };
+      return {
+        view: "conversation",
+        id: decoded(second),
+        task: word("task"),
+        step,
+        ...(word("call") === "" ? {} : { call: word("call") }),
+        ...(word("run") === "" ? {} : { run: word("run") }),
+      };
     case "user":
       if (word("name") === "") break;
       return { view: "user", user: word("name"), space: word("space") };
@@ -86,6 +103,9 @@ export function parseRoute(hash: string): Route {
       return second === "" ? { view: "agents" } : { view: "agent", name: decoded(second) };
     case "try":
       return { view: "try", conversation: word("conversation"), task: word("task"), step };
+    case "compare":
+      if (word("task") === "") break;
+      return { view: "compare", task: word("task"), step, tried: word("tried") };
     case "inbox":
       return { view: "inbox", agent: word("agent") };
     case "usage":
@@ -122,6 +142,7 @@ interface TaskFilter {
   readonly refused?: boolean | undefined;
   readonly low?: string | undefined;
   readonly failedCall?: string | undefined;
+  readonly subagents?: boolean | undefined;
 }
 
 export const hrefs = {
@@ -135,6 +156,7 @@ export const hrefs = {
     refused,
     low = "",
     failedCall = "",
+    subagents,
   }: TaskFilter = {}): string =>
     withQuery("#/tasks", {
       status: status.join(","),
@@ -144,15 +166,23 @@ export const hrefs = {
       refused: refused === true ? "true" : "",
       low,
       failedCall,
+      subagents: subagents === true ? "true" : "",
     }),
-  conversation: (id: string, task = "", step = 0): string =>
-    withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
+  conversation: (
+    id: string,
+    task = "",
+    step = 0,
+    { call = "", run = "" }: Partial<Record<"call" | "run", string | undefined>> = {},
+  ): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step, call, run }),
   /** The person for whom this task is done. */
   user: (name: string, task: string): string => withQuery("#/user", { name, space: spaceOf(task) }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,
   try: (conversation = "", task = "", step = 0): string =>
     withQuery("#/try", { conversation, task, step }),
+  /** @param tried the task that has tried the step again */
+  compare: (task: string, step: number, tried = ""): string =>
+    withQuery("#/compare", { task, step, tried }),
   inbox: (agent = ""): string => withQuery("#/inbox", { agent }),
   usage: ({ days = "", agent = "", model = "" }: Partial<UsageChoice> = {}): string =>
     withQuery("#/usage", { days, agent, model }),

@@ -20,7 +20,13 @@ export interface Filter {
   readonly low?: string | undefined;
   /** Only tasks with such a failed call, as in the API. */
   readonly failedCall?: string | undefined;
+  /** Also the tasks that agents have called. */
+  readonly subagents?: boolean | undefined;
 }
+
+/** Whoever looks for an agent, a text or a failed call wants it found at any depth. */
+export const listsSubagents = ({ subagents, agent, q, failedCall }: Filter): boolean =>
+  subagents === true || agent !== "" || q !== "" || failedCall !== undefined;
 
 export const LOW_SCORE = 0.5;
 
@@ -39,10 +45,9 @@ export const NO_ROWS: Rows = { shown: [], waiting: [], isBehind: false, isWhole:
 const WAITING_MAX = 500;
 
 /** Filters like the server, as far as a row's data allow. */
-export function fits(
-  row: TaskRow,
-  { status, agent, q, refused, low, failedCall }: Filter,
-): boolean {
+export function fits(row: TaskRow, filter: Filter): boolean {
+  const { status, agent, q, refused, low, failedCall } = filter;
+  if (row.calledBy !== undefined && !listsSubagents(filter)) return false;
   if (low !== undefined && (row.scores?.[low]?.score ?? 1) >= LOW_SCORE) return false;
   if (refused === true && row.refusal === undefined) return false;
   if (

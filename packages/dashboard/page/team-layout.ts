@@ -1,7 +1,5 @@
-/**
- * Places a team's agents on an ellipse, and draws arrows between them. Hand-offs go back and forth,
- * so a team has no layers. Pure.
- */
+/** Lays out a team's agents with their hand-offs and calls, by the library dagre. Pure. */
+import { Graph, layout } from "@dagrejs/dagre";
 import type { AgentView } from "@triad/protocol/words";
 
 export interface Point {
@@ -18,7 +16,7 @@ export interface TeamEdge {
   readonly from: string;
   readonly to: string;
   readonly kind: "handoff" | "call";
-  /** The hand-offs that have happened. */
+  /** How often it has happened. 0: it is only declared. */
   readonly count: number;
 }
 
@@ -29,89 +27,95 @@ export interface TeamLayout {
   readonly arrows: readonly (TeamEdge & { readonly path: string; readonly middle: Point })[];
 }
 
-type Linked = Pick<AgentView, "id" | "entry" | "handoffs" | "calls" | "handedTo">;
+type Linked = Pick<AgentView, "id" | "entry" | "handoffs" | "calls" | "handedTo" | "called"> & {
+  readonly triple?: { readonly capabilities: object };
+};
 
 export const NODE = { width: 132, height: 36 } as const;
-/** More agents can't be told apart. The picture then has those with the most hand-offs. */
-export const NODES_MAX = 16;
-const MARGIN = 12;
-/** An arrow bends to its right, so that it does not cover the arrow back. */
-const BEND = 30;
-const GAP = 5;
+/** More can't be told apart. The picture then has the most frequent arrows, and their agents. */
+export const NODES_MAX = 32;
+const ARROWS_MAX = 64;
+const LABEL = { width: 84, height: 16, labelpos: "c" } as const;
 
 /** The most frequent first. */
 export function edgesOf(agents: readonly Linked[]): readonly TeamEdge[] {
-  const edges = agents.flatMap(
-    ({ id: from, handoffs = [], calls = [], handedTo = {} }): TeamEdge[] => {
-      const counts = new Map([
-        ...handoffs.map((to) => [to, 0] as const),
-        ...Object.entries(handedTo),
-      ]);
-      return [
-        ...[...counts].map(([to, count]) => ({ from, to, kind: "handoff" as const, count })),
-        ...calls.map((to) => ({ from, to, kind: "call" as const, count: 0 })),
-      ];
-    },
-  );
+  // A declared name may be a skill. It then stands for the other agents that have it.
+  const resolve = (from: string, names: readonly string[] = []): readonly string[] =>
+    names.flatMap((name) => {
+      const holders = agents.filter(
+        ({ id, triple }) => id !== from && Object.hasOwn(triple?.capabilities ?? {}, name),
+      );
+      return holders.length === 0 ? name : holders.map(({ id }) => id);
+    });
+  const edges = agents.flatMap(({ id, handoffs, handedTo, calls, called }) => [
+    ...listEdges(id, "handoff", resolve(id, handoffs), handedTo),
+    ...listEdges(id, "call", resolve(id, calls), called),
+  ]);
   return edges.toSorted((a, b) => b.count - a.count);
 }
 
+function listEdges(
+  from: string,
+  kind: TeamEdge["kind"],
+  declared: readonly string[],
+  recorded: Readonly<Record<string, number>> = {},
+): readonly TeamEdge[] {
+  const counts = new Map([...declared.map((to) => [to, 0] as const), ...Object.entries(recorded)]);
+  return [...counts].map(([to, count]) => ({ from, to, kind, count }));
+}
+
 export function teamLayout(agents: readonly Linked[]): TeamLayout {
-  const edges = edgesOf(agents);
-  const busiest = new Set([
-    ...edges.flatMap(({ from, to }) => [from, to]),
-    ...agents.map(({ id }) => id),
-  ]);
-  const listed = new Set(agents.map(({ id }) => id));
-  const chosen = new Set([...busiest].filter((id) => listed.has(id)).slice(0, NODES_MAX));
+  const listed = new Map(agents.map((agent) => [agent.id, agent]));
+  const busiest = edgesOf(agents)
+    .filter(({ to }) => listed.has(to))
+    .slice(0, ARROWS_MAX);
+  const chosen = new Set(
+    [...new Set(busiest.flatMap(({ from, to }) => [from, to]))].slice(0, NODES_MAX),
+  );
+  // The order must not depend on the counts, or the picture would jump as they change.
   const shown = agents
     .filter(({ id }) => chosen.has(id))
     .toSorted((a, b) => Number(b.entry === true) - Number(a.entry === true));
-  const across = Math.max(170, 46 * shown.length);
-  const down = shown.length <= 2 ? BEND : Math.max(100, 22 * shown.length);
-  const centre = { x: across + NODE.width / 2 + MARGIN, y: down + NODE.height / 2 + MARGIN };
-  const nodes = shown.map(({ id, entry }, i): TeamNode => {
-    const angle = Math.PI * (1 + (2 * i) / shown.length);
-    return {
-      name: id,
-      isEntry: entry === true,
-      x: centre.x + across * Math.cos(angle),
-      y: centre.y + down * Math.sin(angle),
-    };
+  const edges = busiest
+    .filter(({ from, to }) => chosen.has(from) && chosen.has(to))
+    .toSorted((a, b) => nameEdge(a).localeCompare(nameEdge(b)));
+  if (edges.length === 0) return { width: 0, height: 0, nodes: [], arrows: [] };
+
+  const graph = new Graph({ multigraph: true });
+  graph.setGraph({ rankdir: "LR", nodesep: 20, ranksep: 56, marginx: 12, marginy: 12 });
+  for (const { id } of shown) graph.setNode(toNodeId(id), { ...NODE });
+  for (const edge of edges) graph.setEdge(toEdgeId(edge), { ...LABEL });
+  layout(graph);
+
+  const nodes = shown.map(({ id, entry }): TeamNode => {
+    const { x, y } = graph.node(toNodeId(id));
+    return { name: id, isEntry: entry === true, x, y };
   });
-  const at = new Map(nodes.map((node) => [node.name, node]));
-  const arrows = edges.flatMap((edge) => {
-    const [from, to] = [at.get(edge.from), at.get(edge.to)];
-    return from === undefined || to === undefined || from === to
-      ? []
-      : [{ ...edge, ...arrow(from, to, edge.kind === "call" ? 2 : 1) }];
+  const arrows = edges.map((edge) => {
+    const { x, y, points } = graph.edge(toEdgeId(edge));
+    return { ...edge, path: drawCurve(points), middle: { x, y } };
   });
-  return { width: 2 * centre.x, height: 2 * centre.y, nodes, arrows };
+  const { width, height } = graph.graph();
+  return { width, height, nodes, arrows };
 }
 
-function arrow(
-  from: Point,
-  to: Point,
-  bends: number,
-): { readonly path: string; readonly middle: Point } {
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const side = (bends * BEND) / Math.hypot(dx, dy);
-  const control = { x: from.x + dx / 2 - dy * side, y: from.y + dy / 2 + dx * side };
-  const [start, end] = [borderOf(from, control), borderOf(to, control)];
-  const text = ({ x, y }: Point): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
-  const middle = {
-    x: (start.x + 2 * control.x + end.x) / 4,
-    y: (start.y + 2 * control.y + end.y) / 4,
-  };
-  return { path: `M${text(start)}Q${text(control)} ${text(end)}`, middle };
-}
+const nameEdge = ({ from, to, kind }: TeamEdge): string => `${from} ${to} ${kind}`;
 
-/** Where the line from a node's centre towards a point leaves the node. */
-function borderOf(node: Point, towards: Point): Point {
-  const [dx, dy] = [towards.x - node.x, towards.y - node.y];
-  const share = Math.min(
-    (NODE.width / 2 + GAP) / Math.abs(dx),
-    (NODE.height / 2 + GAP) / Math.abs(dy),
-  );
-  return { x: node.x + dx * share, y: node.y + dy * share };
+/** The library keeps nodes in plain objects, and an agent may be named `constructor`. */
+const toNodeId = (agent: string): string => `agent ${agent}`;
+const toEdgeId = ({ from, to, kind }: TeamEdge): Record<"v" | "w" | "name", string> => ({
+  v: toNodeId(from),
+  w: toNodeId(to),
+  name: kind,
+});
+
+/** Rounds the corners of a line through these points. */
+function drawCurve(points: readonly Point[]): string {
+  const parts = points.map(({ x, y }, i) => {
+    const next = points[i + 1];
+    if (next === undefined) return `L${x} ${y}`;
+    const halfway = `${(x + next.x) / 2} ${(y + next.y) / 2}`;
+    return i === 0 ? `M${x} ${y}L${halfway}` : `Q${x} ${y} ${halfway}`;
+  });
+  return parts.join("");
 }

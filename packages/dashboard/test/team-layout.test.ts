@@ -4,10 +4,11 @@ import { edgesOf, NODE, NODES_MAX, teamLayout } from "../page/team-layout.ts";
 
 it("has the hand-offs that happened, those that are only allowed, and calls", () => {
   const edges = edgesOf([
-    { id: "a", handoffs: ["b", "c"], calls: ["b"], handedTo: { c: 2, d: 5 } },
+    { id: "a", handoffs: ["b", "c"], calls: ["b"], called: { e: 3 }, handedTo: { c: 2, d: 5 } },
   ]);
   expect(edges.map(({ to, kind, count }) => `${kind} ${to} ${count}`)).toEqual([
     "handoff d 5",
+    "call e 3",
     "handoff c 2",
     "handoff b 0",
     "call b 0",
@@ -20,7 +21,7 @@ it.each([1, 2, 3, 5, 8, 11, 16, 40])(
     const last = `a${count - 1}`;
     const agents = Array.from({ length: count }, (_, i) => ({
       id: `a${i}`,
-      handedTo: i === 0 ? { [last]: 9, gone: 1 } : {},
+      handedTo: i === 0 ? { [last]: 9, gone: 1 } : { a0: 1 },
     }));
     const { nodes, arrows } = teamLayout(agents);
     expect(nodes).toHaveLength(Math.min(count, NODES_MAX));
@@ -30,6 +31,26 @@ it.each([1, 2, 3, 5, 8, 11, 16, 40])(
       ),
     );
     expect(overlapping).toEqual([]);
-    expect(arrows.map(({ to }) => to)).toEqual(count === 1 ? [] : [last]);
+    expect(arrows.find(({ count }) => count === 9)?.to).toBe(last);
+    expect(JSON.stringify(arrows)).not.toMatch(/NaN|null/);
   },
 );
+
+it("draws both kinds of arrows between all agents, whatever their names", () => {
+  const counts = { a: 1, constructor: 2, c: 3, d: 4 };
+  const { arrows } = teamLayout(
+    Object.keys(counts).map((id) => ({ id, handedTo: counts, called: counts })),
+  );
+  expect(arrows).toHaveLength(32);
+  expect(JSON.stringify(arrows)).not.toMatch(/NaN|null/);
+});
+
+it("leads a declared skill to the other agents that have it", () => {
+  const triple = { capabilities: { billing: {} } };
+  const edges = edgesOf([
+    { id: "a", handoffs: ["billing"], triple },
+    { id: "b", triple },
+    { id: "c", triple },
+  ]);
+  expect(edges.map(({ to }) => to)).toEqual(["b", "c"]);
+});

@@ -25,6 +25,14 @@ export {
 } from "./conversation/omitted-calls.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
+export { answererWords } from "./display/effect-words.ts";
+export {
+  type Branch,
+  linkRows,
+  listLines,
+  listMarks,
+  type TreeLine,
+} from "./display/tree-lines.ts";
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";

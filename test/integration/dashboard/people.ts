@@ -86,7 +86,7 @@ export function peopleSuite(shared: () => PageTests): void {
       });
       const { page } = one;
       await page.getByRole("group", { name: "clerk asks" }).waitFor();
-      await page.locator("a.bar.is-waiting").click();
+      await page.getByRole("treeitem", { name: "clerk waiting" }).click();
       await page.getByRole("heading", { name: "Step 1 waits for a person" }).waitFor();
       expect(await overflow(page)).toBeLessThanOrEqual(0);
       expect(await violations(page)).toEqual([]);
@@ -105,7 +105,7 @@ export function peopleSuite(shared: () => PageTests): void {
       await page.getByRole("group", { name: "clerk asks" }).waitFor();
       // The page gets no news while another person answers.
       await page.route("**/v1/events?*", (route) => route.abort());
-      await page.route("**/timeline", (route) => route.abort());
+      await page.route("**/timeline?*", (route) => route.abort());
       await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, {
         body: { answer: "yes", by: "Ben" },
       });
@@ -157,20 +157,18 @@ export function peopleSuite(shared: () => PageTests): void {
   });
 
   describe("a step that calls other agents", () => {
-    it("shows a branch for each call with a link to its task, and until when the step sleeps", async () => {
+    it("shows a row for each call with a link to its task, and until when the step sleeps", async () => {
       const { task, conversation } = await submit("a day out", "planning");
       await eventually("the task sleeps", async () => (await read(task)).status === "waiting");
       await using one = await openPage(browser, `${url}/#/conversations/${conversation}`);
       const { page } = one;
-      await page.locator("a.bar.is-sleeping").waitFor();
-      expect(await page.locator("a.branch").count()).toBe(3);
-      expect(await page.locator("a.branch.tone-bad").getAttribute("aria-label")).toMatch(
-        /^Call of grump: failed, took /,
-      );
-      await page.getByText("sleeps until").waitFor();
+      await page.getByRole("treeitem", { name: "sleep waiting" }).waitFor();
+      expect(await page.getByRole("treeitem", { level: 3, name: /^agent/ }).count()).toBe(3);
+      await page.getByRole("treeitem", { name: "grump failed" }).waitFor();
+      await page.locator(".task-line").getByText("sleeps until").waitFor();
       expect(await page.getByRole("group", { name: "planner asks" }).count()).toBe(0);
       expect(await violations(page)).toEqual([]);
-      await page.locator("a.bar.is-sleeping").click();
+      await page.getByRole("treeitem", { name: "planner waiting" }).click();
       await page.getByRole("heading", { name: "Step 1 sleeps" }).waitFor();
       const panel = page.getByRole("complementary", { name: /Step 1/ });
       await panel.getByText("call of grump").waitFor();

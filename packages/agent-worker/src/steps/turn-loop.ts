@@ -152,8 +152,8 @@ export class TurnLoop {
   }
 
   private async readInstructions(): Promise<string> {
-    const { turn, definition } = this.ports;
-    const { instructions } = definition;
+    const { turn, definition, dispatch } = this.ports;
+    const instructions = dispatch.staffTry?.instructions ?? definition.instructions;
     const text =
       typeof instructions === "function"
         ? await instructions({ facts: turn.facts, user: turn.user })

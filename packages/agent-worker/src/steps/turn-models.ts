@@ -318,6 +318,7 @@ export class TurnModels {
       storesToolPictures: getDefaults(definition).storesToolPictures,
       retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
       repeatsApprovedCall: getDefaults(definition).repeatsApprovedCall,
+      isStaffTry: dispatch.staffTry !== undefined,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
       files: ports.files,

@@ -44,6 +44,7 @@ export interface WantedCall {
 export interface QuestionPorts {
   readonly effects: StepJournal;
   readonly stepTurn: Turn;
+  readonly isStaffTry?: boolean;
 }
 
 /** A person refused the call. */
@@ -58,12 +59,13 @@ export class ToolRefused extends Error {
  */
 export async function requestApproval<T extends WantedCall>(
   use: T,
-  { effects, stepTurn }: QuestionPorts,
+  { effects, stepTurn, isStaffTry }: QuestionPorts,
   isRepeat = false,
 ): Promise<T> {
   const turn = stepTurn as LoopTurn;
   const { name, input, known = input, toolCallId, id } = use;
-  const { answeredBy, userMayEdit } = use.tool;
+  const { userMayEdit } = use.tool;
+  const answeredBy = isStaffTry ? "staff" : use.tool.answeredBy;
   const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
   const text = JSON.stringify(known) ?? "";
   const isWhole = turn.defaults.allowsLargeValues;

@@ -21,6 +21,8 @@ export interface ToolPorts extends LinePorts, ResultFilePorts {
   /** The team's defaults. */
   readonly retriesUnansweredTool: boolean;
   readonly repeatsApprovedCall: boolean;
+  /** The staff tries a step again, so each tool without `readOnly` asks them first. */
+  readonly isStaffTry: boolean;
   readonly stepTurn: Turn;
   readonly observeCall: CallObserver;
   warn(message: string): void;

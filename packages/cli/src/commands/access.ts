@@ -205,6 +205,8 @@ const DEEDS: Readonly<Record<string, string>> = {
   ForgetUploads: "deleted the uploads of a user",
   ForgetUser: "deleted the memory of a user",
   NoteExport: "exported",
+  TryStep: "tried an internal agent in",
+  TryInstructions: "tried other instructions in",
   RemoveChats: "removed old",
   NoteBackup: "downloaded a backup",
 };

@@ -96,6 +96,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   usage: ["triad usage", "triad usage --per day --agent refunds --days 7"],
   history: ["triad history", "triad history --limit 200 --json"],
   "tasks show": ["triad tasks show t-1", "triad tasks show t-1 --json"],
+  "tasks tree": ["triad tasks tree t-1", "triad tasks tree t-1 --all"],
   "tasks free-key": ["triad tasks free-key t-1", "triad tasks free-key t-1 1.0.2.57"],
   "tasks resolve": [
     "triad tasks resolve t-1 3 --done '{\"paid\": true}'",

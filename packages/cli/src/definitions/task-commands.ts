@@ -75,6 +75,16 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
   ).action(async (id: string, options) =>
     done(await (await import("../commands/tasks-show.ts")).runTasksShow(id, options)),
   );
+  client(
+    tasks
+      .command("tree")
+      .description("show a whole run: its agents, subagents and calls")
+      .argument("<id>", "task id"),
+  )
+    .option("--all", "do not fold long lists of calls")
+    .action(async (id: string, options) =>
+      done(await (await import("../commands/tasks-tree.ts")).runTasksTree(id, options)),
+    );
   addChanges(tasks, client, done);
   const conversations = program.command("conversations").description("list and show conversations");
   withLabels(

@@ -295,6 +295,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { conversation, tasks: [], tasksLeftOut: 0 };
   }
 
+  tree: ReadApi["tree"] = async () => {
+    throw new TriadError("TRIAD_TASK_NOT_FOUND");
+  };
+
   recording: ReadApi["recording"] = async () => {
     throw new TriadError("TRIAD_TASK_NOT_FOUND");
   };

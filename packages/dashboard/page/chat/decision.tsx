@@ -46,11 +46,7 @@ export function Decision({ input, conversation, requires }: DecisionProps) {
       {error !== undefined ? (
         <Failed error={error} />
       ) : decision !== undefined ? (
-        <Scores
-          chosen={decision.agent}
-          reason={decision.rule ?? decision.reason}
-          candidates={decision.candidates}
-        />
+        <Scores chosen={decision.agent} decision={decision} />
       ) : (
         <p class="quiet">Type something to see which agent would get it.</p>
       )}

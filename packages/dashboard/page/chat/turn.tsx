@@ -79,7 +79,13 @@ function Called({ event }: { readonly event: TranscriptEvent }) {
 }
 
 /** The questions of the task, and of the tasks that it called. */
-function OpenQuestions({ task, version }: { readonly task: string; readonly version: string }) {
+export function OpenQuestions({
+  task,
+  version,
+}: {
+  readonly task: string;
+  readonly version: string;
+}) {
   const { value, error } = useAnswer<QuestionList>(
     withQuery("/v1/questions", { task }),
     `${version} ${useStore(questionNews)}`,

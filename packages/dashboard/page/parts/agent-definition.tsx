@@ -1,12 +1,19 @@
 /**
- * What the team's file says about an agent: its model, its instructions, its tools, and the agents
+ * What the team's file says about an agent: its model, its triple, its tools, and the agents
  * that it may reach.
  */
 import type { AgentView } from "@triad/protocol/words";
 import { AgentLink } from "./agent-link.tsx";
 import { Columns } from "./columns.tsx";
-import { LongText } from "./long-text.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
+import { Triple } from "./triple.tsx";
+import { useAnswer } from "./use-answer.ts";
+
+/** The name of an agent, or of a skill. Only an agent has a page. */
+function Target({ name }: { readonly name: string }) {
+  const { value } = useAnswer<AgentView>(`/v1/agents/${encodeURIComponent(name)}`);
+  return value === undefined ? name : <AgentLink name={name} />;
+}
 
 function Others({
   label,
@@ -20,7 +27,7 @@ function Others({
     <div>
       <dt>{label}</dt>
       <dd>
-        {names.flatMap((name, i) => [i === 0 ? "" : ", ", <AgentLink key={name} name={name} />])}
+        {names.flatMap((name, i) => [i === 0 ? "" : ", ", <Target key={name} name={name} />])}
       </dd>
     </div>
   );
@@ -50,8 +57,7 @@ function Tools({ tools = [] }: Pick<AgentView, "tools">) {
 }
 
 export function AgentDefinition({ agent }: { readonly agent: AgentView }) {
-  const { description, model, handoffs, calls, instructed, triple } = agent;
-  const { template, version } = triple.prompt;
+  const { description, model, handoffs, calls } = agent;
   return (
     <>
       {description === undefined ? null : <p dir="auto">{description}</p>}
@@ -63,19 +69,7 @@ export function AgentDefinition({ agent }: { readonly agent: AgentView }) {
         <Others label="Hands off to" names={handoffs} />
         <Others label="Calls" names={calls} />
       </dl>
-      <section aria-labelledby="prompt">
-        <h2 id="prompt">
-          {instructed === undefined ? `Prompt, version ${version}` : "Instructions"}
-        </h2>
-        {instructed !== undefined && template === "" ? (
-          <p class="quiet">A function writes them anew for each call of the model.</p>
-        ) : (
-          <LongText
-            text={template}
-            label={instructed === undefined ? "Prompt template" : "Instructions"}
-          />
-        )}
-      </section>
+      <Triple agent={agent} />
       <section aria-labelledby="tools">
         <h2 id="tools">Tools</h2>
         <Tools tools={agent.tools ?? []} />

@@ -2,7 +2,7 @@
  * Shows the candidates of a routing decision. Each score is a bar of its parts: positive ones to
  * the right, negative ones to the left.
  */
-import { type CandidateScore, reasonInWords } from "@triad/protocol/words";
+import { type CandidateScore, describeDecision, type ExplainView } from "@triad/protocol/words";
 import { number } from "../format.ts";
 import { PARTS } from "../quality-words.ts";
 import { AgentLink } from "./agent-link.tsx";
@@ -70,60 +70,79 @@ function Parts({
 
 interface ScoresProps {
   readonly chosen: string;
-  readonly reason: string;
-  readonly candidates: readonly CandidateScore[];
+  readonly decision: Parameters<typeof describeDecision>[0] &
+    Pick<ExplainView, "candidates" | "jobCandidates">;
 }
 
-export function Scores({ chosen, reason, candidates }: ScoresProps) {
-  const { least, most } = extents(candidates);
+export function Scores({ chosen, decision }: ScoresProps) {
+  const { candidates, jobCandidates } = decision;
   return (
     <div class="scores">
       <p>
-        <strong>{chosen}</strong>: {reasonInWords(reason)}.
+        <strong>{chosen}</strong>: {describeDecision(decision)}.
       </p>
-      <ScrollBox label="Candidates">
-        <table>
-          <caption class="only-read">
-            Candidates with their scores, and the parts that add up to each score
-          </caption>
-          <thead>
-            <tr>
-              <th scope="col">Candidate</th>
-              <th scope="col" class="num">
-                Score
+      <Candidates label="Candidates" chosen={chosen} candidates={candidates} />
+      {jobCandidates === undefined ? null : (
+        <>
+          <p>Several agents have this job. The matrix and the load chose among them:</p>
+          <Candidates label="Agents of the job" chosen={chosen} candidates={jobCandidates} />
+        </>
+      )}
+    </div>
+  );
+}
+
+interface CandidatesProps {
+  readonly label: string;
+  readonly chosen: string;
+  readonly candidates: readonly CandidateScore[];
+}
+
+function Candidates({ label, chosen, candidates }: CandidatesProps) {
+  const { least, most } = extents(candidates);
+  return (
+    <ScrollBox label={label}>
+      <table>
+        <caption class="only-read">
+          Candidates with their scores, and the parts that add up to each score
+        </caption>
+        <thead>
+          <tr>
+            <th scope="col">Candidate</th>
+            <th scope="col" class="num">
+              Score
+            </th>
+            <th scope="col" class="parts-col">
+              <span class="only-read">Parts as a bar</span>
+            </th>
+            {PARTS.map(({ key, name, means }) => (
+              <th key={key} scope="col" class="num" title={means}>
+                <span class={`swatch part-${key}`} aria-hidden="true" />
+                {name}
               </th>
-              <th scope="col" class="parts-col">
-                <span class="only-read">Parts as a bar</span>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {candidates.map((candidate) => (
+            <tr key={candidate.agent} class={candidate.agent === chosen ? "is-chosen" : ""}>
+              <th scope="row">
+                <AgentLink name={candidate.agent} />
+                {candidate.agent === chosen ? <span class="only-read"> (chosen)</span> : null}
               </th>
-              {PARTS.map(({ key, name, means }) => (
-                <th key={key} scope="col" class="num" title={means}>
-                  <span class={`swatch part-${key}`} aria-hidden="true" />
-                  {name}
-                </th>
+              <td class="num">{number(candidate.score)}</td>
+              <td class="parts-col">
+                <Parts candidate={candidate} least={least} most={most} />
+              </td>
+              {PARTS.map(({ key }) => (
+                <td key={key} class="num">
+                  {number(candidate.parts[key])}
+                </td>
               ))}
             </tr>
-          </thead>
-          <tbody>
-            {candidates.map((candidate) => (
-              <tr key={candidate.agent} class={candidate.agent === chosen ? "is-chosen" : ""}>
-                <th scope="row">
-                  <AgentLink name={candidate.agent} />
-                  {candidate.agent === chosen ? <span class="only-read"> (chosen)</span> : null}
-                </th>
-                <td class="num">{number(candidate.score)}</td>
-                <td class="parts-col">
-                  <Parts candidate={candidate} least={least} most={most} />
-                </td>
-                {PARTS.map(({ key }) => (
-                  <td key={key} class="num">
-                    {number(candidate.parts[key])}
-                  </td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </ScrollBox>
-    </div>
+          ))}
+        </tbody>
+      </table>
+    </ScrollBox>
   );
 }

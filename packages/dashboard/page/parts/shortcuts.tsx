@@ -10,6 +10,7 @@ const KEYS = [
   ["j k", "Next and previous question or task"],
   ["1 … 9", "Go to an answer in the inbox. Enter sends it"],
   ["e", "Change the arguments of a tool in the inbox"],
+  ["↑ ↓ ← →", "Move in a run's tree, and fold it. Enter opens a row"],
   ["/", "Search the tasks"],
   ["Esc", "Leave an answer, or close a step"],
   ["?", "This list"],

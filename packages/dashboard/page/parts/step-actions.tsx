@@ -1,4 +1,6 @@
 /** Lists what a step did on a time line: model calls, tools, questions and failed attempts. */
+
+import { answererWords } from "@triad/protocol/internal";
 import {
   type AttemptView,
   type CalledView,
@@ -8,7 +10,6 @@ import {
   effectWords,
   isSignalWait,
 } from "@triad/protocol/words";
-import { answererWords } from "../answerer.ts";
 import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
 import type { StepAction, StepTimes } from "../step-times.ts";
@@ -35,13 +36,12 @@ const CALL_STATES: Readonly<Record<string, StateBadge>> = {
   undone: ["off", "undone"],
 };
 
-function stateOf(action: StepAction): StateBadge {
-  if (!("effect" in action)) return STATES.failed;
-  const ofCall = CALL_STATES[action.effect.callState ?? ""];
-  if (ofCall !== undefined && action.effect.state !== "waiting") return ofCall;
-  return action.effect.state === "waiting" && effectKind(action.effect).endedBy === "time"
-    ? ["off", isSignalWait(action.effect) ? "waits" : "sleeps"]
-    : STATES[action.effect.state];
+export function describeState(effect: EffectView): StateBadge {
+  const ofCall = CALL_STATES[effect.callState ?? ""];
+  if (ofCall !== undefined && effect.state !== "waiting") return ofCall;
+  return effect.state === "waiting" && effectKind(effect).endedBy === "time"
+    ? ["off", isSignalWait(effect) ? "waits" : "sleeps"]
+    : STATES[effect.state];
 }
 
 /** The action's position within the step's time. */
@@ -72,7 +72,13 @@ function Called({ call: { task, conversation, status, costUsd } }: { readonly ca
 
 const isChat = (effect: EffectView): boolean => effectKind(effect).operation === "chat";
 
-function EffectText({ effect, times }: { readonly effect: EffectView; readonly times: StepTimes }) {
+export function EffectText({
+  effect,
+  times,
+}: {
+  readonly effect: EffectView;
+  readonly times: StepTimes;
+}) {
   const chat = isChat(effect) ? decodeModelCall(effect) : undefined;
   const effects =
     chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
@@ -157,7 +163,7 @@ export function StepActions({ times }: { readonly times: StepTimes }) {
   return (
     <ol class="step-actions">
       {times.actions.map((action) => {
-        const [tone, word] = stateOf(action);
+        const [tone, word] = "effect" in action ? describeState(action.effect) : STATES.failed;
         return (
           <li key={action.key}>
             <p class="action-head">

@@ -3,10 +3,8 @@
  * and changed facts, why this agent got it, and its prompt.
  */
 import { type StepDetailView, verdictWords } from "@triad/protocol/words";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { bytes, costWords, duration, number, percent, plural, whole } from "../format.ts";
-import { useMay } from "../reader.ts";
-import { hrefs } from "../route.ts";
 import { isCommitted, type ShownStep, type StepTimes, timesOf } from "../step-times.ts";
 import { AgentLink } from "./agent-link.tsx";
 import { Ago } from "./ago.tsx";
@@ -19,13 +17,15 @@ import { Prompt } from "./prompt.tsx";
 import { Questions } from "./questions.tsx";
 import { Scores } from "./score.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
+import { SidePanel } from "./side-panel.tsx";
 import { Badge } from "./status.tsx";
 import { StepActions } from "./step-actions.tsx";
+import { TryAgain } from "./try-again.tsx";
 import { useAnswer } from "./use-answer.ts";
 
-type Figure = readonly [name: string, value: preact.ComponentChildren];
+export type Figure = readonly [name: string, value: preact.ComponentChildren];
 
-function FigureList({ of: figures }: { readonly of: readonly Figure[] }) {
+export function FigureList({ of: figures }: { readonly of: readonly Figure[] }) {
   return (
     <dl class="facts wide">
       {figures.map(([name, value]) => (
@@ -193,11 +193,7 @@ function Committed({ step }: { readonly step: StepDetailView }) {
       <Members step={step} />
       <section>
         <h3>Why this agent</h3>
-        <Scores
-          chosen={step.agent}
-          reason={step.routing.rule ?? step.routing.reason}
-          candidates={step.routing.candidates}
-        />
+        <Scores chosen={step.agent} decision={step.routing} />
         {Object.keys(step.requires).length === 0 ? null : (
           <p class="quiet">
             Required:{" "}
@@ -234,14 +230,15 @@ function StateBadge({ step }: { readonly step: ShownStep }) {
 const isWaiting = (step: ShownStep): boolean =>
   !isCommitted(step) && (step.waitingFor ?? []).length > 0;
 
-/** Rounds share a bar in the lanes, so their panel leads from one to the next. */
-function Neighbours({ step: { conversation, task, n, outcome } }: { readonly step: ShownStep }) {
+/** An agent's steps share a row of the tree, so their panel leads from one to the next. */
+function Neighbours({
+  step: { n, outcome },
+  linkStep,
+}: { readonly step: ShownStep } & Pick<StepPanelProps, "linkStep">) {
   return (
     <span>
-      {n > 1 ? <a href={hrefs.conversation(conversation, task, n - 1)}>Previous</a> : null}{" "}
-      {outcome === "continue" || outcome === "handoff" ? (
-        <a href={hrefs.conversation(conversation, task, n + 1)}>Next</a>
-      ) : null}
+      {n > 1 ? <a href={linkStep(n - 1)}>Previous</a> : null}{" "}
+      {outcome === "continue" || outcome === "handoff" ? <a href={linkStep(n + 1)}>Next</a> : null}
     </span>
   );
 }
@@ -277,44 +274,31 @@ export interface StepPanelProps {
   /** Any value that changes with the task; the step is then read again. */
   readonly version: unknown;
   readonly onClose: string;
-  readonly hasRounds?: boolean;
+  /** The address of another step of the task. */
+  readonly linkStep: (n: number) => string;
 }
 
-export function StepPanel({ task, step, version, onClose, hasRounds = false }: StepPanelProps) {
+export function StepPanel({ task, step, version, onClose, linkStep }: StepPanelProps) {
   const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`;
   const [page, setPage] = useState({ path, after: 0 });
   const after = page.path === path ? page.after : 0;
   const detail = useAnswer<ShownStep>(`${path}?after=${after}&limit=${PAGE_EFFECTS}`, version);
-  useEffect(() => {
-    const close = (event: KeyboardEvent): void => {
-      if (event.key === "Escape" && document.querySelector("dialog[open]") === null)
-        location.hash = onClose;
-    };
-    addEventListener("keydown", close);
-    return () => removeEventListener("keydown", close);
-  }, [onClose]);
   const { value } = detail;
-  const panel = useRef<HTMLElement>(null);
-  // Whoever came by a link goes on here. The arrow keys of the lanes keep the focus.
-  useEffect(() => {
-    if (!document.activeElement?.closest(".lanes")) panel.current?.focus({ preventScroll: true });
-  }, []);
   return (
-    <aside ref={panel} class="card step-panel" aria-labelledby="step-title" tabIndex={0}>
-      <header class="panel-head">
-        <h2 id="step-title">
-          Step {step} {value === undefined ? null : <StateBadge step={value} />}
-        </h2>
-        {value === undefined || !hasRounds ? null : <Neighbours step={value} />}
-        <a href={onClose} aria-label="Close the step">
-          Close
-        </a>
-      </header>
+    <SidePanel
+      title={
+        <>
+          Step {step} {value && <StateBadge step={value} />}
+        </>
+      }
+      links={value && <Neighbours step={value} linkStep={linkStep} />}
+      onClose={onClose}
+    >
       <Pages after={after} next={value?.next} onTurn={(to) => setPage({ path, after: to })} />
       <Answered answer={detail} what={`step ${step}`}>
         {(shown) => <Shown step={shown} />}
       </Answered>
-    </aside>
+    </SidePanel>
   );
 }
 
@@ -331,12 +315,7 @@ function Shown({ step }: { readonly step: ShownStep }) {
           <code>{step.error.code}</code> {step.error.message}
         </p>
       )}
-      {useMay("submit") ? (
-        <p class="step-again">
-          <a href={hrefs.try("", step.task, step.n)}>Try this step again</a>{" "}
-          <span class="quiet">in a new conversation, with another input, agent or facts</span>
-        </p>
-      ) : null}
+      <TryAgain step={step} />
       <section>
         <h3>What it did</h3>
         <StepActions times={times} />

@@ -3,6 +3,7 @@
  * change them.
  */
 
+import { answererWords } from "@triad/protocol/internal";
 import {
   type AskedView,
   answerWords,
@@ -12,7 +13,6 @@ import {
   refusalWords,
   type TaskTimelineView,
 } from "@triad/protocol/words";
-import { answererWords } from "../answerer.ts";
 import { costWords, duration, plural, shortId, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
 import { hrefs } from "../route.ts";

@@ -1,6 +1,6 @@
-/** The team as a graph: who may hand off to whom, and how often that has happened. */
+/** The team as a graph: who hands off to whom, who calls whom, and how often. */
 import type { AgentView } from "@triad/protocol/words";
-import { whole } from "../format.ts";
+import { plural, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
 import { edgesOf, NODE, type TeamEdge, type TeamNode, teamLayout } from "../team-layout.ts";
 import { AgentLink } from "./agent-link.tsx";
@@ -9,6 +9,7 @@ import { ScrollBox } from "./scroll-box.tsx";
 
 const NAME_LENGTH_MAX = 15;
 const ROWS_MAX = 200;
+const KIND_WORDS = { handoff: "hand-off", call: "call" } as const;
 
 function Node({ node: { name, isEntry, x, y } }: { readonly node: TeamNode }) {
   return (
@@ -32,7 +33,7 @@ function EdgeTable({ edges }: { readonly edges: readonly TeamEdge[] }) {
       <summary>The same as a table</summary>
       <ScrollBox label="Hand-offs and calls">
         <table>
-          <Columns of={["From", "To", "Hand-offs|num"]} />
+          <Columns of={["From", "To", "So far|num"]} />
           <tbody>
             {edges.slice(0, ROWS_MAX).map(({ from, to, kind, count }) => (
               <tr key={`${from} ${to} ${kind}`}>
@@ -42,7 +43,7 @@ function EdgeTable({ edges }: { readonly edges: readonly TeamEdge[] }) {
                 <td>
                   <AgentLink name={to} />
                 </td>
-                <td class="num">{kind === "call" ? "may call" : whole(count)}</td>
+                <td class="num">{plural(count, KIND_WORDS[kind])}</td>
               </tr>
             ))}
           </tbody>
@@ -59,43 +60,49 @@ export function TeamGraph({ agents }: { readonly agents: readonly AgentView[] })
   const most = Math.max(1, ...arrows.map(({ count }) => count));
   return (
     <section aria-labelledby="team">
-      <h2 id="team">Hand-offs</h2>
+      <h2 id="team">Hand-offs and calls</h2>
       <p class="quiet lead">
-        A number counts the hand-offs so far. A dashed arrow is allowed, but not used yet. A dotted
-        one is a call of another agent.
-        {nodes.length < agents.length
-          ? ` The picture has ${nodes.length} of ${whole(agents.length)} agents.`
+        A dashed arrow is allowed, but not used yet.
+        {arrows.length < edges.length
+          ? ` The picture has ${arrows.length} of ${whole(edges.length)} arrows.`
           : ""}
       </p>
       <div class="card team-graph">
-        <svg viewBox={`0 0 ${width} ${height}`} width={width}>
-          <title>The team</title>
-          <marker
-            id="team-arrow"
-            viewBox="0 0 8 8"
-            refX={6}
-            refY={4}
-            markerUnits="userSpaceOnUse"
-            markerWidth={11}
-            markerHeight={11}
-            orient="auto"
-          >
-            <path d="M0 0L8 4L0 8z" />
-          </marker>
-          {arrows.map(({ from, to, kind, count, path, middle }) => (
-            <g key={`${from} ${to} ${kind}`} class={`team-edge is-${count > 0 ? "used" : kind}`}>
-              <path
-                d={path}
-                stroke-width={1.2 + (2 * count) / most}
-                marker-end="url(#team-arrow)"
-              />
-              {count === 0 ? null : <text {...middle}>{whole(count)}</text>}
-            </g>
-          ))}
-          {nodes.map((node) => (
-            <Node key={node.name} node={node} />
-          ))}
-        </svg>
+        <div class="team-picture">
+          <svg viewBox={`0 0 ${width} ${height}`} width={width}>
+            <title>The team</title>
+            <marker
+              id="team-arrow"
+              viewBox="0 0 8 8"
+              refX={6}
+              refY={4}
+              markerUnits="userSpaceOnUse"
+              markerWidth={11}
+              markerHeight={11}
+              orient="auto"
+            >
+              <path d="M0 0L8 4L0 8z" />
+            </marker>
+            {arrows.map(({ from, to, kind, count, path, middle }) => (
+              <g
+                key={`${from} ${to} ${kind}`}
+                class={`team-edge is-${count > 0 ? kind : "unused"}`}
+              >
+                <path
+                  d={path}
+                  stroke-width={1.2 + (2 * count) / most}
+                  marker-end="url(#team-arrow)"
+                />
+                <text {...middle}>
+                  {count === 0 ? KIND_WORDS[kind] : plural(count, KIND_WORDS[kind])}
+                </text>
+              </g>
+            ))}
+            {nodes.map((node) => (
+              <Node key={node.name} node={node} />
+            ))}
+          </svg>
+        </div>
         <EdgeTable edges={edges} />
       </div>
     </section>

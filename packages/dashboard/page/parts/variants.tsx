@@ -45,7 +45,7 @@ export function Variants({ agent }: { readonly agent: string }) {
   if (view === undefined) return null;
   return (
     <section aria-labelledby="variants">
-      <h2 id="variants">Variants</h2>
+      <h4 id="variants">Variants</h4>
       <p class="lead">
         They learn from{" "}
         {view.learnsFrom === RATING_SCORE ? "people's ratings" : `the score ${view.learnsFrom}`}.{" "}

@@ -1,5 +1,5 @@
 /** Turns the filter of the task list into requests. */
-import { type Filter, LOW_SCORE } from "../task-rows.ts";
+import { type Filter, LOW_SCORE, listsSubagents } from "../task-rows.ts";
 
 const HOUR = 3_600_000;
 /** Time spans of the list, by their word in the address. */
@@ -10,11 +10,8 @@ export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name
   "7d": { ms: 168 * HOUR, name: "last 7 days" },
 };
 
-export function pathOf(
-  { status, agent, q, since = "", refused, low, failedCall }: Filter,
-  after: string | undefined,
-  limit: number,
-): string {
+export function pathOf(filter: Filter, after: string | undefined, limit: number): string {
+  const { status, agent, q, since = "", refused, low, failedCall } = filter;
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
   if (agent !== "") query.set("agent", agent);
@@ -24,6 +21,7 @@ export function pathOf(
     query.set("below", String(LOW_SCORE));
   }
   if (failedCall !== undefined) query.set("failedCall", failedCall);
+  if (!listsSubagents(filter)) query.set("subagents", "false");
   if (q !== "") query.set("q", q);
   const spanMs = SPANS[since]?.ms;
   if (spanMs !== undefined) {

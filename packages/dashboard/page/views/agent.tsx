@@ -1,7 +1,7 @@
 /** Shows one agent: its definition, its triple, its qualities over time, and its recent steps. */
 
 import type { AgentView as Agent, AgentHistoryView } from "@triad/protocol/words";
-import { duration, number, percent, plural, shortId, usd, whole } from "../format.ts";
+import { duration, plural, shortId } from "../format.ts";
 import { AgentDefinition } from "../parts/agent-definition.tsx";
 import { AgentState } from "../parts/agent-state.tsx";
 import { Ago } from "../parts/ago.tsx";
@@ -12,43 +12,8 @@ import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
 import { useAgentChanges } from "../parts/use-agent-changes.ts";
 import { type QueryState, useAnswer } from "../parts/use-answer.ts";
-import { Variants } from "../parts/variants.tsx";
-import { attemptsInWords, qualityInWords } from "../quality-words.ts";
+import { attemptsInWords } from "../quality-words.ts";
 import { hrefs } from "../route.ts";
-
-function Capabilities({ agent }: { readonly agent: Agent }) {
-  return (
-    <ScrollBox label="Capabilities">
-      <table>
-        <caption class="only-read">Skills of {agent.id}</caption>
-        <Columns
-          of={[
-            "Skill",
-            "In words",
-            "Quality|num",
-            "Attempts done|num",
-            "Samples|num",
-            "Takes|num",
-            "Costs|num",
-          ]}
-        />
-        <tbody>
-          {Object.entries(agent.triple.capabilities).map(([skill, known]) => (
-            <tr key={skill}>
-              <th scope="row">{skill}</th>
-              <td>{qualityInWords(known.quality, known.samples)}</td>
-              <td class="num">{number(known.quality)}</td>
-              <td class="num">{percent(known.done)}</td>
-              <td class="num">{whole(known.samples)}</td>
-              <td class="num">{duration(known.latencyMs)}</td>
-              <td class="num">{known.costUsd === 0 ? "–" : usd(known.costUsd)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </ScrollBox>
-  );
-}
 
 function Recent({ history }: { readonly history: AgentHistoryView }) {
   if (history.steps.length === 0) return <Empty title="No steps since this coordinator started" />;
@@ -128,8 +93,7 @@ function AgentSheet({
   readonly agent: Agent;
   readonly history: QueryState<AgentHistoryView>;
 }) {
-  const { context } = agent.triple;
-  const skills = Object.keys(agent.triple.capabilities);
+  const hasSkills = Object.keys(agent.triple.capabilities).some((skill) => skill !== "*");
   return (
     <div class="stack">
       <header class="view-head">
@@ -144,39 +108,10 @@ function AgentSheet({
           <a href={hrefs.tasks({ agent: agent.id })}>Its tasks</a>
         </p>
       </header>
-      <Variants agent={agent.id} />
       <AgentDefinition agent={agent} />
-      {skills.length === 0 ? null : (
-        <section aria-labelledby="capabilities">
-          <h2 id="capabilities">Skills</h2>
-          <p class="lead">
-            It declares {plural(skills.length, "skill")}; the figures start with its author's
-            estimates and are corrected by results and ratings.
-          </p>
-          <Capabilities agent={agent} />
-        </section>
-      )}
-      <section aria-labelledby="context">
-        <h2 id="context">How much its results vary</h2>
-        {context.steps === 0 || context.dim === 0 ? (
-          <p class="quiet">
-            {context.steps === 0
-              ? "Not known yet: this agent has not finished a step."
-              : "Not known: no step of this agent is kept."}
-          </p>
-        ) : (
-          <p>
-            {context.norm > 0.5
-              ? "Its latest results are similar"
-              : "Its latest results are varied"}
-            : their similarity is {number(context.norm)} of at most 1, after{" "}
-            {plural(context.steps, "step")}.
-          </p>
-        )}
-      </section>
       {/* Last, because it is long. */}
       <Answered answer={history} what="its history">
-        {(seen) => <History history={seen} hasSkills={skills.length > 0} />}
+        {(seen) => <History history={seen} hasSkills={hasSkills} />}
       </Answered>
     </div>
   );

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
 import { AgentState } from "../parts/agent-state.tsx";
 import { Answered } from "../parts/answered.tsx";
-import { HeatMap } from "../parts/heat-map.tsx";
+import { Matrix } from "../parts/matrix.tsx";
 import { Empty } from "../parts/states.tsx";
 import { TeamGraph } from "../parts/team-graph.tsx";
 import { useAgentChanges } from "../parts/use-agent-changes.ts";
@@ -79,15 +79,13 @@ function Agents({
       ) : (
         <>
           <TeamGraph agents={agents} />
-          <section
-            aria-labelledby="heat"
-            hidden={agents.every(({ triple }) => Object.keys(triple.capabilities).length === 0)}
-          >
-            <h2 id="heat">Quality at each skill</h2>
+          <section aria-labelledby="matrix">
+            <h2 id="matrix">Capability matrix</h2>
             <p class="quiet lead">
-              From 0 to 1. A stronger colour is better, a greyer one is less certain.
+              What was measured of each agent. Time and cost are the means of a task, without its
+              subagents.
             </p>
-            <HeatMap agents={agents} />
+            <Matrix agents={agents} isOfTeam />
           </section>
           <ul class="cards">
             {agents.map((agent) => (

@@ -34,6 +34,8 @@ const ON_OTHERS: Readonly<Record<string, string>> = {
   RemoveKey: "revoked the key",
   LimitSpace: "set the limits of the space",
   NoteExport: "exported",
+  TryStep: "tried an internal agent in",
+  TryInstructions: "tried other instructions in",
   RemoveChats: "removed old",
   NoteBackup: "downloaded a backup",
   SetVariant: "stopped or started a variant of",

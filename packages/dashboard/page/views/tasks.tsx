@@ -25,7 +25,7 @@ import { useAnswer } from "../parts/use-answer.ts";
 import { useKeys } from "../parts/use-keys.ts";
 import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
-import { type Filter, LOW_SCORE, letIn } from "../task-rows.ts";
+import { type Filter, LOW_SCORE, letIn, listsSubagents } from "../task-rows.ts";
 import { AllMatching } from "../tasks/all-matching.tsx";
 import { SPANS } from "../tasks/task-query.ts";
 import { type Position, useRows } from "../tasks/use-rows.ts";
@@ -148,6 +148,15 @@ function Filters({ filter }: { readonly filter: Filter }) {
           {failedCall === undefined || failedCall === "any" ? "calls" : failedCall}
         </label>
         <LowChip low={filter.low} choose={(low) => go({ low })} />
+        <label class={`chip ${listsSubagents(filter) ? "is-on" : ""}`}>
+          <input
+            type="checkbox"
+            checked={listsSubagents(filter)}
+            disabled={listsSubagents({ ...filter, subagents: false })}
+            onChange={() => go({ subagents: filter.subagents !== true })}
+          />
+          with subagents
+        </label>
         {seesAll ? (
           <label class="field">
             <span class="only-read">Agent</span>
@@ -246,7 +255,7 @@ function Row({
   readonly index: number;
   readonly filter: Filter;
 }) {
-  const failed = findFailedCall(row, filter.failedCall ?? "any");
+  const failed = findFailedCall(row, filter.failedCall ?? "any") ?? row.failedBelow?.[0];
   const via =
     row.firstAgent === row.lastAgent || row.firstAgent === null
       ? row.lastAgent

@@ -105,6 +105,10 @@ export interface AgentView {
   }[];
   /** How often it has handed off to each agent, for the 32 latest receivers. */
   readonly handedTo?: Readonly<Record<string, number>>;
+  /** The same for its calls of agents. */
+  readonly called?: Readonly<Record<string, number>>;
+  /** What was counted for each skill, and under `*` for all its work. `triple.capabilities` has the router's estimates, which begin with a guess. */
+  readonly measured?: Readonly<Record<string, MeasuredView>>;
   /** Set if `triple.prompt.template` holds its `instructions`. That is empty if they are a function. `rounds`: Triad runs its model and its tools. `step`: it has its own code. */
   readonly instructed?: "rounds" | "step";
   /** The agents that it may hand off to. It keeps a conversation in which it answered last. */
@@ -702,6 +706,19 @@ export interface LogView {
   readonly lines: readonly string[];
 }
 
+export interface MeasuredView {
+  /** How often it has finished a task or handed it off. */
+  readonly tasks: number;
+  /** Failed attempts. */
+  readonly failures: number;
+  /** The share of attempts that succeeded. Like the means, it is null if nothing was measured. */
+  readonly success: number | null;
+  readonly ratings: number;
+  readonly rating: number | null;
+  readonly latencyMs: number | null;
+  readonly costUsd: number | null;
+}
+
 export interface MemberView {
   readonly agent: string;
   readonly worker: string;
@@ -888,6 +905,18 @@ export interface RoutingDecision {
   readonly textKind?: "greeting" | "vague" | "reply";
   /** With `confidence`: how many texts the router had learned. */
   readonly lessons?: number;
+}
+
+export interface RunTree {
+  readonly task: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly openedAt: string;
+  /** When the tree was read, in milliseconds since `openedAt`. */
+  readonly nowMs: number;
+  /** Each row is followed by those that belong to it. */
+  readonly rows: readonly TreeRow[];
+  /** The run has more than 50,000 rows. The later ones and their failures are left out. */
+  readonly isCut?: true;
 }
 
 /** Secrets for the task's tools, such as a user's token. They are stored encrypted until the task ends, and are shown nowhere. */
@@ -1271,10 +1300,12 @@ export interface SubmitFields<How, Start> {
   readonly runtimeContext?: RuntimeContext;
   /** Any text that tells your own system where the answer goes, such as a thread's id. The task and its webhooks have it. No agent gets it. */
   readonly replyTo?: string;
-  /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the right `read`. Not with `conversation`, `observations` or `startAt`. */
+  /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the right `read`. With `instructions`, or an internal agent in `to`, it needs `operate` without a space, and each tool without `readOnly` asks first. Not with `conversation`, `observations` or `startAt`. */
   readonly fromStep?: {
     readonly task: string;
     readonly step: number;
+    /** Replaces the instructions of the agent in `to`, for this task only. Default: the agent's own. */
+    readonly instructions?: string;
   };
   /** Files that come with the input, as `POST /v1/files` has returned them. */
   readonly files?: readonly {
@@ -1411,7 +1442,7 @@ export interface TaskFilter {
   readonly status?: readonly TaskStatus[];
   /** Name of the task's first or last agent. */
   readonly agent?: string;
-  /** Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of an id. Case and accents do not count. */
+  /** Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of the id of the task, its conversation or its stored chat. Case and accents do not count. */
   readonly q?: string;
   /** A guardrail refused the message (`input`), the answer (`output`), or either (`any`). */
   readonly refusal?: "input" | "output" | "any";
@@ -1433,6 +1464,8 @@ export interface TaskFilter {
   readonly user?: string;
   /** Only what is in this space. */
   readonly space?: string;
+  /** `false` leaves out the tasks that agents have called. Default: `true`. */
+  readonly subagents?: boolean;
   /** `false` leaves out the messages of stored chats that are older than the retention of tasks. Default: `true`. */
   readonly oldChats?: boolean;
   /** Rows per page, at most 200. */
@@ -1496,6 +1529,8 @@ export interface TaskRow {
   readonly answer?: string;
   /** The tools and models that have failed in it, the latest first. The task may still complete. */
   readonly failedCalls?: readonly FailedCallView[];
+  /** The same of its subagents, at any depth. Only a task without a caller has it. */
+  readonly failedBelow?: readonly FailedCallView[];
   readonly firstAgent: string | null;
   /** The agent that has its current step, or took the last one. */
   readonly lastAgent: string | null;
@@ -1693,6 +1728,41 @@ export interface TranscriptEvent {
   readonly messages?: string;
   /** Of a `round`: its messages. Each has a `role` and typed `parts`, such as `text`, `reasoning`, `tool-call` and `tool-result`. Pass over parts of other types. */
   readonly content?: readonly ConversationMessage[];
+}
+
+export interface TreeRow {
+  /** 0 for the first row. A row belongs to the last one with a lower depth. */
+  readonly depth: number;
+  /** `agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one. */
+  readonly kind: "task" | "agent" | "model" | "tool" | "question" | "wait" | "undo" | "attempt" | "crash";
+  /** Such as that of the agent, the model or the tool. */
+  readonly name: string;
+  /** The beginning of its input, its answer or its error, as one line. */
+  readonly text: string;
+  readonly state: "running" | "waiting" | "done" | "failed" | "cancelled" | "refused" | "unknown" | "undoing" | "undone";
+  readonly task: string;
+  /** GET /v1/tasks/:id/steps/:n has the whole texts. */
+  readonly step: number;
+  /** Which agent of an ensemble, from 0. */
+  readonly member: number;
+  /** For a call: its `n` in the step. */
+  readonly effect?: number;
+  /** It belongs to the guardrails of the message. */
+  readonly inCheck?: true;
+  /** Milliseconds since the tree's `openedAt`. */
+  readonly startMs: number;
+  /** Absent while it goes on. */
+  readonly endMs?: number;
+  /** With that of all rows below it. */
+  readonly usage?: Usage;
+  /** The failed calls, attempts and tasks in it and below it. A failure that only follows from another does not count. */
+  readonly failures?: number;
+  /** For people: why this agent got the task, who has answered, and the like. */
+  readonly note?: string;
+  /** `kept`: its result was recorded before a crash, and it was not called again. `repeated`: it was under way. */
+  readonly afterCrash?: "kept" | "repeated";
+  /** In a large run, a subagent in which nothing failed or waited has only this row. The tree of its `task` has its calls. */
+  readonly hasMore?: true;
 }
 
 /** Its prompt, its context vector and its skills. For each skill: `quality`, the share of successful steps (`done`), the number of committed steps (`samples`), and their mean duration and cost. */

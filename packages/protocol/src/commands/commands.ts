@@ -33,6 +33,7 @@ import { keyUseSchema, WRITE_LENGTH_MAX, WRITES_KEPT } from "../tasks/key-rule.t
 import { eachLabel } from "../tasks/labels.ts";
 import { seqSchema } from "../tasks/result-order.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
+import { staffTrySchema } from "../tasks/staff-try.ts";
 import {
   costUsd,
   FAILURE_CAUSES,
@@ -141,6 +142,9 @@ const openTask = z.object({
   hasPage: optional(z.literal(true)),
   /** The new conversation begins with what this step saw. From feature level 5. */
   fromStep: optional(z.object({ task: id, step: whole })),
+  staffTry: optional(staffTrySchema),
+  /** Only with `staffTry`, for the audit log. */
+  who,
   /** Only stored, and shown with the task. From feature level 5. */
   replyTo: optional(text(limits.REPLY_TO_LENGTH_MAX)),
   /** The request's header of W3C Trace Context. From feature level 4. */

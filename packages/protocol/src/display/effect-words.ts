@@ -30,6 +30,16 @@ export function answererOf({
   return sentBy === undefined || sentBy === answeredBy ? answeredBy : `${answeredBy} (${sentBy})`;
 }
 
+/** The same in plainer words. In a cluster without a token, anybody can send any name. */
+export function answererWords(
+  effect: Pick<EffectView, "answeredBy" | "sentBy">,
+): string | undefined {
+  const { answeredBy, sentBy } = effect;
+  return answeredBy !== undefined && sentBy === "unchecked"
+    ? `${answeredBy} (not signed in)`
+    : answererOf(effect);
+}
+
 /** The question for a person. For a call in doubt, asks what happened. */
 export function questionWords({ question, name }: Pick<WaitingView, "question" | "name">): string {
   return question ?? `Was "${name}" called, and what did it return?`;

@@ -23,6 +23,7 @@ import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
 import { journalEntrySchema, openEffectSchema } from "../tasks/effects.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
+import { staffTrySchema } from "../tasks/staff-try.ts";
 import { aggregateSchema, costUsd, requirementsSchema } from "../tasks/task.ts";
 import { scoredSchema } from "../team/scores.ts";
 import { CONTEXT_DIM, termsSchema, trustSchema } from "../team/triple.ts";
@@ -157,6 +158,7 @@ export const dispatchBodySchema = z.object({
   sessions: optional(mcpSessionsSchema),
   /** See OpenTask. */
   hasPage: optional(z.literal(true)),
+  staffTry: optional(staffTrySchema),
   /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
   hasRoute: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. From feature level 4, like `checked`. */

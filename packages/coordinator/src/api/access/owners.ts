@@ -39,7 +39,8 @@ export function reaches({ space, user }: Person, thing: Thing): boolean {
     spaceOf(task.id) === space &&
     task.user === user &&
     task.parent === undefined &&
-    task.scores === undefined
+    task.scores === undefined &&
+    !task.isStaffTry
   );
 }
 

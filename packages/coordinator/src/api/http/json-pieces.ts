@@ -12,8 +12,8 @@ const PIECE_LENGTH = 65_536;
 const LARGE_LENGTH = 1_048_576;
 
 /** Whether a value contains so much text that it should be sent in pieces. */
-export function isLarge(value: unknown): boolean {
-  let left = LARGE_LENGTH;
+export function isLarge(value: unknown, length: number = LARGE_LENGTH): boolean {
+  let left = length;
   const look = (item: unknown): void => {
     if (left < 0) return;
     if (typeof item === "string") left -= item.length;
@@ -47,7 +47,8 @@ function* listParts(list: readonly unknown[]): Generator<string> {
   let open = "[";
   for (const item of list) {
     yield open;
-    yield* partsOf(item);
+    if (isLarge(item, SLICE_LENGTH)) yield* partsOf(item);
+    else yield JSON.stringify(item) ?? "null";
     open = ",";
   }
   yield open === "[" ? "[]" : "]";

@@ -11,6 +11,7 @@ import type {
   VersionFiguresView,
 } from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records/records.ts";
+import { listMeasured } from "./measured-view.ts";
 
 export function agentView(
   agent: AgentRecord,
@@ -45,6 +46,8 @@ export function agentView(
     ...(model !== undefined && { model }),
     ...(toolTexts && { tools: toolsOf(agent.manifest) }),
     ...(agent.handedTo && { handedTo: Object.fromEntries(agent.handedTo) }),
+    ...(agent.called && { called: Object.fromEntries(agent.called) }),
+    measured: listMeasured(agent),
     ...(instructed && { instructed }),
     ...(handoffs && { handoffs }),
     ...(calls && { calls }),

@@ -42,17 +42,15 @@ export function awaitedTasks(
   });
 }
 
-/** The times when a member's step slept or waited for a called task. */
+/** The time for which a step slept or waited for a called task. Undefined for other effects. */
 export function awayOf(
   state: StateReader,
-  task: string,
   step: number,
   member: number,
-): readonly AwayView[] {
-  return state.effects(task, step, member).flatMap((effect): readonly AwayView[] => {
-    const { n, call, startedAt, endedAt } = effect;
-    if (startedAt === undefined || (call === undefined && !isSleep(effect))) return [];
-    const ended = endedAt === undefined ? {} : { endedAt: iso(endedAt) };
-    return [{ step, member, n, startedAt: iso(startedAt), ...ended, ...calledView(state, effect) }];
-  });
+  effect: EffectRecord,
+): AwayView | undefined {
+  const { n, call, startedAt, endedAt } = effect;
+  if (startedAt === undefined || (call === undefined && !isSleep(effect))) return undefined;
+  const ended = endedAt === undefined ? {} : { endedAt: iso(endedAt) };
+  return { step, member, n, startedAt: iso(startedAt), ...ended, ...calledView(state, effect) };
 }

@@ -21,7 +21,8 @@ import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../rules/state/store/journal.ts";
-import { listCalls, readStepState } from "../../rules/state/tasks/call-states.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { listCalls, readStepState, type StepState } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
 import { requestView } from "./request-view.ts";
@@ -136,6 +137,24 @@ export async function stepWork(
   };
 }
 
+/** Reads the effects in slices, because a step may have ten thousand. */
+export async function readPacedStep(
+  state: StateReader,
+  task: TaskRecord,
+  step: number,
+  member: number,
+  pace: Pace,
+): Promise<StepState> {
+  const { tx, work, isCommitted, unfinished } = readStepState(state, task, step, member);
+  const effects: EffectRecord[] = [];
+  for (const effect of state.iterateEffects(task.id, step, member)) {
+    effects.push(effect);
+    if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
+      await pace.rest();
+  }
+  return { tx, work, isCommitted, unfinished, effects };
+}
+
 /** By their numbers. */
 async function listEffects(
   history: HistoryReader,
@@ -145,7 +164,7 @@ async function listEffects(
   const listed: ListedEffect[] = [];
   const pace = new Pace();
   for (const { step, member } of places) {
-    const state = readStepState(history, task, step, member);
+    const state = await readPacedStep(history, task, step, member, pace);
     const callStates = new Map(listCalls(state).map((call) => [call.effect.n, call.state]));
     for (const effect of state.effects)
       listed.push({
@@ -274,7 +293,7 @@ async function outcomeView(
   return { output: outcome.body?.head ?? bodyHead(outcome.value), outputBytes: bytes };
 }
 
-function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {
+export function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {
   const { fallback, summaryUpTo } = fieldsOf(output);
   return {
     ...(typeof fallback === "string" ? { fallback } : {}),
@@ -283,7 +302,7 @@ function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "i
 }
 
 /** The usage that a model's answer reports. */
-function usageOf(output: Json): { readonly usage?: Usage } {
+export function usageOf(output: Json): { readonly usage?: Usage } {
   const { tokensIn, tokensOut, costUsd = 0, usage } = fieldsOf(output);
   const { inputTokens, outputTokens } = fieldsOf(usage);
   const [taken, given] = [countOf(tokensIn ?? inputTokens), countOf(tokensOut ?? outputTokens)];

@@ -27,6 +27,7 @@ export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
     input: beginning(inputOf(state, task)),
     ...(task.output !== null && { answer: beginning(readHead(task.output)) }),
     ...(task.failedCalls && { failedCalls: task.failedCalls }),
+    ...(task.failedBelow && { failedBelow: task.failedBelow }),
     firstAgent: task.firstAgent,
     lastAgent: lastAgent(state, task),
     steps: task.steps,

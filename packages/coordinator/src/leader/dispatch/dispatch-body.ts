@@ -95,7 +95,7 @@ export function buildDispatch(
     ...(runtimeContext === undefined ? {} : { runtimeContext }),
     ...buildMemoryFields(tx, task, step),
     ...(input.files === undefined ? {} : { files: input.files }),
-    ...(task.parent === undefined ? {} : { called: true as const }),
+    ...((task.parent !== undefined || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(hasRoute(tx, task) && { hasRoute: true as const }),
@@ -122,6 +122,7 @@ export function buildDispatch(
     ...buildJoinFields(tx, task),
     ...describeChoice(tx, task.id, member.routing),
     ...describeTransfers(tx, task),
+    ...(input.staffTry && { staffTry: agent === task.to ? input.staffTry : {} }),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
     ...(task.scores === undefined ? {} : buildScoringFields(tx, task)),
   };

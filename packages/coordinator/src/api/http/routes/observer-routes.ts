@@ -25,6 +25,7 @@ import {
   timelineView,
 } from "../shapes/observer.ts";
 import { effectParamsSchema, idParamsSchema } from "../shapes/requests.ts";
+import { runTree } from "../shapes/run-tree.ts";
 import { taskFilter } from "../shapes/task-filter.ts";
 import { taskId } from "./task-routes.ts";
 
@@ -109,6 +110,20 @@ export function registerObserverRoutes(
     },
   });
 
+  routes.get("/v1/tasks/:id/tree", {
+    config: { right: "read", inSpaces: true },
+    schema: {
+      tags: ["tasks"],
+      operationId: "getTree",
+      summary:
+        "A whole run as a tree: the task, its agents and subagents, and their calls, waits and crashes.",
+      params: idParamsSchema,
+      response: { 200: jsonAnswer("The tree.", runTree), ...errorAnswers("TRIAD_TASK_NOT_FOUND") },
+    },
+    handler: async (request, reply) =>
+      large.send(reply, await reads.tree(taskId(request.params.id))),
+  });
+
   routes.get("/v1/tasks/:id/recording", {
     config: { right: "read", inSpaces: true },
     schema: {
@@ -134,6 +149,11 @@ export function registerObserverRoutes(
       summary:
         "The timeline of a conversation: its tasks with their steps and starts, without texts.",
       params: idParamsSchema,
+      querystring: z.object({
+        brief: z
+          .exactOptional(z.enum(["true", "false"]))
+          .describe("With true, `starts` stays empty and `away` is left out."),
+      }),
       response: {
         200: jsonAnswer("The timeline.", timelineView),
         ...errorAnswers("TRIAD_CONVERSATION_NOT_FOUND"),
@@ -141,7 +161,7 @@ export function registerObserverRoutes(
     },
     handler: async (request) => {
       if (!isId(request.params.id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
-      return reads.timeline(request.params.id);
+      return reads.timeline(request.params.id, request.query.brief === "true");
     },
   });
 

@@ -51,6 +51,9 @@ export const taskRow = z
     input: z.string().describe("The beginning of its input."),
     answer: optional(z.string()).describe("The beginning of its output."),
     failedCalls,
+    failedBelow: optional(z.array(failedCallView)).describe(
+      "The same of its subagents, at any depth. Only a task without a caller has it.",
+    ),
     firstAgent: z.string().nullable(),
     lastAgent: z
       .string()

@@ -66,7 +66,7 @@ export const taskFilter = z.strictObject({
   q: z
     .exactOptional(z.string().max(SEARCH_LENGTH_MAX))
     .describe(
-      "Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of an id. Case and accents do not count.",
+      "Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of the id of the task, its conversation or its stored chat. Case and accents do not count.",
     ),
   refusal: z
     .exactOptional(z.enum([...REFUSALS, "any"]))
@@ -103,6 +103,9 @@ export const taskFilter = z.strictObject({
   space: z
     .exactOptional(z.string().max(limits.SPACE_LENGTH_MAX))
     .describe("Only what is in this space."),
+  subagents: z
+    .exactOptional(z.enum(["true", "false"]))
+    .describe("`false` leaves out the tasks that agents have called. Default: `true`."),
   oldChats: z
     .exactOptional(z.enum(["true", "false"]))
     .describe(

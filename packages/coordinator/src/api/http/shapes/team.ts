@@ -129,6 +129,20 @@ export const skillView = z.object({
   latencyMs: z.number(),
   costUsd: z.number(),
 });
+export const measuredView = z.object({
+  tasks: whole.describe("How often it has finished a task or handed it off."),
+  failures: whole.describe("Failed attempts."),
+  success: z
+    .number()
+    .nullable()
+    .describe(
+      "The share of attempts that succeeded. Like the means, it is null if nothing was measured.",
+    ),
+  ratings: whole,
+  rating: z.number().nullable(),
+  latencyMs: z.number().nullable(),
+  costUsd: z.number().nullable(),
+});
 export const tripleView = z
   .object({
     prompt: z.object({ template: z.string(), version: whole }),
@@ -166,6 +180,10 @@ export const agentView = z
     ),
     handedTo: optional(z.record(z.string(), whole)).describe(
       "How often it has handed off to each agent, for the 32 latest receivers.",
+    ),
+    called: optional(z.record(z.string(), whole)).describe("The same for its calls of agents."),
+    measured: optional(z.record(z.string(), measuredView)).describe(
+      "What was counted for each skill, and under `*` for all its work. `triple.capabilities` has the router's estimates, which begin with a guess.",
     ),
     instructed: optional(z.enum(["rounds", "step"])).describe(
       "Set if `triple.prompt.template` holds its `instructions`. That is empty if they are a function. `rounds`: Triad runs its model " +

@@ -17,6 +17,7 @@ import { isQuestionOutcome } from "@triad/protocol/internal";
 import type { EffectRecord, Member } from "../records/records.ts";
 import type { CallTarget, FailedCall } from "../records/report-records.ts";
 import type { Application } from "../store/application.ts";
+import { findRootTask } from "../store/version-choice.ts";
 import { addUsageOfTool, shortenName } from "./usage-sums.ts";
 
 const INVALID_INPUT = "the model's input does not fit the tool's schema";
@@ -72,7 +73,17 @@ function createModelTarget(model: string): CallTarget {
 function keepFailure(app: Application, id: string, failure: Omit<FailedCall, "count">): void {
   const task = app.tx.task(id);
   if (task === undefined) return;
-  const { failedCalls = [] } = task;
+  app.putTask({ ...task, failedCalls: addFailure(task.failedCalls ?? [], failure) });
+  // A list that leaves out the tasks of subagents must still show their failures.
+  const root = findRootTask(app.tx, task);
+  if (root.id !== id)
+    app.putTask({ ...root, failedBelow: addFailure(root.failedBelow ?? [], failure) });
+}
+
+function addFailure(
+  failedCalls: readonly FailedCall[],
+  failure: Omit<FailedCall, "count">,
+): readonly FailedCall[] {
   const earlier = failedCalls.find(
     ({ kind, name }) => kind === failure.kind && name === failure.name,
   );
@@ -82,7 +93,7 @@ function keepFailure(app: Application, id: string, failure: Omit<FailedCall, "co
     error: shortenError(failure.error),
   };
   const others = failedCalls.filter((call) => call !== earlier);
-  app.putTask({ ...task, failedCalls: [latest, ...others].slice(0, limits.FAILED_CALLS_KEPT) });
+  return [latest, ...others].slice(0, limits.FAILED_CALLS_KEPT);
 }
 
 /** Keeps both ends, because the cause often follows a long query. */

@@ -84,7 +84,7 @@ export function appendMessage(
   copiedEvents: SeenEvents | undefined,
 ): ConversationRecord {
   // The user of a called task has not written its input.
-  const author = task.parent === undefined ? labelsOf(task) : {};
+  const author = task.parent === undefined && !input.staffTry?.isCalled ? labelsOf(task) : {};
   const files = input.files ?? copiedEvents?.opened.files;
   const body = getAgentInputBody(input);
   const message = {

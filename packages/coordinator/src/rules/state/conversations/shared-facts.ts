@@ -3,7 +3,7 @@
  * its own changes, and the value null for an inherited fact that it has removed (facts.ts).
  */
 
-import type { Facts, FactsDelta } from "@triad/protocol";
+import type { Facts, FactsDelta, OpenTask } from "@triad/protocol";
 import type { SharedFactsRecord, SharedFactUsesRecord } from "../records/inherited-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
@@ -47,6 +47,20 @@ export function inheritFacts(
     factNames: Object.keys(shared).length,
     inherits: { ...empty.inherits, facts: id },
   };
+}
+
+/** For a task that tries a subagent's step again. No event has these facts, so no request can. */
+export function inheritFactsOfOriginal(
+  app: Application,
+  empty: ConversationRecord,
+  { fromStep }: OpenTask,
+): ConversationRecord {
+  const { tx } = app;
+  const original = fromStep && tx.task(fromStep.task);
+  const id = original && tx.conversation(original.conversation)?.inherits?.facts;
+  return id === undefined
+    ? empty
+    : inheritFacts(app, empty, id, () => tx.get(keys.sharedFacts(id)) as SharedFactsRecord);
 }
 
 export function releaseFacts({ tx }: Application, { inherits }: ConversationRecord): void {

@@ -215,6 +215,7 @@ export function rememberExchange(app: Application, task: TaskRecord, agent: stri
   if (
     app.rehearsal ||
     task.status !== "completed" ||
+    task.isStaffTry ||
     task.parent !== undefined ||
     task.refusal === "input"
   )

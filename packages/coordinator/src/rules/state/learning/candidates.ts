@@ -13,10 +13,10 @@ export type Asker = "user" | "agent";
 
 /**
  * Who asks for the task's open step, or for its first one. The request names the agent that joins
- * an ensemble's answers.
+ * an ensemble's answers. The staff's try of a step reaches what an agent does.
  */
-export function getAsker({ parent, step }: TaskRecord): Asker {
-  if (step?.askedBy !== undefined) return "agent";
+export function getAsker({ parent, step, isStaffTry }: TaskRecord): Asker {
+  if (step?.askedBy !== undefined || isStaffTry) return "agent";
   return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true)
     ? "agent"
     : "user";

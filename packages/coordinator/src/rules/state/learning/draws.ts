@@ -58,7 +58,7 @@ export function chooseVariant(
   pick: Assignment,
 ): string | undefined {
   const { tx } = app;
-  const declared = app.rehearsal ? undefined : readDeclaredVariants(tx, pick);
+  const declared = app.rehearsal || task.isStaffTry ? undefined : readDeclaredVariants(tx, pick);
   if (declared === undefined) return undefined;
   const { agent } = pick;
   const root = findRootTask(tx, task);

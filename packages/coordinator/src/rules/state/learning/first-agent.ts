@@ -51,13 +51,12 @@ function findKeepingAgent(
   const manifest = lastAgent === null ? undefined : readAgentManifest(tx, version, lastAgent);
   if (manifest?.handoffs === undefined) return undefined;
   // An internal agent keeps a conversation only if it was handed off to, not if it was called as a
-  // subagent.
+  // subagent or tried by the staff.
   return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
 }
 
 function beganWithCall(tx: StateReader, conversation: string): boolean {
   const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
-  return (
-    first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined
-  );
+  const task = first && tx.task((first as ConversationTaskRecord).task);
+  return task?.parent !== undefined || task?.isStaffTry === true;
 }

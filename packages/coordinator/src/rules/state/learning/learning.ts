@@ -31,6 +31,7 @@ import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import { hashCustomer } from "./customer-hash.ts";
+import { countOutcome } from "./work-counts.ts";
 
 /** After a pause of this length, the earlier ratings count half. */
 const RATINGS_FADE_MS = 7 * DAY_MS;
@@ -92,7 +93,9 @@ export function learnCommitted(
   version?: string,
   step?: readonly [task: string, n: number],
 ): void {
+  if (task.isStaffTry) return;
   const figures = { steps: 1, ...measure, ...toQualityFigures(quality) };
+  countOutcome(app, name, requires, figures);
   const before = app.tx.agent(name);
   const steps = (before?.steps ?? 0) + 1;
   const latest =
@@ -120,6 +123,8 @@ export function learnFailed(
   requires: Requirements,
   version?: string,
 ): void {
+  if (task.isStaffTry) return;
+  countOutcome(app, name, requires, { failures: 1 });
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
   updateSkills(app, name, requires, getLearner(app, task).observeFailed, {
     failures,
@@ -140,6 +145,8 @@ export function learnQuality(
   quality: number,
   version?: string,
 ): void {
+  if (task.isStaffTry) return;
+  countOutcome(app, name, requires, toQualityFigures(quality));
   const versionFigures = addVersionFigures(app, name, version, toQualityFigures(quality));
   if (!getDefaults(app.tx.team()).drawsAmongAgents) {
     updateSkills(

@@ -197,6 +197,15 @@ export interface FailureRecord {
   readonly stack?: string;
 }
 
+/** A start of a step has lost its worker or its thread. */
+export interface CrashRecord {
+  /** When the cluster learned of it. */
+  readonly at: number;
+  readonly lost: "worker" | "thread";
+  readonly worker: string;
+  readonly fence: number;
+}
+
 /** Totals over the effects of one member of a step. Exists once there is an effect. */
 export interface JournalRecord {
   readonly count: number;
@@ -225,6 +234,8 @@ export interface JournalRecord {
    * level 3 on.
    */
   readonly reported?: readonly string[];
+  /** The latest ones, the oldest first. From level 7 on. */
+  readonly crashes?: readonly CrashRecord[];
   /** Once the step has called an agent or has many effects. Level 5 gave it this name. */
   readonly fanOut?: JournalIndex;
 }

@@ -41,6 +41,8 @@ export interface InputRecord {
    * on.
    */
   readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
+  /** From level 7 on. */
+  readonly staffTry?: NonNullable<OpenTask["staffTry"]>;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
   /**

@@ -138,6 +138,12 @@ export interface TeamRecord {
   readonly pools?: readonly string[];
 }
 
+/** `quality` is the sum of the `judged` ratings. */
+export interface SkillCounts
+  extends Pick<VersionFigures, "steps" | "failures" | "judged" | "quality"> {
+  readonly skill: string;
+}
+
 export interface AgentRecord {
   readonly manifest: AgentManifest;
   readonly skills: Readonly<Record<string, MatrixRow>>;
@@ -167,6 +173,9 @@ export interface AgentRecord {
   readonly failures?: number;
   /** How often it has handed off to each agent, the latest receiver last. From level 3 on. */
   readonly handedTo?: readonly (readonly [agent: string, count: number])[];
+  /** The same for its calls of agents. From level 7 on, like `skillCounts`. */
+  readonly called?: readonly (readonly [agent: string, count: number])[];
+  readonly skillCounts?: readonly SkillCounts[];
   /** Statistics of its last versions, newest last. From level 1 on. */
   readonly versions?: readonly VersionFigures[];
 }
@@ -368,6 +377,10 @@ export interface TaskRecord extends Labels {
   };
   /** The latest first. From level 5 on. */
   readonly failedCalls?: readonly FailedCall[];
+  /** The same of its subagents, at any depth, if it has no caller. From level 7 on. */
+  readonly failedBelow?: readonly FailedCall[];
+  /** It has `staffTry` (OpenTask), or its caller has. Nothing learns from it. From level 7 on. */
+  readonly isStaffTry?: true;
   /** A guardrail has ended it. */
   readonly refusal?: Refusal;
   /** It computes this score of another task, whose last event is `sees`. See scoring.ts. */

@@ -1,6 +1,7 @@
 /**
  * Writes the audit log: who did what, and to what, such as "owner, RemoveKey, ci". It has a record
- * for each successful command that names its sender. It has no texts of users, and no new tasks.
+ * for each successful command that names its sender. It has no texts of users. Of new
+ * tasks, it has only the staff's tries of a step.
  * There is one list for the cluster, and one for each space (tenant).
  */
 import { type Command, type CommandResult, idIn, limits, spaceOf } from "@triad/protocol";
@@ -25,7 +26,7 @@ export function addToAuditLog(
     n: last + 1,
     at: app.at,
     who,
-    did: command.type,
+    did: describeAction(command),
     on: describeTarget(app, command),
   };
   const space = spaceOf(record.on);
@@ -35,6 +36,11 @@ export function addToAuditLog(
   );
   // Removing two for each new one lets the list shrink after a busy time.
   app.tx.put(keys.auditRange, { last: record.n, first: removeIfOld(app, removeIfOld(app, first)) });
+}
+
+function describeAction(command: Command): string {
+  if (command.type !== "OpenTask") return command.type;
+  return command.staffTry?.instructions === undefined ? "TryStep" : "TryInstructions";
 }
 
 /** A record is also in the list of its space. Returns its number there. */

@@ -130,7 +130,9 @@ export function checkAdmission(
   command: OpenTask,
   asker: Asker,
 ): CommandResult | undefined {
-  const refusal = validateTaskOrder(app, command, asker) ?? checkRequestFiles(app.tx, command);
+  const refusal =
+    validateTaskOrder(app, command, command.staffTry ? "agent" : asker) ??
+    checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const { whenBusy } = command;
   const storedBytes = countStoredBytes(command, asker);

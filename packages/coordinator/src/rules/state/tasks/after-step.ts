@@ -20,9 +20,9 @@ import { findExhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
 import { countCandidates } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
-import { countHandOff } from "../learning/handoff-counts.ts";
 import { listHandoffAlternatives, listJobAgents } from "../learning/jobs.ts";
 import { learnRouting } from "../learning/lessons.ts";
+import { countHandOff } from "../learning/work-counts.ts";
 import { formatNames } from "../records/format-names.ts";
 import type {
   ConversationRecord,
@@ -99,7 +99,7 @@ export function handOff(
   }
   const picked = picks.find((pick) => pick.task === task.id)?.agent;
   const isRouted = step.members[0]?.alternatives !== undefined;
-  countHandOff(app, conversation.lastAgent, isRouted ? picked : (next.to ?? picked));
+  countHandOff(app, task, conversation.lastAgent, isRouted ? picked : (next.to ?? picked));
   app.putTask(
     assignPicks(app, reuseStepRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );

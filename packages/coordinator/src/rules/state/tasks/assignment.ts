@@ -14,6 +14,7 @@ import { pinStart } from "../conversations/pinned-view.ts";
 import { tellChanges } from "../conversations/told-calls.ts";
 import { pinUserFacts } from "../conversations/user-facts.ts";
 import { chooseVariant } from "../learning/draws.ts";
+import { countCall } from "../learning/work-counts.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
@@ -128,6 +129,7 @@ function assignMember(
       { ...task, check: { ...task.check, agent: pick.agent, sees: lastSeenEvent } },
       assigned,
     );
+  if (task.firstAgent === null) countCall(app, task, pick.agent);
   const next = replaceMember(
     task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task,
     assigned,

@@ -96,6 +96,7 @@ export function openCall(
       ...(requires === undefined ? {} : { requires }),
       ...computeCallLimits(app, caller, order),
       ...labelsOf(caller),
+      ...(caller.isStaffTry && { staffTry: {} }),
       ...(files === undefined ? {} : { files }),
     },
     parent,

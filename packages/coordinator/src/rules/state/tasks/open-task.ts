@@ -16,6 +16,7 @@ import { checkChatPlace, enterChat } from "../conversations/chats.ts";
 import { checkFromStep } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { putInput } from "../conversations/input-store.ts";
+import { inheritFactsOfOriginal } from "../conversations/shared-facts.ts";
 import { forgetExchanges } from "../conversations/user-memory.ts";
 import { listIgnoredQuestions } from "../learning/router-question.ts";
 import { keys } from "../records/keys.ts";
@@ -42,7 +43,7 @@ export function openTask(
   app: Application,
   command: OpenTask,
   parent?: ParentRecord,
-  inherit: CallContext["inherit"] = (empty) => empty,
+  inherit: CallContext["inherit"] = (empty) => inheritFactsOfOriginal(app, empty, command),
 ): CommandResult {
   const spaceRefusal =
     parent === undefined ? checkSpaceLimits(app.tx, command.task, app.at) : undefined;
@@ -74,7 +75,10 @@ export function addTask(
 ): CommandResult {
   const { tx } = app;
   const needsGuardrails =
-    origin.parent === undefined && origin.scores === undefined && hasInputGuardrails(tx);
+    origin.parent === undefined &&
+    origin.scores === undefined &&
+    !command.staffTry?.isCalled &&
+    hasInputGuardrails(tx);
 
   // 1. End the tasks that this one replaces. A message with guardrails interrupts others only once
   //    it has passed them.
@@ -224,6 +228,7 @@ function createTaskRecord(
     ...(needsGuardrails ? { check: { state: "open", ...(interrupts ? { interrupts } : {}) } } : {}),
     ...labelsOf(command),
     ...(command.traceparent && { traceparent: command.traceparent }),
+    ...(command.staffTry && { isStaffTry: true }),
     ...(command.hasPage && { hasPage: command.hasPage }),
     ...(command.startAt === undefined || command.startAt <= app.at
       ? {}
@@ -269,6 +274,7 @@ function createInputRecord(
     bytes: countRequestBytes(command) + storedBytes,
     ...(tasksToReport.length > 0 && { otherVersions: tasksToReport }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
+    ...(command.staffTry && { staffTry: command.staffTry }),
     ...(command.fromStep && { fromStep: command.fromStep }),
     ...(needsGuardrails && command.history !== undefined ? { history: command.history } : {}),
   };

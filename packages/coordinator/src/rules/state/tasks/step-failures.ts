@@ -18,6 +18,7 @@ import {
 } from "@triad/protocol";
 import { addUsageOfFailure } from "../accounts/usage-sums.ts";
 import { learnFailed } from "../learning/learning.ts";
+import type { CrashRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
@@ -30,7 +31,13 @@ import {
 } from "../store/journal.ts";
 import { findVersionByWorkerId, getWorkerVersion, selectWorkers } from "../store/version-choice.ts";
 import { isRejected, noteVersionFailure } from "../team/version-trial.ts";
-import { assignPicks, clearOutage, releaseLost, replaceMember } from "./assignment.ts";
+import {
+  assignPicks,
+  clearOutage,
+  hasLostWorker,
+  releaseLost,
+  replaceMember,
+} from "./assignment.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
@@ -54,7 +61,9 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 
   // 2. The failure may be blamed on a new version of the team.
   const repeating =
-    task.scores === undefined ? noteVersionFailure(app, task, member, command.error) : undefined;
+    task.scores === undefined && !task.isStaffTry
+      ? noteVersionFailure(app, task, member, command.error)
+      : undefined;
   const isVersionAtFault = repeating !== undefined;
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
@@ -203,6 +212,9 @@ export function loseAssignment(
   alone: boolean,
   picks: StepLost["assign"],
 ): void {
+  // A step also starts anew without a crash, for example to ask a person first.
+  if (hasLostWorker(app.tx, member)) noteCrash(app, task, member, "worker");
+  else if (alone) noteCrash(app, task, member, "thread");
   const released = releaseLost(app, member, alone);
   if ("unstable" in released) {
     failMember(
@@ -215,4 +227,17 @@ export function loseAssignment(
     return;
   }
   app.putTask(assignPicks(app, replaceMember(task, released.member), picks));
+}
+
+function noteCrash(
+  app: Application,
+  { id, step }: TaskRecord,
+  { member, worker, fence }: Member,
+  lost: CrashRecord["lost"],
+): void {
+  if (step === null) return;
+  const place = { task: id, step: step.n, member };
+  const journal = readJournal(app.tx, place);
+  const crashes = [...(journal.crashes ?? []), { at: app.at, lost, worker, fence }];
+  putJournal(app, place, { ...journal, crashes: crashes.slice(-limits.STARTS_MAX) });
 }

@@ -147,6 +147,8 @@ function buildAgentRecord(
     ...(before?.latest === undefined ? {} : { latest: before.latest }),
     ...(before?.failures === undefined ? {} : { failures: before.failures }),
     ...(before?.handedTo === undefined ? {} : { handedTo: before.handedTo }),
+    ...(before?.called && { called: before.called }),
+    ...(before?.skillCounts && { skillCounts: before.skillCounts }),
     ...(before?.versions === undefined ? {} : { versions: before.versions }),
   };
 }

@@ -55,6 +55,7 @@ export function noteVersionSuccess(
   const { tx } = app;
   const rollout = tx.rollout();
   const { agent, trialFailure } = member;
+  if (task.isStaffTry) return;
   if (rollout?.trial === undefined || agent === null || !isOnTrial(rollout, agent)) return;
   const { trial, current, before } = rollout;
   if (member.onlyVersion === current && provesAgent(tx, task, member, result)) {

@@ -1,0 +1,58 @@
+/** The shape of a run as a tree. See tasks.ts. */
+import { z } from "zod";
+import { optional, time, whole } from "./parts.ts";
+import { usage } from "./tasks.ts";
+
+export const treeRow = z.object({
+  depth: whole.describe("0 for the first row. A row belongs to the last one with a lower depth."),
+  kind: z
+    .enum(["task", "agent", "model", "tool", "question", "wait", "undo", "attempt", "crash"])
+    .describe(
+      "`agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one.",
+    ),
+  name: z.string().describe("Such as that of the agent, the model or the tool."),
+  text: z.string().describe("The beginning of its input, its answer or its error, as one line."),
+  state: z.enum([
+    "running",
+    "waiting",
+    "done",
+    "failed",
+    "cancelled",
+    "refused",
+    "unknown",
+    "undoing",
+    "undone",
+  ]),
+  task: z.string(),
+  step: whole.describe("GET /v1/tasks/:id/steps/:n has the whole texts."),
+  member: whole.describe("Which agent of an ensemble, from 0."),
+  effect: optional(whole).describe("For a call: its `n` in the step."),
+  inCheck: optional(z.literal(true)).describe("It belongs to the guardrails of the message."),
+  startMs: z.number().describe("Milliseconds since the tree's `openedAt`."),
+  endMs: optional(z.number()).describe("Absent while it goes on."),
+  usage: optional(usage).describe("With that of all rows below it."),
+  failures: optional(whole).describe(
+    "The failed calls, attempts and tasks in it and below it. A failure that only follows from another does not count.",
+  ),
+  note: optional(z.string()).describe(
+    "For people: why this agent got the task, who has answered, and the like.",
+  ),
+  afterCrash: optional(z.enum(["kept", "repeated"])).describe(
+    "`kept`: its result was recorded before a crash, and it was not called again. `repeated`: it was under way.",
+  ),
+  hasMore: optional(z.literal(true)).describe(
+    "In a large run, a subagent in which nothing failed or waited has only this row. The tree of its `task` has its calls.",
+  ),
+});
+
+export const runTree = z
+  .object({
+    task: z.string(),
+    openedAt: time,
+    nowMs: z.number().describe("When the tree was read, in milliseconds since `openedAt`."),
+    rows: z.array(treeRow).describe("Each row is followed by those that belong to it."),
+    isCut: optional(z.literal(true)).describe(
+      "The run has more than 50,000 rows. The later ones and their failures are left out.",
+    ),
+  })
+  .meta({ id: "RunTree" });

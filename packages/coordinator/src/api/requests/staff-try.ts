@@ -1,0 +1,36 @@
+/** Decides whether a request with `fromStep` is a try that only the staff may make. */
+import { type OpenTask, TriadError } from "@triad/protocol";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import type { SubmitRequest } from "./api.ts";
+
+/**
+ * Returns the command's fields for such a try. For anybody else, an internal agent stays unknown.
+ * @param operator the sender, if it has the right `operate` without a space
+ */
+export function readStaffTry(
+  state: StateReader,
+  { fromStep, to }: SubmitRequest,
+  operator: string | undefined,
+): Pick<OpenTask, "fromStep" | "staffTry" | "who"> {
+  if (fromStep === undefined) return {};
+  const { instructions, ...step } = fromStep;
+  const agent = to === undefined ? undefined : state.agent(to)?.manifest;
+  const staffTry = state.task(step.task)?.parent === undefined ? {} : { isCalled: true as const };
+  if (instructions === undefined)
+    return agent?.internal && operator !== undefined ? { staffTry, who: operator } : {};
+
+  if (operator === undefined)
+    throw new TriadError(
+      "TRIAD_FORBIDDEN",
+      '`fromStep.instructions` needs the right "operate" without a space.',
+      { right: "operate" },
+    );
+  if (to === undefined)
+    throw new TriadError("TRIAD_BAD_REQUEST", "fromStep.instructions: name their agent in `to`");
+  if (agent !== undefined && agent.instructed === undefined)
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `fromStep.instructions: the agent "${to}" has no \`instructions\` to replace`,
+    );
+  return { fromStep: step, staffTry: { ...staffTry, instructions }, who: operator };
+}

@@ -1,0 +1,157 @@
+/** Turns the record of a call, a question or a sleep into a node of the tree. */
+import {
+  answerWords,
+  approvedCall,
+  calledName,
+  changedArguments,
+  effectKind,
+  isSignalWait,
+  kindOf,
+  modelName,
+  withoutServer,
+} from "@triad/protocol";
+import { answererWords } from "@triad/protocol/internal";
+import type { EffectRecord } from "../../../rules/state/records/records.ts";
+import {
+  getEffectState,
+  hasAsked,
+  isDenied,
+  type StepState,
+} from "../../../rules/state/tasks/call-states.ts";
+import { shownValue } from "../shown-value.ts";
+import { answerNotes, usageOf } from "../step-work.ts";
+import { beginning } from "../task-row.ts";
+import { joinNotes, type TreeNode } from "./nodes.ts";
+import type { StepPart } from "./step-parts.ts";
+
+type Description = Pick<TreeNode, "kind" | "name" | "text" | "note" | "usage">;
+
+/** Values that a step notes for itself, and Triad's own requests, show only if they fail. */
+export function isShown(effect: EffectRecord): boolean {
+  const { work, isOwn } = effectKind(effect);
+  return effect.state === "failed" || (work !== "note" && isOwn !== true);
+}
+
+/** @param result the recorded result, as far as it is loaded */
+export function createCallNode(
+  effect: EffectRecord,
+  result: string | undefined,
+  part: StepPart,
+  step: StepState,
+): TreeNode {
+  const { kind, name, text, note, usage } = describeCall(effect, result);
+  const { outcome, startedAt = part.startedAt } = effect;
+  const error = outcome?.kind === "threw" ? outcome.error : undefined;
+  const state = readState(effect, step);
+  const isOpen =
+    outcome === null && (state === "running" || state === "waiting" || part.endedAt === undefined);
+  return {
+    kind,
+    name,
+    text: beginning(error?.message ?? text),
+    state,
+    place: part.place,
+    effect: effect.n,
+    startedAt,
+    endedAt: isOpen ? undefined : (effect.endedAt ?? part.endedAt ?? startedAt),
+    usage,
+    failures: error === undefined ? 0 : 1,
+    note,
+  };
+}
+
+function readState(effect: EffectRecord, step: StepState): TreeNode["state"] {
+  const { outcome, undoes } = effect;
+  const { endedBy, work } = effectKind(effect);
+  if (outcome === null) {
+    const isOver = undoes === undefined ? step.unfinished === "unknown" : step.work !== "undoing";
+    if (!isOver && effect.state === "asked") return "waiting";
+    if (!isOver && undoes !== undefined) return "running";
+    if (isOver && work !== "deed") return "cancelled";
+  } else if (outcome.kind === "returned") {
+    if (endedBy === "person" && kindOf(effect) === "approval" && isDenied(effect)) return "refused";
+    if (hasAsked(effect)) return "done";
+  } else if (work !== "deed") return "failed";
+  return getEffectState(step, effect);
+}
+
+function describeCall(effect: EffectRecord, result: string | undefined): Description {
+  const { input = "", question, by, who, inTool } = effect;
+  const { work, endedBy } = effectKind(effect);
+  const person = answererWords({ ...(by && { answeredBy: by }), ...(who && { sentBy: who }) });
+  if (work === "model") return describeModelCall(effect, result);
+  if (endedBy === "person") return describeQuestion(effect, result, person);
+  if (endedBy === "time")
+    return {
+      kind: "wait",
+      name: isSignalWait(effect) ? "signal" : "sleep",
+      text: question ?? "",
+      note: person && `sent by ${person}`,
+    };
+  if (effect.undoes !== undefined) {
+    const undone =
+      effect.call === undefined ? effect.name.replace(/^undo (tool:)?/, "") : "a subagent's work";
+    return { kind: "undo", name: `undo of ${undone}`, text: "" };
+  }
+  // The subagent's task could not be opened, or is no longer kept.
+  if (endedBy === "task") return { kind: "agent", name: "subagent", text: readCallInput(effect) };
+  return {
+    kind: "tool",
+    name: calledName(effect),
+    text: input === "null" ? "" : input,
+    note: joinNotes(
+      inTool && `in the tool ${inTool.name}`,
+      person && `its outcome was given by ${person}`,
+    ),
+  };
+}
+
+export function readCallInput(effect: EffectRecord): string {
+  const { input = "" } = effect;
+  return effectKind(effect).input?.(input) ?? input;
+}
+
+function describeModelCall(effect: EffectRecord, result: string | undefined): Description {
+  const { operation, output: formatOutput } = effectKind(effect);
+  const asked = modelName(effect.input) ?? "model";
+  const output = result === undefined ? undefined : shownValue(result);
+  if (output === undefined)
+    return { kind: "model", name: asked, text: result === undefined ? "" : "(a large answer)" };
+  const { fallback, isSummary } = answerNotes(output);
+  return {
+    kind: "model",
+    name: fallback === undefined ? asked : withoutServer(fallback),
+    text: operation === "chat" ? (formatOutput?.(output) ?? "") : readCallInput(effect),
+    note: joinNotes(fallback && `in place of ${asked}`, isSummary && "a summary of the history"),
+    ...usageOf(output),
+  };
+}
+
+function describeQuestion(
+  effect: EffectRecord,
+  result: string | undefined,
+  person: string | undefined,
+): Description {
+  const approved = approvedCall(effect);
+  const answer = result === undefined ? undefined : (shownValue(result) ?? result);
+  const by = person === undefined ? "" : ` by ${person}`;
+  if (approved !== undefined) {
+    const edit = changedArguments(answer) === undefined ? "" : ", with other arguments";
+    const verdict = isDenied(effect) ? `refused${by}` : `approved${by}${edit}`;
+    return {
+      kind: "question",
+      name: `approval of ${approved.name}`,
+      text: approved.arguments,
+      note: answer === undefined ? undefined : verdict,
+    };
+  }
+  const { until = Number.POSITIVE_INFINITY, endedAt = 0 } = effect;
+  const ending =
+    endedAt >= until && effect.who === undefined ? "no answer in time" : `answered${by}`;
+  return {
+    kind: "question",
+    name: effect.name === "ask" ? "question" : calledName(effect),
+    text: effect.question ?? "",
+    note: answer === undefined ? undefined : beginning(`${ending}: ${answerWords(answer)}`),
+  };
+}

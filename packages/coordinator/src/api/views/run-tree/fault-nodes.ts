@@ -1,0 +1,121 @@
+/** The nodes of what went wrong and has no call of its own: crashes, attempts and hidden failures. */
+import { plural } from "@triad/protocol";
+import type { CrashRecord } from "../../../rules/state/records/effect-records.ts";
+import type {
+  EffectRecord,
+  FailureRecord,
+  TaskRecord,
+} from "../../../rules/state/records/records.ts";
+import { beginning } from "../task-row.ts";
+import type { TreeNode } from "./nodes.ts";
+import type { StepPart } from "./step-parts.ts";
+
+const isCall = ({ kind }: TreeNode): boolean =>
+  kind === "model" || kind === "tool" || kind === "agent" || kind === "task";
+
+const isKept = (node: TreeNode, crashedAt: number): boolean =>
+  isCall(node) && node.endedAt !== undefined && node.endedAt <= crashedAt;
+
+/** Whether the call was under way at a crash, and a later start has made it again. */
+export function isRepeated(
+  { kind, state, startedAt }: TreeNode,
+  { fence, who, round }: EffectRecord,
+  crashes: readonly CrashRecord[],
+): boolean {
+  // A later start may also ask a person what has happened, or report an unknown outcome.
+  const isLeftOpen =
+    state === "waiting" || state === "unknown" || (who !== undefined && round === 0);
+  if (isLeftOpen || (kind !== "model" && kind !== "tool" && kind !== "undo")) return false;
+  return crashes.some((crash) => startedAt <= crash.at && fence > crash.fence);
+}
+
+/** It lasts until the step's next start. */
+export function createCrashNode(
+  { at, lost, worker, fence }: CrashRecord,
+  { place, starts, endedAt }: StepPart,
+): TreeNode {
+  const next = starts.find((start) => start.fence > fence);
+  const what = lost === "worker" ? `worker ${worker} was lost` : `a thread of ${worker} died`;
+  const resumedAt = next?.at ?? endedAt;
+  return {
+    kind: "crash",
+    name: "crash",
+    text: next === undefined ? what : `${what}; resumed on ${next.worker}`,
+    state: resumedAt === undefined ? "waiting" : "done",
+    place,
+    startedAt: at,
+    endedAt: resumedAt,
+    failures: 0,
+  };
+}
+
+/** Marks those of an agent's calls that had their results before a crash, and counts them there. */
+export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
+  const lastCrash = nodes.findLast(({ kind }) => kind === "crash");
+  if (lastCrash === undefined) return nodes;
+  return nodes.map((node) => {
+    if (node.kind === "crash") {
+      const kept = nodes.filter((call) => isKept(call, node.startedAt)).length;
+      return kept === 0 ? node : { ...node, note: `${plural(kept, "call")} not repeated` };
+    }
+    return isKept(node, lastCrash.startedAt)
+      ? { ...node, afterCrash: node.afterCrash ?? "kept" }
+      : node;
+  });
+}
+
+/** @param effects those of its step. If one of them has ended the attempt, only that one counts */
+export function createAttemptNode(
+  { attempt, agent, endedAt, error }: FailureRecord,
+  part: StepPart,
+  effects: readonly EffectRecord[],
+): TreeNode {
+  const isCausedByCall = effects.some(
+    ({ attempt: of, outcome }) =>
+      of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message),
+  );
+  return {
+    kind: "attempt",
+    name: agent === part.agent ? `attempt ${attempt}` : `attempt ${attempt} of ${agent}`,
+    text: beginning(error.message),
+    state: "failed",
+    place: part.place,
+    startedAt: endedAt,
+    endedAt,
+    failures: isCausedByCall ? 0 : 1,
+  };
+}
+
+/**
+ * Some failures leave no failed record in their step: a model for which a fallback answered, a try
+ * during an outage, or a call with an invalid input. The task knows the last one of each name.
+ * @param shown the other nodes of the part
+ */
+export function listHiddenFailures(
+  { failedCalls = [] }: TaskRecord,
+  part: StepPart,
+  shown: readonly TreeNode[],
+): readonly TreeNode[] {
+  const { place, startedAt } = part;
+  const isShown = (name: string): boolean =>
+    shown.some(
+      (node) =>
+        node.kind === "attempt" ||
+        (node.failures > 0 && (node.name === name || node.note === `in the tool ${name}`)),
+    );
+  return failedCalls
+    .filter(
+      ({ step, agent, name }) => step === place.step && agent === part.agent && !isShown(name),
+    )
+    .map(({ kind, name, error, count }) => ({
+      kind,
+      name,
+      text: beginning(error),
+      state: "failed",
+      place,
+      startedAt,
+      endedAt: startedAt,
+      failures: 1,
+      note: count > 1 ? `the last of ${count} failures in this task` : undefined,
+    }));
+}

@@ -1,0 +1,68 @@
+/** The tree of a run while it is read, and its conversion to the rows of an answer. */
+import type { TreeRow, Usage } from "@triad/protocol";
+import { sumUsage } from "../../../rules/state/store/usage.ts";
+import type { Pace } from "../pace.ts";
+
+export type Place = Pick<TreeRow, "task" | "step" | "member" | "inCheck">;
+
+/** Times are log times. */
+export interface TreeNode extends Pick<TreeRow, "kind" | "name" | "text" | "state"> {
+  readonly place: Place;
+  readonly effect?: number;
+  readonly startedAt: number;
+  readonly endedAt: number | undefined;
+  readonly usage?: Usage | undefined;
+  /** With those of its children. */
+  readonly failures: number;
+  readonly note?: string | undefined;
+  readonly afterCrash?: TreeRow["afterCrash"] | undefined;
+  readonly hasMore?: true;
+  readonly children?: readonly TreeNode[];
+}
+
+export const sumFailures = (nodes: readonly TreeNode[]): number =>
+  nodes.reduce((sum, { failures }) => sum + failures, 0);
+
+export const addUsage = (a: Usage | undefined, b: Usage | undefined): Usage | undefined =>
+  a && b ? sumUsage(a, b) : (a ?? b);
+
+export const sortByStart = (nodes: readonly TreeNode[]): TreeNode[] =>
+  nodes.toSorted((a, b) => a.startedAt - b.startedAt);
+
+export function joinNotes(...notes: readonly (string | false | undefined)[]): string | undefined {
+  return notes.filter(Boolean).join("; ") || undefined;
+}
+
+export async function listRows(root: TreeNode, openedAt: number, pace: Pace): Promise<TreeRow[]> {
+  const rows: TreeRow[] = [];
+  const pending = [{ node: root, depth: 0 }];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const { node, depth } = next;
+    rows.push(toRow(node, depth, openedAt));
+    for (const child of node.children?.toReversed() ?? [])
+      pending.push({ node: child, depth: depth + 1 });
+    if (pace.took()) await pace.rest();
+  }
+  return rows;
+}
+
+function toRow(node: TreeNode, depth: number, openedAt: number): TreeRow {
+  const { kind, name, text, state, effect, endedAt, usage, failures, note, afterCrash } = node;
+  const isPaid = usage !== undefined && usage.tokensIn + usage.tokensOut + usage.costUsd > 0;
+  return {
+    depth,
+    kind,
+    name,
+    text,
+    state,
+    ...node.place,
+    ...(effect !== undefined && { effect }),
+    startMs: node.startedAt - openedAt,
+    ...(endedAt !== undefined && { endMs: Math.max(endedAt, node.startedAt) - openedAt }),
+    ...(isPaid && { usage }),
+    ...(failures > 0 && { failures }),
+    ...(note !== undefined && { note }),
+    ...(afterCrash && { afterCrash }),
+    ...(node.hasMore && { hasMore: true }),
+  };
+}

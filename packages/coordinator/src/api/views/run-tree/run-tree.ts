@@ -1,0 +1,281 @@
+/**
+ * Reads a run as one tree: a task, its agents, their calls, and the tasks of their subagents. The
+ * records are read in slices (pace.ts), so a run that goes on may be newer in its later rows.
+ */
+import { CHECK_STEP, effectKind, type RunTree, TriadError, type Usage } from "@triad/protocol";
+import { iso } from "../../../iso-time.ts";
+import { keys } from "../../../rules/state/records/keys.ts";
+import type { EffectRecord, TaskRecord } from "../../../rules/state/records/records.ts";
+import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { Pace } from "../pace.ts";
+import { type ReadBody, readPacedStep } from "../step-work.ts";
+import { beginning } from "../task-row.ts";
+import { inputOf } from "../task-summary.ts";
+import { createCallNode, isShown, readCallInput } from "./call-nodes.ts";
+import {
+  createAttemptNode,
+  createCrashNode,
+  isRepeated,
+  listHiddenFailures,
+  markKeptCalls,
+} from "./fault-nodes.ts";
+import { addUsage, joinNotes, listRows, sortByStart, sumFailures, type TreeNode } from "./nodes.ts";
+import {
+  explainChoice,
+  hasRunStraight,
+  iterateParts,
+  readTaskEvents,
+  type StepPart,
+  TASK_STATES,
+  type TaskEvents,
+} from "./step-parts.ts";
+
+export interface TreeLimits {
+  /** After so many rows, a subagent with nothing remarkable gets only one. */
+  readonly detailedRows: number;
+  readonly rowsMax: number;
+}
+
+const LIMITS: TreeLimits = { detailedRows: 500, rowsMax: 50_000 };
+/** A model's large answer is loaded for its tokens and its first words. This is the sum of them. */
+const BODY_BYTES_MAX = 8 * 1024 * 1024;
+
+/** The consecutive steps of one agent. */
+interface AgentWork {
+  readonly first: StepPart;
+  readonly note: string | undefined;
+  readonly nodes: TreeNode[];
+  last: StepPart;
+  usage: Usage | undefined;
+}
+
+export async function readRunTree(
+  state: StateReader,
+  task: TaskRecord,
+  readBody: ReadBody,
+  now: number,
+  limits: TreeLimits = LIMITS,
+): Promise<RunTree> {
+  const reader = new TreeReader(state, readBody, limits);
+  const root = await reader.readTask(task);
+  return {
+    task: task.id,
+    openedAt: iso(task.openedAt),
+    nowMs: Math.max(0, now - task.openedAt),
+    rows: await listRows(root, task.openedAt, new Pace()),
+    ...(reader.isCut && { isCut: true }),
+  };
+}
+
+class TreeReader {
+  isCut = false;
+  private readonly state: StateReader;
+  private readonly readBody: ReadBody;
+  private readonly limits: TreeLimits;
+  private readonly pace = new Pace();
+  private rows = 0;
+  private bodyBytes = 0;
+
+  constructor(state: StateReader, readBody: ReadBody, limits: TreeLimits) {
+    this.state = state;
+    this.readBody = readBody;
+    this.limits = limits;
+  }
+
+  async readTask(task: TaskRecord): Promise<TreeNode> {
+    const events = await readTaskEvents(this.state, task, this.pace);
+    const agents: AgentWork[] = [];
+    for (const part of iterateParts(this.state, task, events)) {
+      let work = agents.at(-1);
+      if (work?.last.outcome !== "continue" || work.last.agent !== part.agent) {
+        if (!this.takeRow()) break;
+        const note = explainChoice(part, work?.last);
+        work = { first: part, last: part, note, nodes: [], usage: undefined };
+        agents.push(work);
+      }
+      await this.readPart(task, part, work);
+      if (this.isCut) break;
+      if (this.pace.took(0, 4)) await this.pace.rest();
+    }
+    const children = [...listPauses(task, events), ...agents.map(createAgentNode)];
+    return createTaskNode(task, inputOf(this.state, task), sortByStart(children));
+  }
+
+  private takeRow(): boolean {
+    this.isCut ||= ++this.rows > this.limits.rowsMax;
+    return !this.isCut;
+  }
+
+  /** Adds the part's calls, crashes and failed attempts to the work of its agent. */
+  private async readPart(task: TaskRecord, part: StepPart, work: AgentWork): Promise<void> {
+    const { state, pace } = this;
+    const { member, inCheck } = part.place;
+    const n = inCheck ? CHECK_STEP : part.place.step;
+    const {
+      crashes = [],
+      failures = 0,
+      usage = part.usage,
+    } = state.journal(task.id, n, member) ?? {};
+    const step = await readPacedStep(state, task, n, member, pace);
+    work.last = part;
+    work.usage = addUsage(work.usage, usage);
+
+    const nodes = crashes.map((crash) => createCrashNode(crash, part));
+    for (const effect of step.effects) {
+      if (!isShown(effect)) continue;
+      if (!this.takeRow()) break;
+      const called =
+        effect.call === undefined || effect.undoes ? undefined : state.task(effect.call);
+      if (called === undefined) {
+        const node = createCallNode(effect, await this.loadResult(effect), part, step);
+        nodes.push(isRepeated(node, effect, crashes) ? { ...node, afterCrash: "repeated" } : node);
+      } else {
+        const node = await this.readSubagent(called, effect);
+        work.usage = addUsage(work.usage, node.usage);
+        nodes.push(node);
+      }
+      if (pace.took()) await pace.rest();
+    }
+    for (let k = 1; k <= failures; k++) {
+      const failure = state.failure(task.id, n, member, k);
+      if (failure !== undefined) nodes.push(createAttemptNode(failure, part, step.effects));
+    }
+    for (const node of [...listHiddenFailures(task, part, nodes), ...nodes]) work.nodes.push(node);
+  }
+
+  private async readSubagent(task: TaskRecord, call: EffectRecord): Promise<TreeNode> {
+    if (this.rows <= this.limits.detailedRows || !(await this.isUnremarkable(task)))
+      return this.readTask(task);
+    return {
+      kind: "agent",
+      name: task.firstAgent ?? "",
+      text: beginning(readCallInput(call)),
+      state: "done",
+      place: { task: task.id, step: 1, member: 0 },
+      startedAt: task.openedAt,
+      endedAt: task.endedAt ?? undefined,
+      usage: task.usage,
+      failures: 0,
+      hasMore: true,
+    };
+  }
+
+  private async isUnremarkable(task: TaskRecord): Promise<boolean> {
+    if (!hasRunStraight(task) || task.handoffs > 0 || task.failedCalls !== undefined) return false;
+    for (let step = 1; step <= task.steps; step++) {
+      const { count = 0 } = this.state.journal(task.id, step, 0) ?? {};
+      for (let n = 1; n <= count; n++) {
+        // This skips the texts that the record shares with the transcript.
+        const effect = this.state.get(keys.effect(task.id, step, 0, n)) as EffectRecord | undefined;
+        if (effect?.state !== "done" || effect.call !== undefined) return false;
+        if (this.pace.took()) await this.pace.rest();
+      }
+    }
+    return true;
+  }
+
+  /** Of a large result, it may return only the beginning. */
+  private async loadResult(effect: EffectRecord): Promise<string | undefined> {
+    if (effect.outcome?.kind !== "returned") return undefined;
+    const { body, value } = effect.outcome;
+    this.pace.took(value.length, 0);
+    if (body === undefined) return value;
+    if (effectKind(effect).work !== "model" || this.bodyBytes + body.bytes > BODY_BYTES_MAX)
+      return body.head;
+    this.bodyBytes += body.bytes;
+    try {
+      return await this.readBody(body);
+    } catch (error) {
+      if (!(error instanceof TriadError && error.code === "TRIAD_BODY_UNAVAILABLE")) throw error;
+      // The tree must open in a minority too, and must not wait for each further answer.
+      this.bodyBytes = BODY_BYTES_MAX;
+      return body.head;
+    }
+  }
+}
+
+function createAgentNode({ first, last, note, nodes, usage }: AgentWork): TreeNode {
+  return {
+    kind: "agent",
+    name: first.agent,
+    text: "",
+    state: last.state,
+    place: first.place,
+    startedAt: first.startedAt,
+    endedAt: last.endedAt,
+    usage,
+    failures: sumFailures(nodes),
+    note,
+    children: markKeptCalls(sortByStart(nodes)),
+  };
+}
+
+/** The time before a task's `startAt`, and between its end and a retry. */
+function listPauses(
+  { id, openedAt, startAt, endedAt, phase }: TaskRecord,
+  { pauses }: TaskEvents,
+): readonly TreeNode[] {
+  const createNode = (
+    name: string,
+    step: number,
+    from: number,
+    to: number | undefined,
+  ): TreeNode => ({
+    kind: "wait",
+    name,
+    text: "",
+    state: to === undefined ? "waiting" : "done",
+    place: { task: id, step, member: 0 },
+    startedAt: from,
+    endedAt: to,
+    failures: 0,
+  });
+  const retries = pauses.map(({ step, from, to }) =>
+    createNode("wait for a retry", step, from, to),
+  );
+  if (startAt === undefined) return retries;
+  const until = phase === "queued" ? undefined : Math.min(startAt, endedAt ?? startAt);
+  return [createNode("wait for its start", 1, openedAt, until), ...retries];
+}
+
+function createTaskNode(task: TaskRecord, input: string, children: readonly TreeNode[]): TreeNode {
+  const { status, error, refusal, undoing } = task;
+  const failuresBelow = sumFailures(children);
+  const sum = children.reduce<Usage | undefined>(
+    (total, { usage }) => addUsage(total, usage),
+    undefined,
+  );
+  const node: TreeNode = {
+    kind: "task",
+    name: task.parent === undefined ? "task" : (task.firstAgent ?? task.to ?? "subagent"),
+    text: beginning(input),
+    state: undoing ? "undoing" : refusal ? "refused" : TASK_STATES[status],
+    place: {
+      task: task.id,
+      step:
+        status === "completed" || error?.code === "TRIAD_NO_MAJORITY" ? task.steps : task.steps + 1,
+      member: 0,
+    },
+    startedAt: task.openedAt,
+    endedAt: task.endedAt ?? undefined,
+    // The record counts a step only at its end. But it alone has the calls that left no result.
+    usage: task.phase === "ended" ? task.usage : sum,
+    failures: Math.max(failuresBelow, TASK_STATES[status] === "failed" ? 1 : 0),
+    note: joinNotes(
+      task.isStaffTry && task.parent === undefined && "a try by the staff",
+      error !== null && failuresBelow === 0 && beginning(error.message),
+    ),
+    children,
+  };
+  // A subagent that has worked alone shares its row with its task.
+  const [only] = children;
+  if (task.parent === undefined || children.length > 1) return node;
+  return {
+    ...node,
+    kind: "agent",
+    name: only?.name ?? node.name,
+    place: only?.place ?? node.place,
+    note: joinNotes(only?.note, node.note),
+    children: only?.children ?? [],
+  };
+}

@@ -1,0 +1,74 @@
+/**
+ * Counts what agents have done, for people: who hands off to whom, who calls whom, and how the work
+ * at each skill has ended. The router reads none of it. Its estimates begin with a guess, and
+ * forget, so they can't say what was measured.
+ */
+
+import type { Requirements } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { SkillCounts, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { listRequiredSkills } from "./candidates.ts";
+
+const RECEIVERS_MAX = 32;
+
+/**
+ * @param to undefined if the router must choose, and finds no free place now. Such a hand-off is
+ *   not counted.
+ */
+export function countHandOff(
+  app: Application,
+  task: TaskRecord,
+  from: string | null,
+  to: string | undefined,
+): void {
+  if (to !== undefined && !task.isStaffTry) countReceiver(app, from, "handedTo", to);
+}
+
+/** Call this when a task gets its first agent. It counts only if another agent has called it. */
+export function countCall(app: Application, { parent, isStaffTry }: TaskRecord, to: string): void {
+  if (parent === undefined || isStaffTry) return;
+  const caller = app.tx.task(parent.task)?.step?.members[parent.member];
+  countReceiver(app, caller?.agent ?? null, "called", to);
+}
+
+function countReceiver(
+  { tx, rehearsal }: Application,
+  from: string | null,
+  field: "handedTo" | "called",
+  to: string,
+): void {
+  const agent = rehearsal || from === null ? undefined : tx.agent(from);
+  if (agent === undefined) return;
+  const receivers = agent[field] ?? [];
+  const count = receivers.find(([name]) => name === to)?.[1] ?? 0;
+  const others = receivers.filter(([name]) => name !== to).slice(1 - RECEIVERS_MAX);
+  tx.put(keys.agent(agent.manifest.name), { ...agent, [field]: [...others, [to, count + 1]] });
+}
+
+/** Adds a success, a failure or a rating to each of the agent's skills that the step required. */
+export function countOutcome(
+  { tx }: Application,
+  name: string,
+  requires: Requirements,
+  added: Partial<Omit<SkillCounts, "skill">>,
+): void {
+  const required = listRequiredSkills(requires);
+  const agent = required.length === 0 ? undefined : tx.agent(name);
+  if (agent === undefined) return;
+  const counts = new Map(agent.skillCounts?.map((row) => [row.skill, row]));
+  for (const skill of required.toSorted()) {
+    const { steps = 0, failures = 0, judged = 0, quality = 0 } = counts.get(skill) ?? {};
+    counts.set(skill, {
+      skill,
+      steps: steps + (added.steps ?? 0),
+      failures: failures + (added.failures ?? 0),
+      judged: judged + (added.judged ?? 0),
+      quality: quality + (added.quality ?? 0),
+    });
+  }
+  const skillCounts = [...counts.values()].filter(({ skill }) =>
+    Object.hasOwn(agent.skills, skill),
+  );
+  tx.put(keys.agent(name), { ...agent, skillCounts });
+}

@@ -1,0 +1,98 @@
+/** One call of a step: exactly what it was sent, and what it returned. */
+import { type EffectView, effectKind, effectWords } from "@triad/protocol/words";
+import { costWords, duration, whole } from "../format.ts";
+import { AgentLink } from "../parts/agent-link.tsx";
+import { Ago } from "../parts/ago.tsx";
+import { Answered } from "../parts/answered.tsx";
+import { HeldKey } from "../parts/held-key.tsx";
+import { Questions } from "../parts/questions.tsx";
+import { SidePanel } from "../parts/side-panel.tsx";
+import { Empty } from "../parts/states.tsx";
+import { Badge } from "../parts/status.tsx";
+import { describeState, EffectText } from "../parts/step-actions.tsx";
+import { type Figure, FigureList, type StepPanelProps } from "../parts/step-panel.tsx";
+import { TryAgain } from "../parts/try-again.tsx";
+import { useAnswer } from "../parts/use-answer.ts";
+import { isCommitted, type ShownStep, timesOf } from "../step-times.ts";
+import { nameCall } from "./selection.ts";
+
+function listFigures(
+  step: ShownStep,
+  { member, startedAt, endedAt, usage }: EffectView,
+): readonly Figure[] {
+  const figures: Figure[] = [];
+  const agent = isCommitted(step) ? (step.members?.[member]?.agent ?? step.agent) : step.agent;
+  if (agent !== null) figures.push(["agent", <AgentLink key={agent} name={agent} />]);
+  if (startedAt) figures.push(["began", <Ago key={startedAt} at={startedAt} />]);
+  if (startedAt && endedAt)
+    figures.push(["took", duration(Date.parse(endedAt) - Date.parse(startedAt))]);
+  if (usage)
+    figures.push(
+      ["tokens", `${whole(usage.tokensIn)} in, ${whole(usage.tokensOut)} out`],
+      ["cost", costWords(usage)],
+    );
+  return figures;
+}
+
+function Call({ step, effect }: { readonly step: ShownStep; readonly effect: EffectView }) {
+  const { task } = step;
+  const asks = isCommitted(step) ? [] : (step.waitingFor ?? []);
+  const mayHoldKey =
+    effectKind(effect).work === "deed" &&
+    (effect.state === "failed" || effect.callState === "unknown");
+  return (
+    <>
+      <Questions of={asks.map((waiting) => ({ task, waiting }))} />
+      <FigureList of={listFigures(step, effect)} />
+      <TryAgain step={step} />
+      <section class="call-texts">
+        <EffectText effect={effect} times={timesOf(step)} />
+      </section>
+      {mayHoldKey ? (
+        <HeldKey task={task} place={[effect.inCheck ? 0 : step.n, effect.member, effect.n]} />
+      ) : null}
+    </>
+  );
+}
+
+function Title({ effect }: { readonly effect: EffectView }) {
+  const [tone, words] = describeState(effect);
+  return (
+    <>
+      {effectWords(effect).title} <Badge tone={tone}>{words}</Badge>
+    </>
+  );
+}
+
+export function CallPanel({
+  task,
+  step,
+  call,
+  version,
+  onClose,
+  linkStep,
+}: StepPanelProps & { readonly call: string }) {
+  const after = Math.max(0, Number.parseInt(call.replace(/^.*\./, ""), 10) - 1 || 0);
+  const answer = useAnswer<ShownStep>(
+    `/v1/tasks/${encodeURIComponent(task)}/steps/${step}?after=${after}&limit=1`,
+    version,
+  );
+  const effect = answer.value?.effects?.find((one) => nameCall(one, one.n) === call);
+  return (
+    <SidePanel
+      title={effect === undefined ? "Call" : <Title effect={effect} />}
+      links={<a href={linkStep(step)}>Step {step}</a>}
+      onClose={onClose}
+    >
+      <Answered answer={answer} what="the call">
+        {(shown) =>
+          effect === undefined ? (
+            <Empty title="The step has no such call" />
+          ) : (
+            <Call step={shown} effect={effect} />
+          )
+        }
+      </Answered>
+    </SidePanel>
+  );
+}

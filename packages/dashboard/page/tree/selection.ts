@@ -1,0 +1,51 @@
+/** Translates between a row of a tree and the address that opens it. Pure. */
+import type { Branch } from "@triad/protocol/internal";
+import type { TreeRow } from "@triad/protocol/words";
+import { hrefs } from "../route.ts";
+
+export interface Selection {
+  readonly task: string;
+  /** 0: no panel is open. */
+  readonly step: number;
+  /** One call of the step, as `nameCall` writes it. */
+  readonly call?: string | undefined;
+  /** If `task` is a subagent's: the task of this conversation that it works for. */
+  readonly run?: string | undefined;
+}
+
+export const nameCall = (
+  { member, inCheck }: { readonly member: number; readonly inCheck?: boolean },
+  n: number,
+): string => `${inCheck ? "check" : member}.${n}`;
+
+export const getCall = (row: TreeRow): string | undefined =>
+  row.effect === undefined ? undefined : nameCall(row, row.effect);
+
+export function createHref(conversation: string, branch: Branch): string {
+  let root = branch;
+  while (root.parent !== undefined) root = root.parent;
+  const { task, step } = branch.row;
+  return hrefs.conversation(conversation, task, step, {
+    call: getCall(branch.row),
+    run: root.row.task === task ? undefined : root.row.task,
+  });
+}
+
+/** A step has no row of its own, so its agent's stands for it. */
+export function findSelected(
+  branches: readonly Branch[],
+  { task, step, call }: Selection,
+): Branch | undefined {
+  const own = branches.filter(({ row }) => row.task === task);
+  const called =
+    call === undefined
+      ? undefined
+      : own.find(({ row }) => row.step === step && getCall(row) === call);
+  return (
+    called ??
+    own.findLast(
+      ({ row }) => row.kind === "agent" && row.effect === undefined && row.step <= step,
+    ) ??
+    own[0]
+  );
+}

@@ -1,0 +1,92 @@
+/** Reads the trees of several tasks, and follows those that go on. */
+import type { RunTree, TreeRow } from "@triad/protocol/words";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { ask } from "../cluster.ts";
+import { Reread } from "../reread.ts";
+
+/** The calls inside a step make no news, so the page asks. */
+const RUNNING_MS = 1_000;
+const WAITING_MS = 5_000;
+/** A large tree is read less often, so that it takes little of its coordinator's time. */
+const PAUSE_FACTOR = 5;
+
+export interface Trees {
+  readonly byTask: ReadonlyMap<string, RunTree>;
+  readonly error: unknown;
+  readonly again: () => void;
+}
+
+const isOpen = (tree: RunTree): boolean => tree.rows.some(({ endMs }) => endMs === undefined);
+const isRunning = (tree: RunTree): boolean => tree.rows.some(({ state }) => state === "running");
+
+/** @param wanted each task with a text that changes if its tree must be read at once */
+export function useTrees(wanted: ReadonlyMap<string, string>): Trees {
+  const [state, setState] = useState<Omit<Trees, "again">>({ byTask: new Map(), error: undefined });
+  const latest = useRef(wanted);
+  latest.current = wanted;
+  const reread = useRef<Reread | undefined>(undefined);
+
+  useEffect(() => {
+    const controller = new AbortController();
+    const known = new Map<string, { readonly version: string; readonly tree: RunTree }>();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const readTree = async ([task, version]: readonly [string, string]): Promise<void> => {
+      const before = known.get(task);
+      if (before?.version === version && !isOpen(before.tree)) return;
+      const path = `/v1/tasks/${encodeURIComponent(task)}/tree`;
+      known.set(task, { version, tree: await ask<RunTree>(path, { signal: controller.signal }) });
+    };
+    const schedule = (pauseMs: number): void => {
+      timer = setTimeout(() => (document.hidden ? schedule(RUNNING_MS) : own.want()), pauseMs);
+    };
+    const own = new Reread(async () => {
+      clearTimeout(timer);
+      const begunAt = performance.now();
+      const results = await Promise.allSettled([...latest.current].map(readTree));
+      if (controller.signal.aborted) return;
+      for (const task of known.keys()) if (!latest.current.has(task)) known.delete(task);
+      const trees = [...known.values()].map(({ tree }) => tree);
+      const error: unknown = results.find((result) => result.status === "rejected")?.reason;
+      setState({ byTask: new Map([...known].map(([task, { tree }]) => [task, tree])), error });
+      if (error === undefined && !trees.some(isOpen)) return;
+      const pauseMs = trees.some(isRunning) ? RUNNING_MS : WAITING_MS;
+      schedule(
+        error === undefined
+          ? Math.max(pauseMs, PAUSE_FACTOR * (performance.now() - begunAt))
+          : WAITING_MS,
+      );
+    });
+    reread.current = own;
+    return () => {
+      own.stop();
+      controller.abort();
+      clearTimeout(timer);
+    };
+  }, []);
+  useEffect(() => reread.current?.want(), [[...wanted].join()]);
+  return { ...state, again: () => reread.current?.want() };
+}
+
+/**
+ * Puts the trees on one clock, in milliseconds since the epoch. A subagent that came without its
+ * calls gets them, if its own tree has been read.
+ */
+export function joinTrees(tasks: readonly string[], byTask: Trees["byTask"]): readonly TreeRow[] {
+  const listRows = (task: string, depth: number): readonly TreeRow[] => {
+    const { rows = [], openedAt = "" } = byTask.get(task) ?? {};
+    const origin = Date.parse(openedAt);
+    return rows.flatMap((row) => {
+      const moved = {
+        ...row,
+        depth: depth + row.depth,
+        startMs: origin + row.startMs,
+        ...(row.endMs !== undefined && { endMs: origin + row.endMs }),
+      };
+      if (!row.hasMore || !byTask.has(row.task)) return moved;
+      const { hasMore: _, ...own } = moved;
+      const [head, ...calls] = listRows(row.task, moved.depth);
+      return [{ ...head, ...own }, ...calls];
+    });
+  };
+  return tasks.flatMap((task) => listRows(task, 0));
+}
