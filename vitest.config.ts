@@ -67,7 +67,7 @@ const ORDER = [
     "agent-worker/test/main",
   ],
   // The project `processes`.
-  ...["stories", "large", "upgrade", "dashboard"],
+  ...["stories", "benchmarks", "large", "upgrade", "dashboard"],
   ...["members", "orders", "cli/test/cluster"],
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],

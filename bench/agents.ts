@@ -7,6 +7,7 @@ import { dirname } from "node:path";
 import { AGENTS_HELP, type AgentsOptions, readAgentsOptions } from "./agents/options.ts";
 import { renderAgentsReport } from "./agents/report.ts";
 import { runAgents } from "./agents/run.ts";
+import { isPeer } from "./agents/trial.ts";
 import { progressLine } from "./shared/progress-line.ts";
 
 const args = process.argv.slice(2);
@@ -32,10 +33,7 @@ async function measure(options: AgentsOptions): Promise<number> {
     process.stdout.write(renderAgentsReport(results));
     if (options.json !== undefined)
       writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
-    return results.series.some(
-      ({ system, failure }) =>
-        failure !== undefined && !["ai-sdk", "restate", "langgraph"].includes(system),
-    )
+    return results.series.some(({ system, failure }) => failure !== undefined && !isPeer(system))
       ? 1
       : 0;
   } catch (error) {

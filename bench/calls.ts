@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { CLUSTER_SIZE, IS_BRIEF } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { medianAndRange } from "./shared/statistics.ts";
@@ -16,10 +17,11 @@ exitWithHelpIfAsked(import.meta.filename);
 cleanUpAtExit();
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "5" } } });
-const STEPS = 30;
-const SLOWEST_MS = 2_000;
+const STEPS = IS_BRIEF ? 2 : 30;
+const SLOWEST_MS = IS_BRIEF ? 10 : 2_000;
 
 await using cluster = await TestCluster.start({
+  ...CLUSTER_SIZE,
   team: join(import.meta.dirname, "teams", "calls.ts"),
 });
 
@@ -33,7 +35,7 @@ async function timeOf(skill: string, input: string): Promise<number> {
 
 const [handOffs, calls, fanOuts]: [number[], number[], number[]] = [[], [], []];
 // The first round is a warm-up.
-for (let round = 0; round <= Number(values.rounds); round++) {
+for (let round = IS_BRIEF ? 1 : 0; round <= Number(values.rounds); round++) {
   process.stderr.write(`round ${round} of ${values.rounds}\n`);
   const times = [
     await timeOf("ping", `${STEPS}`),

@@ -17,12 +17,13 @@ import { takeCheckpoint } from "../packages/coordinator/src/rules/state/store/ch
 import { hashManifest } from "../packages/coordinator/src/rules/state/team/registry.ts";
 import { sha256 } from "../packages/coordinator/src/sha256.ts";
 import type { Command } from "../packages/protocol/src/index.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 import team from "./shared/noop-team.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 const FEW = 100;
-const TASKS = 10;
-const READS = 300;
+const TASKS = IS_BRIEF ? 1 : 10;
+const READS = IS_BRIEF ? 3 : 300;
 const TEXT =
   "A message of a hundred characters, which is about as long as a short answer of an assistant would be.";
 const caller = { who: "web", space: "", can: [] };

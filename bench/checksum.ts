@@ -6,12 +6,13 @@
  *     scripts/triad bench checksum
  */
 import { crc32 } from "node:zlib";
+import { IS_BRIEF } from "./shared/brief.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
 
 const CASTAGNOLI = 0x82f63b78;
-const BYTES_PER_SIZE = 4e7;
+const BYTES_PER_SIZE = IS_BRIEF ? 1e6 : 4e7;
 const SIZES: readonly number[] = [128, 1024, 8192, 65_536];
 
 /** tables[k][b]: the remainder of byte b followed by k zero bytes. */

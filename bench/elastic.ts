@@ -17,6 +17,7 @@ import {
   scaleUp,
   type Trial,
 } from "./elastic/trials.ts";
+import { CLUSTER_SIZE, MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { describeMachine } from "./shared/machine.ts";
 
@@ -86,6 +87,7 @@ async function measure(
   model.script = jobs.script;
   const env = { BENCH_MODEL_URL: await model.listen(await freePorts(1)) };
   await using cluster = await TestCluster.start({
+    ...CLUSTER_SIZE,
     team: join(import.meta.dirname, "teams/elastic.ts"),
     workers: 1,
     env,
@@ -128,7 +130,7 @@ async function main(): Promise<number> {
       json,
       `${JSON.stringify({ machine: describeMachine(), settings, rows }, undefined, 1)}\n`,
     );
-  return rows.every(({ isMet }) => isMet) ? 0 : 1;
+  return rows.every(({ isMet }) => isMet) ? 0 : MISSED;
 }
 
 const code = await main().catch((error: unknown) => {

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { eventually, freePorts, TestCluster } from "@triad/testkit";
 import { SimulatedModel } from "./agents/simulated-model.ts";
+import { CLUSTER_SIZE } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { cpuUs } from "./shared/processes.ts";
@@ -26,6 +27,7 @@ const withinMs = 300_000;
 
 using model = new SimulatedModel();
 await using cluster = await TestCluster.start({
+  ...CLUSTER_SIZE,
   team: join(import.meta.dirname, "teams", "fan-out.ts"),
   env: { BENCH_MODEL_URL: await model.listen(await freePorts(1)) },
 });
@@ -45,7 +47,9 @@ for (let repeat = 0; repeat < Number(values.repeats); repeat++) {
   // The cancel is sent only once, so that a 503 shows.
   const { status } = values.finish
     ? await cluster.outcome(task, withinMs)
-    : await fetch(`${cluster.info.http[repeat % 3]}/v1/tasks/${task}`, { method: "DELETE" });
+    : await fetch(`${cluster.info.http[repeat % CLUSTER_SIZE.coordinators]}/v1/tasks/${task}`, {
+        method: "DELETE",
+      });
   await eventually("all calls have ended", () => model.open === 0, { withinMs });
   trials.push({
     result: String(status),

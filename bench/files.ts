@@ -11,7 +11,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
+import { freePorts } from "@triad/testkit";
 import { urlOf } from "./path/one-process.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
@@ -28,13 +30,14 @@ const JPEG = Buffer.from(
 );
 const PHOTO_BYTES = 200_000;
 /** Old pictures drop out ten at once, so each range has whole tens. */
-const RANGES = [20, 100, 500];
-const RANGE = 20;
+const RANGES = IS_BRIEF ? [0] : [20, 100, 500];
+const RANGE = IS_BRIEF ? 2 : 20;
 const UPLOADS = 3;
+const UPLOAD_MB = IS_BRIEF ? 1 : 100;
 
 /** Returns by how much the memory rose, in words. */
 async function upload(client: TriadClient, pid: number): Promise<string> {
-  const content = new Blob([randomBytes(100_000_000)]);
+  const content = new Blob([randomBytes(UPLOAD_MB * 1e6)]);
   const read = (): readonly [number, number] => [rssMib(pid), anonymousMib(pid)];
   const first = read();
   const samples = [first];
@@ -75,6 +78,8 @@ const folder = mkdtempSync(join(tmpdir(), "triad-bench-files-"));
 const args = [
   "dev",
   join(ROOT, "test", "integration", "teams", "parcels.ts"),
+  "--http",
+  String(await freePorts(1)),
   "--data-dir",
   folder,
 ];
@@ -90,7 +95,7 @@ try {
     await client.submit({ input: "Look.", files: [await client.files.upload("warm", "warm")] })
   ).result();
   for (let i = 0; i < UPLOADS; i++)
-    console.log(`an upload of 100 MB raises ${await upload(client, pid)}`);
+    console.log(`an upload of ${UPLOAD_MB} MB raises ${await upload(client, pid)}`);
   const times = await chat(client, pid, Math.max(...RANGES) + RANGE);
   for (const from of RANGES)
     console.log(

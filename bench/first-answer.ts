@@ -1,76 +1,94 @@
 /**
- * Measures the time from starting `triad dev` to its first answer, and the memory of its process at
- * that point: `scripts/triad bench first-answer [RUNS]`. Each run begins with an empty folder. The
- * first run fills the compile cache and does not count.
+ * Measures the way from starting `triad dev` to the first answer of a simulated model, and the
+ * memory of its process at that point: `scripts/triad bench first-answer [RUNS [PROJECT…]]`.
+ * A PROJECT is a folder in which npm has installed Triad, and they take turns. Without one, the
+ * checkout's sources run, which start more slowly. Each run begins with an empty folder. A run
+ * before them fills the compile cache.
  */
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
+import { messageOf } from "@triad/protocol";
+import { freePorts } from "@triad/testkit";
+import { SimulatedModel } from "./agents/simulated-model.ts";
+import { checkProject, prepareTriad, type TriadFiles } from "./agents/triad-files.ts";
 import { urlOf } from "./path/one-process.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
-import { anonymousMib, rssMib } from "./shared/processes.ts";
+import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
 cleanUpAtExit();
 
-const ROOT = join(import.meta.dirname, "..");
 const RUNS = 7;
+const FIGURES = [
+  "first answer, ms",
+  "processor ms",
+  "memory, MiB",
+  "anonymous memory, MiB",
+] as const;
+type Start = Readonly<Record<(typeof FIGURES)[number], number>>;
 
-interface Start {
-  readonly answerMs: number;
-  readonly rssMib: number;
-  readonly anonymousMib: number;
-}
-
-async function measureStart(): Promise<Start> {
+async function measureStart({ main, team, env }: TriadFiles, modelUrl: string): Promise<Start> {
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
+  const args = ["dev", team, "--http", String(await freePorts(1)), "--data-dir", folder];
   const startedMs = performance.now();
-  const args = [
-    "dev",
-    join(ROOT, "bench", "shared", "noop-team.ts"),
-    "--data-dir",
-    join(folder, "data"),
-  ];
-  const child = spawn(
-    process.execPath,
-    [join(ROOT, "packages", "cli", "src", "main.ts"), ...args],
-    {
-      stdio: ["ignore", "pipe", "ignore"],
-    },
-  );
-  const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
+  const child = spawn(process.execPath, [main, ...args], {
+    env: { ...process.env, ...env, BENCH_MODEL_URL: modelUrl },
+    stdio: ["ignore", "pipe", "ignore"],
+  });
+  const ended = once(child, "close");
   try {
     const client = await TriadClient.connect({ url: await urlOf(child.stdout) });
     child.stdout.resume(); // discard the line that it prints for each task
-    await (await client.submit({ input: JSON.stringify({ hops: 1, facts: 1 }) })).ended();
+    await (await client.submit({ to: "support", input: "Hello" })).result();
+    const { pid = 0 } = child;
     return {
-      answerMs: performance.now() - startedMs,
-      rssMib: rssMib(child.pid ?? 0),
-      anonymousMib: anonymousMib(child.pid ?? 0),
+      "first answer, ms": performance.now() - startedMs,
+      "processor ms": cpuUs(pid) / 1_000,
+      "memory, MiB": rssMib(pid),
+      "anonymous memory, MiB": anonymousMib(pid),
     };
   } finally {
     child.kill("SIGTERM");
     await ended;
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 
 const runs = Number(process.argv[2] ?? RUNS);
-if (!Number.isInteger(runs) || runs < 1) {
-  process.stderr.write(
-    `bench first-answer [RUNS]: RUNS is the number of runs, at least 1 (default ${RUNS})\n`,
-  );
+let projects: readonly string[];
+try {
+  if (!Number.isInteger(runs) || runs < 1)
+    throw new Error(`RUNS is the number of runs, at least 1 (default ${RUNS})`);
+  projects = process.argv.slice(3).map(checkProject);
+} catch (error) {
+  process.stderr.write(`bench first-answer [RUNS [PROJECT…]]: ${messageOf(error)}\n`);
   process.exit(2);
 }
-await measureStart();
-const starts: Start[] = [];
-for (let i = 0; i < runs; i++) starts.push(await measureStart());
-const shown = (pick: (start: Start) => number): string => medianAndRange(starts.map(pick));
-process.stdout.write(
-  `first answer, ms: ${shown(({ answerMs }) => answerMs)}\nmemory, MiB: ${shown((start) => start.rssMib)}\n`,
-);
-process.stdout.write(`anonymous memory, MiB: ${shown((start) => start.anonymousMib)}\n`);
+
+using model = new SimulatedModel();
+const modelUrl = await model.listen(await freePorts(1));
+const series = (projects.length > 0 ? projects : [undefined]).map((project) => ({
+  project,
+  files: prepareTriad(project, tmpdir()),
+  starts: [] as Start[],
+}));
+if (!IS_BRIEF) for (const { files } of series) await measureStart(files, modelUrl);
+for (let run = 0; run < runs; run++)
+  for (const { files, starts } of series) starts.push(await measureStart(files, modelUrl));
+
+const firstStarts = series[0]?.starts ?? [];
+for (const { project, starts } of series) {
+  if (project !== undefined) console.log(`\n${project}`);
+  for (const name of FIGURES) {
+    const values = starts.map((start) => start[name]);
+    const ratios = values.map((value, run) => value / (firstStarts[run]?.[name] ?? Number.NaN));
+    const compared = starts === firstStarts ? "" : `, ${medianAndRange(ratios, 2)} of the first`;
+    console.log(`${name}: ${medianAndRange(values)}${compared}`);
+  }
+}

@@ -11,6 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestCluster } from "@triad/testkit";
 import { followHop, type Notes, STAGES, type Step } from "./path/hop-stages.ts";
+import { CLUSTER_SIZE, IS_BRIEF } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { LONG_HOPS, Load } from "./shared/load.ts";
@@ -21,9 +22,9 @@ exitWithHelpIfAsked(import.meta.filename);
 cleanUpAtExit();
 
 const [chains = 6] = process.argv.slice(2).map(Number);
-const SETTLE_MS = 3_000;
+const SETTLE_MS = IS_BRIEF ? 0 : 3_000;
 const TEAM = join(import.meta.dirname, "shared", "noop-team.ts");
-const PROBE = join(import.meta.dirname, "path", "hop-probe.ts");
+const PROBE = new URL("./path/hop-probe.ts", import.meta.url).href;
 
 /** The results of a run. */
 interface Run {
@@ -33,8 +34,11 @@ interface Run {
 }
 
 async function run(folder: string): Promise<Run> {
-  const env = { NODE_OPTIONS: `--import=${PROBE}`, HOP_PROBE_FOLDER: folder };
-  await using cluster = await TestCluster.start({ team: TEAM, coordinators: 3, workers: 2, env });
+  const env = {
+    NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${PROBE}`,
+    HOP_PROBE_FOLDER: folder,
+  };
+  await using cluster = await TestCluster.start({ team: TEAM, ...CLUSTER_SIZE, env });
   using load = new Load(cluster.info.http);
   const view = await cluster.steady();
   await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));

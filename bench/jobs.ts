@@ -11,8 +11,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { StepDetailView, TaskView } from "@triad/protocol";
 import { TestCluster } from "@triad/testkit";
+import { CLUSTER_SIZE, IS_BRIEF, MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
+import type { HttpAnswer } from "./shared/load.ts";
 import { anonymousMib, cpuUs } from "./shared/processes.ts";
 import { median, medianAndRange } from "./shared/statistics.ts";
 
@@ -34,19 +36,29 @@ const large = Number(values.size);
 const small = Math.ceil(large / 10);
 
 await using cluster = await TestCluster.start({
+  ...CLUSTER_SIZE,
   team: join(import.meta.dirname, "teams", "jobs.ts"),
 });
 const { term, coordinators } = await cluster.steady();
 
-/** All requests go to one coordinator, and none is repeated, so that a refusal shows. */
+/**
+ * All requests go to one coordinator, and none is repeated, so that a refusal shows. Only a brief
+ * run repeats them, because it must pass on a machine that stalls.
+ */
 async function send<T = TaskView>(method: string, path: string, body?: object): Promise<T> {
+  const { status, text } = IS_BRIEF
+    ? await cluster.ask(method, path, { body, tryMs: 60_000 })
+    : await sendOnce(method, path, body);
+  if (status >= 300) throw new Error(`${method} ${path}: ${status} ${text}`);
+  return JSON.parse(text || "{}") as T;
+}
+
+async function sendOnce(method: string, path: string, body?: object): Promise<HttpAnswer> {
   const response = await fetch(cluster.info.http[0] + path, {
     method,
     ...(body && { headers: { "content-type": "application/json" }, body: JSON.stringify(body) }),
   });
-  const text = await response.text();
-  if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
-  return JSON.parse(text || "{}") as T;
+  return { status: response.status, text: await response.text() };
 }
 
 /** Returns when the task has ended, or asks a person. */
@@ -154,7 +166,7 @@ await chatting;
 
 function report(name: string, figures: string, isMet = true): void {
   console.log(`${name.padEnd(26)}${figures}${isMet ? "" : "   MISSED"}`);
-  if (!isMet) process.exitCode = 1;
+  if (!isMet) process.exitCode = MISSED;
 }
 
 report("ms", `${small} → ${large}`);

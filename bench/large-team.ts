@@ -32,15 +32,16 @@ import {
   type StepFinished,
   type TeamManifest,
 } from "../packages/protocol/src/index.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [100, 1_000, 10_000];
-const UNDER_WAY = 1_000;
-const DECISIONS = 500;
+const UNDER_WAY = IS_BRIEF ? 10 : 1_000;
+const DECISIONS = IS_BRIEF ? 5 : 500;
 /** Leaves out the first decisions, while code is compiled and caches are filled. */
-const WARM = 100;
+const WARM = IS_BRIEF ? 1 : 100;
 const WORDS =
   "train hotel taxi museum dinner church north south cheap quiet early late two five people parking star pool garden river".split(
     " ",

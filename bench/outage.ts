@@ -13,6 +13,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { CLUSTER_SIZE, IS_BRIEF, MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { describeMachine } from "./shared/machine.ts";
@@ -32,14 +33,14 @@ const [chats, seconds, status] = [
   Number(values.seconds),
   Number(values.status),
 ];
-if (!(chats >= 1 && seconds > 60 && status >= 400 && status < 600)) {
+if (!(chats >= 1 && (seconds > 60 || IS_BRIEF) && status >= 400 && status < 600)) {
   process.stderr.write(
     "bench outage needs a chat, more than 60 seconds, and the status of an error\n",
   );
   process.exit(2);
 }
 
-const ANSWER_MS = 2_000;
+const ANSWER_MS = IS_BRIEF ? 200 : 2_000;
 const MINUTE_MS = 60_000;
 const SENDERS = 20;
 
@@ -65,7 +66,7 @@ const provider = createServer(async (request, response) => {
   const message = phase === "back" ? { content: "Done." } : { tool_calls: [call] };
   response.end(JSON.stringify({ choices: [{ message, finish_reason: "stop" }] }));
 });
-await once(provider.listen(0, "127.0.0.1").unref(), "listening");
+await once(provider.listen(0, "127.0.0.1"), "listening");
 
 /** The number of requests in this time, and in its busiest second. */
 function countRequests(fromMs: number, toMs: number): { all: number; peak: number } {
@@ -78,6 +79,7 @@ function countRequests(fromMs: number, toMs: number): { all: number; peak: numbe
 }
 
 await using cluster = await TestCluster.start({
+  ...CLUSTER_SIZE,
   team: join(import.meta.dirname, "teams", "outage.ts"),
   env: { MODEL_URL: `http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1` },
 });
@@ -98,6 +100,7 @@ phase = "back";
 const backAt = performance.now();
 let failed = 0;
 for (const task of tasks) if ((await cluster.outcome(task)).status !== "completed") failed++;
+provider.close().closeAllConnections();
 
 const away = countRequests(awayAt + MINUTE_MS, backAt);
 const returnSeconds = (Math.max(...wentOnAt.values()) - backAt) / 1_000;
@@ -121,4 +124,4 @@ const rows = [
 ];
 process.stdout.write(`${JSON.stringify(describeMachine())}\n`);
 for (const row of rows) process.stdout.write(`| ${row.join(" | ")} |\n`);
-process.exitCode = failed === 0 && away.peak < 5 && returnSeconds <= 60 ? 0 : 1;
+process.exitCode = failed === 0 && away.peak < 5 && returnSeconds <= 60 ? 0 : MISSED;

@@ -11,8 +11,9 @@ import {
   PROMPT_TOKENS_DEFAULT,
   type ViewEvent,
 } from "../packages/agent-worker/src/core/index.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 
-const TURNS = 1_000;
+const TURNS = IS_BRIEF ? 50 : 1_000;
 const CACHED_MIN = 1_024;
 const BLOCK = 128;
 /**

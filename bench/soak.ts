@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { CLUSTER_SIZE, IS_BRIEF, MISSED } from "./shared/brief.ts";
 import { Load } from "./shared/load.ts";
 import { describeMachine, type Machine } from "./shared/machine.ts";
 import { drawPicture } from "./shared/picture/draw-picture.ts";
@@ -28,8 +29,8 @@ Runs three coordinators with fsync and two workers in a temporary folder under a
   --svg FILE    draw the curves
 `;
 
-const MINUTES_MIN = 2;
-const SAMPLE_MS = 5_000;
+const MINUTES_MIN = IS_BRIEF ? 0 : 2;
+const SAMPLE_MS = IS_BRIEF ? 200 : 5_000;
 const RETENTION_MS_MIN = 30_000;
 /** For example, ten minutes in a run of two hours. */
 const RETENTION_SHARE = 1 / 12;
@@ -59,6 +60,7 @@ async function soak(minutes: number, command: string, interrupted: AbortSignal):
   const retentionMs = Math.max(RETENTION_MS_MIN, Math.round(minutes * 60_000 * RETENTION_SHARE));
   progressLine("starting the cluster");
   await using cluster = await TestCluster.start({
+    ...CLUSTER_SIZE,
     team: TEAM,
     env: { ...LOG_ENVIRONMENT, TRIAD_CHUNK_GRACE_MS: String(retentionMs) },
     args: ["--retention", `${retentionMs}ms`, "--key-ttl", `${retentionMs}ms`],
@@ -266,8 +268,11 @@ async function main(args: readonly string[]): Promise<number> {
       `bench soak: ${name} grew by ${number(growth)} in the last half of the run, more than ${number(allowed)}\n`,
     );
   }
-  if (interrupted.signal.aborted) process.stderr.write("bench soak: interrupted\n");
-  return growing.length > 0 || interrupted.signal.aborted ? FAILED : 0;
+  if (interrupted.signal.aborted) {
+    process.stderr.write("bench soak: interrupted\n");
+    return FAILED;
+  }
+  return growing.length > 0 ? MISSED : 0;
 }
 
 process.exitCode = await main(process.argv.slice(2));

@@ -15,7 +15,9 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
+import { freePorts } from "@triad/testkit";
 import { urlOf } from "./path/one-process.ts";
+import { IS_BRIEF } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
@@ -31,8 +33,8 @@ const TRIES_MAX = 10;
 /** Tasks that are submitted before the sender waits for their questions. */
 const SLICE = 5_000;
 /** The garbage collector gives memory back when the process is idle. */
-const SETTLE_MS = 20_000;
-const REPEATS = 3;
+const SETTLE_MS = IS_BRIEF ? 0 : 20_000;
+const REPEATS = IS_BRIEF ? 1 : 3;
 const CHECKPOINTED_MS = 5_000;
 
 interface Dev {
@@ -43,6 +45,7 @@ interface Dev {
 
 async function start(folder: string): Promise<Dev> {
   const args = ["dev", join(ROOT, "bench", "teams", "survey.ts"), "--data-dir", folder];
+  args.push("--http", String(await freePorts(1)));
   const child = spawn(
     process.execPath,
     [join(ROOT, "packages", "cli", "src", "main.ts"), ...args],

@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { messageOf } from "@triad/protocol";
 import { freePorts } from "@triad/testkit";
 import { SimulatedModel } from "./agents/simulated-model.ts";
+import { IS_BRIEF, MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import type { Figures } from "./year/measure.ts";
 import { PARTS, playYear } from "./year/operations.ts";
@@ -78,7 +79,7 @@ async function compareSizes({ chats, parts }: Options): Promise<boolean> {
   printRow(...head.map(() => "---"));
   const smaller = new Map<string, Figures>();
   let areAllMet = true;
-  for (const size of [chats, 10 * chats]) {
+  for (const size of IS_BRIEF ? [chats] : [chats, 10 * chats]) {
     for await (const [name, figures] of playYear(size, modelUrl, parts)) {
       const { seconds, cpuSeconds, anonymousMib, slowestAnswerMs, failures, elections, remark } =
         figures;
@@ -116,5 +117,5 @@ try {
 if (options === undefined) process.stdout.write(HELP);
 else {
   cleanUpAtExit();
-  process.exitCode = (await compareSizes(options)) ? 0 : 1;
+  process.exitCode = (await compareSizes(options)) ? 0 : MISSED;
 }

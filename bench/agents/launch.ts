@@ -14,6 +14,7 @@ export type Outcome = { readonly figures: Figures } | { readonly failure: string
 
 export interface Launch {
   readonly peers: string;
+  readonly project?: string | undefined;
   readonly port?: number | undefined;
   readonly profile?: string | undefined;
   /** A file from which the results of tools are cut. */
@@ -27,7 +28,7 @@ export const TRIAL_PORTS = SYSTEM_PORTS + 1;
 
 export async function launch(
   trial: Trial,
-  { peers, port, profile, texts, signal, say }: Launch,
+  { peers, project, port, profile, texts, signal, say }: Launch,
 ): Promise<Outcome> {
   const firstPort = port ?? (await freePorts(TRIAL_PORTS));
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
@@ -36,6 +37,7 @@ export async function launch(
     place: {
       folder,
       peers,
+      project,
       port: firstPort,
       profile: profile && join(profile, `${trial.part}-${trial.system}`),
     },

@@ -19,7 +19,7 @@ const PARALLEL_ROUNDS = 30;
  */
 const AFTERMATH_MS = 1_000;
 
-async function cpuMsOf(system: System, work: () => Promise<void>): Promise<number> {
+export async function cpuMsOf(system: System, work: () => Promise<void>): Promise<number> {
   const before = system.usage().cpuMs;
   await work();
   await pause(AFTERMATH_MS);

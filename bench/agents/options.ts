@@ -4,14 +4,15 @@ import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { HUNDRED } from "./measure-long.ts";
-import { PARTS, type Part, SYSTEM_TITLES, type SystemName, type Trial } from "./trial.ts";
+import { checkProject } from "./triad-files.ts";
+import { isPeer, PARTS, type Part, SYSTEM_TITLES, type SystemName, type Trial } from "./trial.ts";
 
 interface Plan {
   /** The default systems. */
   readonly systems: readonly SystemName[];
   /** Those that `--systems` may choose beside them. */
   readonly others: readonly SystemName[];
-  readonly sizeOption: "chats" | "tasks" | "rounds" | "conversations" | "seconds";
+  readonly sizeOption: "chats" | "streams" | "tasks" | "rounds" | "conversations" | "seconds";
   readonly sizes: readonly number[];
   readonly repeats: number;
   readonly limitSeconds: number;
@@ -27,6 +28,14 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     others: OTHERS,
     sizeOption: "chats",
     sizes: [32],
+    repeats: 3,
+    limitSeconds: 300,
+  },
+  answers: {
+    systems: ["ai-sdk", "langgraph", "start", "start-object"],
+    others: ["dev", "cluster"],
+    sizeOption: "streams",
+    sizes: [40],
     repeats: 3,
     limitSeconds: 300,
   },
@@ -96,6 +105,7 @@ starts its system with empty data, and the systems take turns. Needs Linux. Chec
 
 Parts (default: chat task)
   chat      a streamed model call in support chats: 16 at once, 13 tools, a long system prompt
+  answers   an answer of 300 tokens among 40 streams, through streamChat
   task      a round of a long task, and how much of its prompt no cache can serve
   parallel  a round while 16 and 256 tasks run at once, and the state that Triad keeps of it
   waits     what one user waits for: the request to the model, its first token, and the request after a tool
@@ -106,10 +116,13 @@ Parts (default: chat task)
 
 Options
   --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate and langgraph once into node_modules/.cache
+  --package DIR          run the Triad that npm has installed in this project (default: the checkout's sources)
+  --previous DIR         also run the release in this project, in turns
   --repeats N            trials of each system; the tables have their medians (default: 3; for long, many and idle: 1)
   --chats N,…            conversations of chat (default: 32) and waits (16)
-  --warm N               unmeasured runs before the warm one of chat, parallel and waits (default: ${WARM_DEFAULT})
-  --token-ms N           pause before each token of chat (default: 5)
+  --streams N,…          streams of answers (default: 40)
+  --warm N               unmeasured runs before the warm one of chat, answers, parallel and waits (default: ${WARM_DEFAULT})
+  --token-ms N           pause before each token of chat (default: 5) and answers (20)
   --rounds N,…           rounds of task (200,1000), each task of parallel (30), steps (100) and long (10000; whole hundreds, at least 200)
   --tasks N,…            tasks of parallel (default: 16,256)
   --texts FILE           cut the results of long tasks from this text, instead of a generated program
@@ -131,6 +144,8 @@ Examples
 export interface AgentsOptions {
   /** Each is a column of a table. */
   readonly trials: readonly (Trial & { readonly repeats: number })[];
+  readonly project: string | undefined;
+  readonly previous: string | undefined;
   readonly port: number | undefined;
   readonly profile: string | undefined;
   readonly texts: string | undefined;
@@ -154,6 +169,7 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
   const text = { type: "string" } as const;
   const sizeOptions = {
     chats: text,
+    streams: text,
     tasks: text,
     rounds: text,
     conversations: text,
@@ -165,6 +181,8 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
     options: {
       help: { type: "boolean", short: "h" },
       systems: text,
+      package: text,
+      previous: text,
       repeats: text,
       warm: text,
       "token-ms": text,
@@ -210,7 +228,13 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
     );
   });
   return {
-    trials,
+    trials: trials.flatMap((trial) =>
+      values.previous === undefined || isPeer(trial.system)
+        ? [trial]
+        : [trial, { ...trial, isPrevious: true }],
+    ),
+    project: values.package && checkProject(values.package),
+    previous: values.previous && checkProject(values.previous),
     port: number("port", 65_530),
     profile: values.profile && resolve(values.profile),
     texts: values.texts && realpathSync(values.texts),

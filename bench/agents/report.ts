@@ -8,6 +8,7 @@ import { type Part, SYSTEM_TITLES } from "./trial.ts";
 
 const TITLES: Readonly<Record<Part, string>> = {
   chat: "support chats",
+  answers: "streams at once",
   task: "rounds of one task",
   parallel: "tasks at once",
   waits: "support chats, one at a time",
@@ -18,15 +19,18 @@ const TITLES: Readonly<Record<Part, string>> = {
 };
 
 /** These figures get a row of ratios. */
-const COMPARED = /^(processor ms a (model call|round)|uncached KB a round)$/;
+const COMPARED = /^(processor ms an? (model call|round|answer)|uncached KB a round)$/;
 /** Restate does not stream, so its fair match is `start-whole`. */
-const WITH_RATIOS: readonly string[] = ["start", "start-whole", "dev"];
+const WITH_RATIOS: readonly string[] = ["start", "start-whole", "start-object", "dev"];
 
 const shown = (value: number): string =>
   value.toLocaleString(
     "en-US",
     Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 },
   );
+
+const nameColumn = ({ system, isPrevious }: Series): string =>
+  `${SYSTEM_TITLES[system]}${isPrevious ? ", previous release" : ""}`;
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
@@ -62,14 +66,14 @@ function table(title: string, columns: readonly Series[]): string {
   const rows = [...names].flatMap((name) => [
     [name, ...columns.map((one) => cell(one, name))],
     ...(COMPARED.test(name) ? own : []).map((triad) => [
-      `  ${SYSTEM_TITLES[triad.system]} ÷ this system`,
+      `  ${nameColumn(triad)} ÷ this system`,
       ...columns.map((one) => ratio(triad, one, name)),
     ]),
   ]);
-  const head = [title, ...columns.map(({ system }) => SYSTEM_TITLES[system])];
+  const head = [title, ...columns.map(nameColumn)];
   const trials = ["trials", ...columns.map(({ figures }) => String(figures.length))];
-  const failures = columns.flatMap(({ system, failure }) =>
-    failure === undefined ? [] : [`\n${SYSTEM_TITLES[system]}: ${failure}`],
+  const failures = columns.flatMap((one) =>
+    one.failure === undefined ? [] : [`\n${nameColumn(one)}: ${one.failure}`],
   );
   return [...[head, head.map(() => "---"), ...rows, trials].map(row), ...failures].join("\n");
 }

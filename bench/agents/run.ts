@@ -52,7 +52,7 @@ async function preparePeers(folder: string, signal: AbortSignal): Promise<string
 
 function obstacleOf({ part, system }: Trial): string | undefined {
   if (system !== "restate") return undefined;
-  if (part === "chat" || part === "waits") return "does not stream";
+  if (part === "chat" || part === "answers" || part === "waits") return "does not stream";
   return canBeOffline()
     ? undefined
     : "can't create a network namespace, which keeps Restate's server offline";
@@ -84,9 +84,10 @@ export async function runAgents(
           const { part, system, size, rounds, warm, tokenMs, limitSeconds, repeats } = one;
           const sayOfTrial = (text: string): void =>
             say(`${part}, ${system}, ${repeat} of ${repeats}: ${text}`);
+          const project = one.isPrevious ? options.previous : options.project;
           const outcome = await launch(
             { part, system, size, rounds, warm, tokenMs, limitSeconds },
-            { ...options, peers, signal, say: sayOfTrial },
+            { ...options, project, peers, signal, say: sayOfTrial },
           );
           if ("figures" in outcome) one.figures.push(outcome.figures);
           else {

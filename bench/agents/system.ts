@@ -12,6 +12,8 @@ export interface Place {
   readonly modelUrl: string;
   /** The folder that has the peers' programs and packages. */
   readonly peers: string;
+  /** A project in which Triad is installed. Default: this checkout runs. */
+  readonly project?: string | undefined;
   /** If it is set, each Node process writes a CPU profile into this folder. */
   readonly profile?: string | undefined;
 }

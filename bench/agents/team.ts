@@ -4,8 +4,7 @@
  */
 
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
-import { defineAgent, defineTeam, defineTool } from "triad";
+import { defineAgent, defineTeam, defineTool, type TeamOptions } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
 const ROUNDS_MAX = 1_000_000;
@@ -25,7 +24,7 @@ const settings = shape === "start-whole" && { settings: { stream: false } };
 
 export default defineTeam({
   name: "bench-agents",
-  defaults: NEWEST_DEFAULTS,
+  defaults: process.env["BENCH_DEFAULTS"] as NonNullable<TeamOptions["defaults"]>,
   model:
     shape === "start-object"
       ? createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated")

@@ -4,21 +4,21 @@
  */
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { TriadClient } from "@triad/client";
 import type { ClusterView } from "@triad/testkit";
 import { askEvents, askJson, askText } from "./http.ts";
 import { type Answer, type Message, type Place, System } from "./system.ts";
+import { prepareTriad, type TriadFiles } from "./triad-files.ts";
 
-const MAIN = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "main.ts");
-const TEAM = join(import.meta.dirname, "team.ts");
 const CHECKPOINT_WAIT_MS = 2_000;
 
-const START = { args: ["start", TEAM], coordinators: 1, workers: 1 } as const;
+const START = { args: ["start"], coordinators: 1, workers: 1 } as const;
 const SHAPES = {
   start: START,
   "start-whole": START,
   "start-object": START,
-  dev: { args: ["dev", TEAM], coordinators: 1, workers: 1 },
-  cluster: { args: ["up", "--team", TEAM], coordinators: 3, workers: 2 },
+  dev: { args: ["dev"], coordinators: 1, workers: 1 },
+  cluster: { args: ["up", "--team"], coordinators: 3, workers: 2 },
 } as const;
 
 interface TaskEvent {
@@ -31,27 +31,32 @@ interface TaskEvent {
 export class TriadSystem extends System {
   readonly #shape: (typeof SHAPES)[keyof typeof SHAPES];
   readonly #name: string;
+  readonly #files: TriadFiles;
+  readonly #clients: Promise<TriadClient>[] = [];
   #sent = 0;
 
   constructor(place: Place, shape: keyof typeof SHAPES) {
     super(place);
     this.#name = shape;
+    this.#files = prepareTriad(place.project, place.folder);
     this.#shape = SHAPES[shape];
   }
 
   async start(): Promise<void> {
     const { args, workers } = this.#shape;
+    const { main, team, env } = this.#files;
     this.run(
       process.execPath,
       [
-        MAIN,
+        main,
         ...args,
+        team,
         "--http",
         String(this.place.port),
         "--data-dir",
         join(this.place.folder, "data"),
       ],
-      { BENCH_SHAPE: this.#name },
+      { ...env, BENCH_SHAPE: this.#name },
     );
     await this.ready(
       async () =>
@@ -78,6 +83,20 @@ export class TriadSystem extends System {
     const read = (name: string): number =>
       Number(new RegExp(`^${name} (.+)$`, "m").exec(metrics)?.[1]);
     return read("triad_state_bytes") - read("triad_state_free_bytes");
+  }
+
+  /** Returns the pieces of the answer, as a chat route gets them. The coordinators take turns. */
+  async streamChat({ to, conversation, input }: Message): Promise<readonly string[]> {
+    const coordinator = this.#sent++ % this.#shape.coordinators;
+    this.#clients[coordinator] ??= TriadClient.connect({ url: this.url(coordinator) });
+    const client = await this.#clients[coordinator];
+    const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: input }] }];
+    const pieces: string[] = [];
+    for await (const chunk of await client.streamChat({ id: conversation, agent: to, messages })) {
+      if (chunk.type === "error") throw new Error(chunk.errorText);
+      if (chunk.type === "text-delta") pieces.push(chunk.delta);
+    }
+    return pieces;
   }
 
   async send(message: Message): Promise<Answer> {

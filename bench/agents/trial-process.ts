@@ -1,6 +1,7 @@
 /** The process of one trial. Its argument is a `TrialOrder`, and it prints `TrialLine`s. */
 
 import { join } from "node:path";
+import { measureAnswers } from "./measure-answers.ts";
 import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureIdle } from "./measure-idle.ts";
 import { measureLong } from "./measure-long.ts";
@@ -23,6 +24,7 @@ function systemOf(name: SystemName, place: Place): System {
 function measure(part: Part, stage: Stage): Promise<Figures> {
   const { system } = stage;
   if (part === "chat") return measureChat(stage);
+  if (part === "answers") return measureAnswers(stage);
   if (part === "task") return measureTask(stage, "coder");
   if (part === "parallel") return measureParallel(stage);
   if (part === "waits") return measureWaits(stage);

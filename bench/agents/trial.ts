@@ -7,6 +7,7 @@ import type { Place, System } from "./system.ts";
 
 export const PARTS = [
   "chat",
+  "answers",
   "task",
   "parallel",
   "waits",
@@ -29,16 +30,21 @@ export const SYSTEM_TITLES = {
 } as const;
 export type SystemName = keyof typeof SYSTEM_TITLES;
 
+export const isPeer = (system: SystemName): boolean =>
+  ["ai-sdk", "restate", "langgraph"].includes(system);
+
 export interface Trial {
   readonly part: Part;
   readonly system: SystemName;
-  /** Conversations, tasks, rounds or seconds, by the part. */
+  /** Whether Triad runs in its previous release. */
+  readonly isPrevious?: boolean | undefined;
+  /** Conversations, streams, tasks, rounds or seconds, by the part. */
   readonly size: number;
   /** For `parallel`: the rounds of each task. */
   readonly rounds?: number | undefined;
   /** How often the work is done between its cold and its warm measurement. Default: never. */
   readonly warm?: number | undefined;
-  /** For `chat`: the pause before each token. */
+  /** For `chat` and `answers`: the pause before each token. */
   readonly tokenMs?: number | undefined;
   /** The trial is ended after this time. */
   readonly limitSeconds: number;

@@ -4,6 +4,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually, type TestCluster } from "@triad/testkit";
+import { IS_BRIEF } from "../shared/brief.ts";
 import { median, medianAndRange } from "../shared/statistics.ts";
 import { conversationOf, type Job, type Jobs } from "./jobs.ts";
 
@@ -32,7 +33,7 @@ export interface Row {
   readonly isMet: boolean;
 }
 
-const ROUNDS = 50;
+const ROUNDS = IS_BRIEF ? 3 : 50;
 const HOUR_MS = 3_600_000;
 /** The load is doubled until the rounds per second grow by less than this. */
 const GAIN_MIN = 1.15;

@@ -1,5 +1,6 @@
 /** The options of `bench path`, and the size of each measurement. */
 import { parseArgs } from "node:util";
+import { IS_BRIEF } from "../shared/brief.ts";
 
 export interface Amounts {
   /** The number of repetitions. The result is their median. */
@@ -41,6 +42,15 @@ const QUICK: Amounts = {
   peerWindowMs: 1_000,
 };
 
+const BRIEF: Amounts = {
+  ...QUICK,
+  floorRounds: 10,
+  settleMs: 0,
+  submits: 5,
+  warmMs: 0,
+  windowMs: 200,
+};
+
 export interface PathOptions {
   readonly quick: boolean;
   readonly json: string | undefined;
@@ -79,6 +89,6 @@ export function readOptions(args: readonly string[]): PathOptions | undefined {
     json: values.json,
     peers: values.peers,
     failover: values.failover,
-    amounts: values.quick ? QUICK : WHOLE,
+    amounts: IS_BRIEF ? BRIEF : values.quick ? QUICK : WHOLE,
   };
 }

@@ -5,6 +5,7 @@
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { type ClusterView, TestCluster } from "@triad/testkit";
+import { CLUSTER_SIZE } from "../shared/brief.ts";
 import { Load } from "../shared/load.ts";
 import { describeMachine, type Machine } from "../shared/machine.ts";
 import { anonymousMib, byName, type NamedProcess, rssMib } from "../shared/processes.ts";
@@ -35,8 +36,6 @@ export interface PathResults {
 }
 
 const TEAM = join(import.meta.dirname, "..", "shared", "noop-team.ts");
-const COORDINATORS = 3;
-const WORKERS = 2;
 
 export async function runPath(
   options: PathOptions,
@@ -77,8 +76,7 @@ async function measureCluster(
   say("starting the cluster");
   await using cluster = await TestCluster.start({
     team: TEAM,
-    coordinators: COORDINATORS,
-    workers: WORKERS,
+    ...CLUSTER_SIZE,
   });
   using load = new Load(cluster.info.http);
   const view = await cluster.steady();
@@ -98,7 +96,7 @@ async function measureCluster(
     throughput.push(await measureThroughput(load, leader, processes, width, amounts));
   }
   say(`steps/s with ${WIDEST} conversations, a dashboard and Prometheus`);
-  const follower = view.coordinators.find(({ id }) => id !== view.leader)?.http ?? "";
+  const follower = view.coordinators.find(({ id }) => id !== view.leader)?.http ?? leader;
   const watched = await whileWatched(follower, cluster.info.http, () =>
     measureThroughput(load, leader, processes, WIDEST, amounts),
   );

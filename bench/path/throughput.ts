@@ -4,6 +4,7 @@
  * which follows the log), not from the client.
  */
 import { type Metrics, parseMetrics, total } from "@triad/client/metrics";
+import { IS_BRIEF } from "../shared/brief.ts";
 import { CHAIN_HOPS, type Load } from "../shared/load.ts";
 import { anonymousMib, byName, cpuUs, type NamedProcess, rssMib } from "../shared/processes.ts";
 import { median, quantile } from "../shared/statistics.ts";
@@ -29,7 +30,7 @@ export interface Throughput {
 }
 
 /** Concurrent conversations. More than these would only share the same processors. */
-export const WIDEST = 128;
+export const WIDEST: number = IS_BRIEF ? 20 : 128;
 export const WIDTHS: readonly number[] = [1, 16, WIDEST];
 
 /** Values that were read at one moment. */

@@ -4,12 +4,13 @@
  */
 import { randomUUID } from "node:crypto";
 import { Agent, request } from "node:http";
+import { IS_BRIEF } from "./brief.ts";
 import type { NoopOrder } from "./noop-team.ts";
 
 /** The number of different facts. A typical dialogue has some twenty slots. */
 export const FACTS = 16;
 /** Steps of a long chain, so that its last hop is 209. */
-export const LONG_HOPS = 210;
+export const LONG_HOPS: number = IS_BRIEF ? 10 : 210;
 /** Steps of a chain that only creates load. */
 export const CHAIN_HOPS = 100;
 /** The timeout of a request. Long polls are answered within 60 s. */

@@ -25,6 +25,12 @@ const STRIDE = 1_000_003;
 /** Retention has removed these records from a chat that is older than a week. */
 const SHORT_LIVED = /^(?:due|key|ended|used|changed)\//;
 
+/** Counts only what a checkpoint has written. */
+export function countEndedTasks(folder: string): number {
+  const tasks = [...readRecords(folder, keys.task("")).values()] as TaskRecord[];
+  return tasks.filter(({ phase }) => phase === "ended").length;
+}
+
 /** The first copy was last used at `firstUseAt`. */
 export async function copyChats(folder: string, count: number, firstUseAt: number): Promise<void> {
   const [chat] = readRecords(folder, keys.chats).values() as Iterable<ChatRecord>;

@@ -10,14 +10,15 @@ import { TriadClient } from "@triad/client";
 import { canMount, eventually, SmallDisk, TestCluster } from "@triad/testkit";
 import { readKeys } from "../../packages/coordinator/src/log/disk/state-store.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
-import { copyChats, YEAR_MS } from "./copy-chats.ts";
+import { CLUSTER_SIZE, IS_BRIEF } from "../shared/brief.ts";
+import { copyChats, countEndedTasks, YEAR_MS } from "./copy-chats.ts";
 import { chat, type Figures, measure } from "./measure.ts";
 
 const run = promisify(execFile);
 const MIB = 1024 * 1024;
 const PATIENCE_MS = 3_600_000;
 /** Time for a checkpoint on every coordinator. */
-const SETTLE_MS = 4_000;
+const SETTLE_MS = IS_BRIEF ? 0 : 4_000;
 const QUESTIONS = [
   "My kettle has caught fire.",
   "Was it in my last order?",
@@ -143,6 +144,7 @@ export async function* playYear(
 ): AsyncGenerator<readonly [string, Figures]> {
   await using disks = new AsyncDisposableStack();
   await using cluster = await TestCluster.start({
+    ...CLUSTER_SIZE,
     team: join(import.meta.dirname, "../teams/year.ts"),
     workers: 1,
     // The copies are in no log. With a short one, a new coordinator needs a snapshot.
@@ -156,22 +158,27 @@ export async function* playYear(
   });
   const client = await TriadClient.connect({ url: cluster.info.http[0] ?? "" });
   await chat(client, "original", QUESTIONS);
+  await eventually(
+    "the chat is on disk",
+    () => countEndedTasks(join(cluster.dataDir, "c1/state")) === QUESTIONS.length,
+  );
   await pause(SETTLE_MS);
   await cluster.down();
 
   const firstUseAt = Date.now() - YEAR_MS;
   await copyChats(join(cluster.dataDir, "c1/state"), chats, firstUseAt);
-  for (const id of ["c2", "c3"])
+  const ids = ["c1", "c2", "c3"].slice(0, CLUSTER_SIZE.coordinators);
+  for (const id of ids.slice(1))
     await copyFile(locateState(cluster, "c1"), locateState(cluster, id));
-  const disk = disks.use(canMount() ? await moveToOwnDisk(cluster) : undefined);
+  const disk = disks.use(canMount() && !IS_BRIEF ? await moveToOwnDisk(cluster) : undefined);
   await run(
     "sync",
-    ["c1", "c2", "c3"].map((id) => locateState(cluster, id)),
+    ids.map((id) => locateState(cluster, id)),
   );
 
   await cluster.up();
   const { isListingChats } = await client.cluster();
-  await cluster.killLeader();
+  if (!IS_BRIEF) await cluster.killLeader();
   await cluster.steady();
   await eventually("all chats are listed", async () => !(await client.cluster()).isListingChats, {
     withinMs: PATIENCE_MS,

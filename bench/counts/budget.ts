@@ -1,0 +1,14 @@
+/**
+ * What a round and a start may cost. Each limit is 5 % above the count that `bench counts` printed
+ * when it was set. A commit that raises a limit says why.
+ */
+export const BUDGET = {
+  "calls in the loop, for a round": 2_297,
+  "calls in the rules of tasks and conversations, for a round": 411,
+  "bytes of log, for a round": 12_165,
+  "bytes of JSON in the step's thread, for a round": 122_725,
+  "own files loaded, by both threads": 195,
+  "files with old rules loaded": 0,
+} as const;
+
+export type Counts = Readonly<Record<keyof typeof BUDGET, number>>;
