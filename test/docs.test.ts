@@ -9,6 +9,7 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { collectSiteFiles } from "../scripts/site/pages.ts";
 import { findDeadLinks, listLinks } from "../scripts/suite/page-links.ts";
+import { readUserBlocks } from "../scripts/suite/page-samples.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const pages = [
@@ -37,6 +38,27 @@ describe("the index of the manual", () => {
         (page) => !listed.has(page),
       ),
     ).toEqual(["README.md"]);
+  });
+});
+
+describe("the samples", () => {
+  const samples = readUserBlocks(root).filter(({ language }) => language !== "mermaid");
+
+  it("have at most 80 columns", () => {
+    expect(samples.length).toBeGreaterThan(200);
+    const wide = samples.flatMap(
+      ({ page, text }) => text.match(/^.{81,}/gm)?.map((line) => `${page}: ${line}`) ?? [],
+    );
+    expect(wide).toEqual([]);
+  });
+
+  it("show assertions only on a page or under a heading about tests", () => {
+    const misplaced = samples.filter(({ page, line, text }) => {
+      if (!/\bassert\b/.test(text)) return false;
+      const before = readFileSync(join(root, page), "utf8").split("\n").slice(0, line);
+      return !/test/i.test(page + before.findLast((one) => one.startsWith("##")));
+    });
+    expect(misplaced.map(({ page, line }) => `${page}:${line}`)).toEqual([]);
   });
 });
 

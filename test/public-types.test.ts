@@ -1,6 +1,9 @@
 /** Tests that users can import each public type, and that the editor explains it. */
 import { describe, expect, it } from "vitest";
+import { LIBRARY_PAGES } from "../scripts/reference/library-pages.ts";
+import { listMembers } from "../scripts/reference/members.ts";
 import {
+  findExport,
   findPublicDeclarations,
   isDeprecated,
   listExports,
@@ -60,4 +63,16 @@ describe.each(["index.ts", "testing.ts"])("the entry file %s", (file) => {
     });
     expect(bare.map(({ name }) => name)).toEqual([]);
   });
+});
+
+it("each method that programs call has a purpose and an example", () => {
+  const objects = Object.values(LIBRARY_PAGES)
+    .flat()
+    .filter(({ receiver }) => receiver);
+  const methods = objects
+    .flatMap(({ name }) => listMembers(findExport(name)))
+    .filter(({ isMethod }) => isMethod);
+  expect(methods.length).toBeGreaterThan(100);
+  const bare = methods.filter(({ prose, examples }) => prose === "" || examples.length === 0);
+  expect(bare.map(({ signatures }) => signatures[0])).toEqual([]);
 });

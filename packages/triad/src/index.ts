@@ -295,6 +295,7 @@ export type {
   FactChanges,
   FactsDelta,
   FailedCallView,
+  JobCandidates,
   JoinedView,
   Joiner,
   Json,

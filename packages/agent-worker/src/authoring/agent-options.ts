@@ -118,7 +118,7 @@ export interface AgentOptions<Tools = ToolTable>
   /**
    * A model of the AI SDK, or a name such as `"openai:gpt-4.1-mini"`. In a list, the later models
    * are fallbacks. A function picks the model for each request. Default: the team's.
-   * @example model: ({ facts }) => registry.languageModel(facts.model)
+   * @example model: ({ facts }) => registry.languageModel(String(facts.model))
    */
   readonly model?: Models | ModelFunction;
   /**
@@ -162,7 +162,9 @@ export interface AgentOptions<Tools = ToolTable>
   /**
    * Changes the request of a round: its model, tools, instructions, messages or settings. Default:
    * no changes.
-   * @example prepareStep: ({ stepNumber }) => (stepNumber === 0 ? { toolChoice: "required" } : {})
+   * @example
+   * prepareStep: ({ stepNumber }) =>
+   *   stepNumber === 0 ? { toolChoice: "required" } : {}
    */
   readonly prepareStep?: PrepareStepFunction;
   /**
