@@ -1,4 +1,4 @@
-/** The team of `bench many-calls`. The input of each caller is the number of its calls. */
+/** The team of `bench many-calls` and `bench run-tree`. An input is a number of calls. */
 import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
@@ -23,6 +23,15 @@ export default defineTeam({
       name: "fan-out",
       async step(turn) {
         await turn.fanOut(listCalls(turn), { atOnce: AT_ONCE });
+        return turn.finish({ output: "All are booked." });
+      },
+    }),
+    defineAgent({
+      name: "effects",
+      async step(turn) {
+        await Promise.all(
+          listCalls(turn).map(({ input }) => turn.effect("book", input, () => "booked")),
+        );
         return turn.finish({ output: "All are booked." });
       },
     }),

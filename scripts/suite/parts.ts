@@ -54,9 +54,12 @@ const PAGE_TESTS = [
   "dashboard-questions",
   "dashboard-rounds",
   "dashboard-team",
+  "dashboard-tree",
   "files",
   "signals",
-].map((name) => `test/integration/${name}.test.ts`);
+]
+  .map((name) => `test/integration/${name}.test.ts`)
+  .concat("bench/shared/test/integration/benchmarks.test.ts");
 
 /**
  * Tests that need a program which neither npm nor the set-up installs. Without `files`, only some

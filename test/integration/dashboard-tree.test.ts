@@ -5,7 +5,8 @@ import { type TreeRow, TriadClient } from "@triad/client";
 import { TestCluster } from "@triad/testkit";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { House } from "./protocols/house.ts";
+import { HttpBank } from "../steps/http-bank.ts";
+import { House, TOKEN } from "./protocols/house.ts";
 import { Gate } from "./support/gate.ts";
 import { START_MS } from "./support/orders-cluster.ts";
 import {
@@ -274,5 +275,26 @@ describe("in a cluster with keys", () => {
       expect.objectContaining({ did: "TryStep", who: "owner", on: tried.id }),
     );
     expect(await readCounts()).toEqual(before);
+  });
+});
+
+describe("a failed payment", () => {
+  const house = new House({ team: "cashier.ts" });
+
+  it("has a button that frees its key", async () => {
+    const bank = await HttpBank.start(500);
+    const task = await house.owner.submit({ input: `pay ${bank.url}`, user: "ada" });
+    await task.result();
+    expect(await house.owner.heldKeys(task.id)).toHaveLength(1);
+    await using browser = await startBrowser();
+    await using one = await openPage(browser, `${house.url}/#/conversations/${task.conversation}`);
+    const { page } = one;
+    await page.getByLabel("Token").fill(TOKEN);
+    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: "1 failure" }).click();
+    await page.getByText("gets the same idempotency key").click();
+    await page.getByRole("button", { name: "Free the key" }).click();
+    await page.getByText("Freed:").waitFor();
+    expect(await house.owner.heldKeys(task.id)).toEqual([]);
   });
 });

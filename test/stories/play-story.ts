@@ -5,6 +5,7 @@ import { checkConsent } from "./invariants/consent.ts";
 import { checkOnce, checkOrders } from "./invariants/once.ts";
 import { checkDeletion, checkPrivacy } from "./invariants/privacy.ts";
 import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
+import { checkTrees } from "./invariants/tree.ts";
 import { checkFacts, checkTruth } from "./invariants/truth.ts";
 import { checkUndo } from "./invariants/undo.ts";
 import { People } from "./people/people.ts";
@@ -46,6 +47,7 @@ async function playEnding(play: Play, people: People): Promise<void> {
   checkOutcomes(play, last);
   await checkNothingWaits(play);
   await checkAccounts(play);
+  await checkTrees(play);
   if (last !== undefined) await checkFacts(play, last.conversation);
   await people.act({ do: "delete" });
 }

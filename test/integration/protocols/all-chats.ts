@@ -73,6 +73,11 @@ export function testAllChats(house: House): void {
       expect((await client.deeds())[0]).toMatchObject({ did: "NoteExport", on: "chats@year" });
     });
 
+    it("are found by their id", async () => {
+      const { tasks } = await client.tasks({ q: "first", subagents: false });
+      expect(tasks.map(({ user }) => user).sort()).toEqual(["ada", "bo", "cy", "di"]);
+    });
+
     it("are searched to the end of a large text", async () => {
       expect((await client.tasks({ q: "finale" })).tasks).toMatchObject([{ user: "cy" }]);
     });

@@ -81,6 +81,7 @@ async function check(): Promise<void> {
   await everywhere(cluster, "stored", async (url) => {
     compare(golden.stored, await answersOf(url, still), url);
   });
+  await checkTrees(cluster, still);
   await sayAgain(cluster);
 
   judge("every line of a batch has one task and one result", await goOn(cluster, options, golden));
@@ -173,6 +174,19 @@ async function sayAgain(cluster: Cluster): Promise<void> {
     golden.stored["/v1/agents"],
     agents["/v1/agents"],
   );
+}
+
+/** A stored task has a tree with each agent that has worked on it. */
+async function checkTrees(cluster: Cluster, requests: Golden["requests"]): Promise<void> {
+  const problems: string[] = [];
+  for (const { task } of requests) {
+    const { steps } = (golden.stored[`/v1/tasks/${task}`] ?? {}) as { steps?: { agent: string }[] };
+    if (steps === undefined) continue;
+    const { rows }: { rows: { name: string }[] } = await cluster.get(`/v1/tasks/${task}/tree`);
+    for (const { agent } of steps)
+      if (!rows.some(({ name }) => name === agent)) problems.push(`${task} lacks ${agent}`);
+  }
+  judge("each stored task has its tree", problems);
 }
 
 function checkLedger(later: readonly LedgerLine[]): void {

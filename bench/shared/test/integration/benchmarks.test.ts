@@ -31,6 +31,7 @@ const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> =
   "prompt-cache": ["", /'rare'/],
   recall: ["shared/test/dialogues", /BM25 \| 1\.00/],
   recovery: ["--mb 1 --behind 10", /totalMs +\d/],
+  "run-tree": ["--calls 2 --repeats 1", /fan-out: opens in \d/],
   soak: ["--minutes 0.02", /\| disk total/],
   "step-cost": ["4 60", /leader \d/],
   waiting: ["--submitted 2 2", /^\| 2 \|/m],

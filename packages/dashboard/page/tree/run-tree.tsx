@@ -141,7 +141,7 @@ export function RunTree(props: RunTreeProps) {
         />
         <Jump
           to={branches.filter(isCrash)}
-          words={["crash", "crashes"]}
+          words={["crashed step", "crashed steps"]}
           tone="warn"
           selected={selected}
           open={open}

@@ -20,7 +20,7 @@ const LONG_SHARE = 0.25;
 const WAIT_WIDTH = 0.12;
 const WAITS_WIDTH = 0.36;
 const LABEL_WIDTH = 0.14;
-const TICKS_MAX = 5;
+const TICKS_MAX = 6;
 const TICK_STEPS_MS = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
   ...[1, 2, 5, 10, 15, 30].map((seconds) => seconds * 1_000),

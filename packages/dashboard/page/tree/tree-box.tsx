@@ -9,7 +9,7 @@ import { Line, toPercent } from "./tree-line.tsx";
 /** Pixels. The head has the same height. */
 const LINE_HEIGHT = 28;
 const PAGE_LINES = 15;
-/** A narrower wait has no room for its length, and more of them would hide the bars. */
+/** A narrower wait has no room for a word, and more of them would hide the bars. */
 const LABELLED_WAITS_MAX = 3;
 const DRAWN_WAITS_MAX = 40;
 
@@ -44,7 +44,7 @@ function Head({ axis: { ticks, waits } }: Pick<TreeBoxProps, "axis">) {
                 title={`A wait of ${duration(ms)}, drawn shorter`}
                 style={{ left: toPercent(left), width: toPercent(width) }}
               >
-                {waits.length > LABELLED_WAITS_MAX ? "" : duration(ms).split(" ", 2).join(" ")}
+                {waits.length > LABELLED_WAITS_MAX ? "" : "wait"}
               </span>
             ))}
       </span>

@@ -790,6 +790,8 @@ export interface OpenStepView {
   readonly conversation: string;
   readonly n: number;
   readonly outcome: "open" | "failed";
+  /** Its agent is `internal`. */
+  readonly isInternal?: true;
   readonly input: string;
   readonly agent: string | null;
   /** null if no worker has had it yet. */
@@ -1205,6 +1207,8 @@ export interface StepDetailView {
   readonly verdict?: Verdict;
   readonly task: string;
   readonly conversation: string;
+  /** Its agent is `internal`. */
+  readonly isInternal?: true;
   readonly requires: Requirements;
   /** What the prompt contained and left out. null if the step built no prompt. */
   readonly view: ViewReport | null;

@@ -225,12 +225,15 @@ export const attemptView = z
   })
   .meta({ id: "FailedAttempt" });
 
+const isInternal = optional(z.literal(true)).describe("Its agent is `internal`.");
+
 export const openStepView = z
   .object({
     task: z.string(),
     conversation: z.string(),
     n: whole,
     outcome: z.enum(["open", "failed"]),
+    isInternal,
     input: z.string(),
     agent: z.string().nullable(),
     worker: optional(z.string().nullable()).describe("null if no worker has had it yet."),
@@ -250,6 +253,7 @@ export const stepDetailView = stepView
   .extend({
     task: z.string(),
     conversation: z.string(),
+    isInternal,
     requires: requirements,
     view: viewReport
       .nullable()

@@ -2,7 +2,14 @@
  * Reads a run as one tree: a task, its agents, their calls, and the tasks of their subagents. The
  * records are read in slices (pace.ts), so a run that goes on may be newer in its later rows.
  */
-import { CHECK_STEP, effectKind, type RunTree, TriadError, type Usage } from "@triad/protocol";
+import {
+  CHECK_STEP,
+  effectKind,
+  plural,
+  type RunTree,
+  TriadError,
+  type Usage,
+} from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
 import { keys } from "../../../rules/state/records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../../rules/state/records/records.ts";
@@ -45,6 +52,8 @@ interface AgentWork {
   readonly first: StepPart;
   readonly note: string | undefined;
   readonly nodes: TreeNode[];
+  /** Starts that no row explains, such as after an outage, or a crash before feature level 7. */
+  restarts: number;
   last: StepPart;
   usage: Usage | undefined;
 }
@@ -90,7 +99,7 @@ class TreeReader {
       if (work?.last.outcome !== "continue" || work.last.agent !== part.agent) {
         if (!this.takeRow()) break;
         const note = explainChoice(part, work?.last);
-        work = { first: part, last: part, note, nodes: [], usage: undefined };
+        work = { first: part, last: part, note, nodes: [], restarts: 0, usage: undefined };
         agents.push(work);
       }
       await this.readPart(task, part, work);
@@ -120,6 +129,11 @@ class TreeReader {
     work.last = part;
     work.usage = addUsage(work.usage, usage);
 
+    const hasWaited = step.effects.some(
+      (effect) => effect.undoes !== undefined || effectKind(effect).endedBy !== "worker",
+    );
+    if (crashes.length + failures === 0 && !hasWaited)
+      work.restarts += Math.max(0, part.starts.length - 1);
     const nodes = crashes.map((crash) => createCrashNode(crash, part));
     for (const effect of step.effects) {
       if (!isShown(effect)) continue;
@@ -194,7 +208,7 @@ class TreeReader {
   }
 }
 
-function createAgentNode({ first, last, note, nodes, usage }: AgentWork): TreeNode {
+function createAgentNode({ first, last, note, nodes, restarts, usage }: AgentWork): TreeNode {
   return {
     kind: "agent",
     name: first.agent,
@@ -205,7 +219,7 @@ function createAgentNode({ first, last, note, nodes, usage }: AgentWork): TreeNo
     endedAt: last.endedAt,
     usage,
     failures: sumFailures(nodes),
-    note,
+    note: joinNotes(note, restarts > 0 && plural(restarts, "restart")),
     children: markKeptCalls(sortByStart(nodes)),
   };
 }
