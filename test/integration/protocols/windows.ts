@@ -191,6 +191,16 @@ export function typingSuite(house: House): void {
     expect([reloaded.lastMessage?.id, reloaded.text]).toEqual([page.lastMessage?.id, "red 2"]);
   });
 
+  it("resumes the message that asks again after a wrong answer", async () => {
+    const page = new Page(house, "typo", "foreman");
+    await page.type(house.input());
+    await page.type("green");
+    const reloaded = new Page(house, "typo", "foreman");
+    await reloaded.resumeStream();
+    expect(reloaded.text).toContain("must be one of");
+    expect(reloaded.lastMessage).toEqual(page.lastMessage);
+  });
+
   it("approves a tool by typing, and shows its result", async () => {
     const page = new Page(house, "typed yes", "cashier");
     await page.type("pay");
