@@ -75,6 +75,15 @@ export function testShapedHistories(house: House): void {
     expect(await chat.say("again")).toMatch(/^(?!.*\(done\)).*TICKET.*next.*again/);
   });
 
+  it("reads each call once if the route gives all messages new ids", async () => {
+    const chat = new ShapedChat(house);
+    chat.shape = (messages) => messages.map((message) => ({ ...message, id: crypto.randomUUID() }));
+    await chat.say("use book", "next");
+    const request = await chat.say("next");
+    expect(request.match(/TICKET|\(done\)|next/g)).toEqual(["TICKET", "next", "next"]);
+    expect(chat.warnings).toEqual([]);
+  });
+
   it.each([0, 1])("drops a changed result, with a warning (from message %i)", async (from) => {
     const chat = new ShapedChat(house);
     await chat.say("use book");

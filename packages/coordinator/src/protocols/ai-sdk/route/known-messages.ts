@@ -69,5 +69,31 @@ export async function findRoutePlace(
   const after = newest === undefined || shownBranch.has(newest.id) ? chat.head() : newest;
   const previous = messages.slice(0, -1).findLastIndex(({ role }) => role === "user");
   const isNext = previous === -1 ? messages.length > 1 : known[previous]?.task.id === after?.id;
-  return { known, repeated: undefined, after, isEdit, isNext };
+  // Only ids decide what a message may answer or cancel. Equal texts decide only what is read.
+  const shown = [...shownBranch.values()].filter((task) => chat.shows(task));
+  const read = newest === undefined ? await matchByContent(state, shown, messages) : known;
+  return { known: read, repeated: undefined, after, isEdit, isNext };
+}
+
+/**
+ * For a route that gives all messages new ids with each request. Without their tasks, the model would
+ * read each call twice: in its message, and in the note of calls that were left out.
+ * @param tasks the newest first
+ */
+async function matchByContent(
+  state: AdapterPorts["state"],
+  tasks: readonly TaskRecord[],
+  messages: readonly SentMessage[],
+): Promise<RoutePlace["known"]> {
+  const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
+  const earlier = [...messages.entries()].slice(0, -1).filter(([, { role }]) => role === "user");
+  const pace = new Pace();
+  for (const [n, [at, sent]] of earlier.reverse().entries()) {
+    const task = tasks[n];
+    if (task === undefined) break;
+    if (!isSameMessage(state, task.id, digestMessage(readUserMessage(state, task.id)), sent)) break;
+    known[at] = { task, isSame: true, isReply: false };
+    if (pace.took()) await pace.rest();
+  }
+  return known;
 }
