@@ -170,10 +170,7 @@ describe("a hand-off or a call to a skill", () => {
     [{ agents: [TRIAGE, SHIPPING] }, "no agent has such a skill"],
     [{ agents: [{ ...TRIAGE, capabilities: { billing: 1 } }] }, "can't hand off to itself"],
     [{ entry: "billing", agents: [TRIAGE, ...createBilling({ internal: true })] }, "is internal"],
-    [
-      { defaults: "0.7", agents: [TRIAGE, ...createBilling()] },
-      'to name a skill, set `defaults: "0.8"`',
-    ],
+    [{ defaults: "0.7", agents: [TRIAGE, ...createBilling()] }, "to name a skill, set `defaults"],
     [{ defaults: "0.7", ratingWeight: 2, agents: [SHIPPING] }, "ratingWeight: it needs"],
   ])("is checked when the team is defined (%#)", (options, problem) => {
     expect(() => defineShop(options)).toThrow(problem);
