@@ -10,6 +10,7 @@ import { TestCluster } from "@triad/testkit";
 import { openPage, startBrowser } from "../test/integration/support/page-browser.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
+import { cpuUs } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
@@ -30,6 +31,7 @@ await using cluster = await TestCluster.start({
 });
 await using browser = await startBrowser();
 const url = cluster.info.http[0] as string;
+const coordinator = cluster.info.pids.coordinators[0] as number;
 
 async function measureOpeningMs(conversation: string): Promise<number> {
   await using one = await openPage(browser, `${url}/#/tasks`);
@@ -66,11 +68,14 @@ for (const to of ["effects", "fan-out"]) {
   if (error !== undefined) throw new Error(error.message);
   const openingMs: number[] = [];
   const waitMs: number[] = [];
+  const cpuMs: number[] = [];
   for (let repeat = 0; repeat < Number(values.repeats); repeat++) {
     openingMs.push(await measureOpeningMs(conversation));
+    const before = cpuUs(coordinator);
     waitMs.push(await measureLongestWaitMs(task));
+    cpuMs.push((cpuUs(coordinator) - before) / 1_000);
   }
   console.log(
-    `${to}: opens in ${medianAndRange(openingMs)} ms; another request waits at most ${medianAndRange(waitMs)} ms`,
+    `${to}: opens in ${medianAndRange(openingMs)} ms; a read takes ${medianAndRange(cpuMs)} ms of processor time; another request waits at most ${medianAndRange(waitMs)} ms`,
   );
 }

@@ -55,6 +55,7 @@ const PAGE_TESTS = [
   "dashboard-rounds",
   "dashboard-team",
   "dashboard-tree",
+  "failed-calls",
   "files",
   "signals",
 ]

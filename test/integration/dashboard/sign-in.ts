@@ -125,7 +125,7 @@ export function signInSuite(shared: () => SignInTests): void {
         .fill("yes");
       await page.getByRole("button", { name: "Answer" }).click();
       expect((await task.result()).output).toContain("heard yes");
-      await page.getByText("answered by sam@example.com").waitFor();
+      await page.getByRole("tree").getByText("answered by sam@example.com").waitFor();
       expect((await owner.deeds())[0]).toMatchObject({
         who: "sam@example.com",
         did: "EffectResolved",

@@ -31,7 +31,9 @@ export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs
     at < 0 ? 0 : tasks.length - PAGE_TASKS * Math.floor((tasks.length - 1 - at) / PAGE_TASKS);
   const first = Math.max(0, end - PAGE_TASKS);
   const versions = new Map(
-    tasks.slice(first, end).map((one) => [one.task, `${one.status} ${one.endedAt}`]),
+    tasks
+      .slice(first, end)
+      .map((one) => [one.task, `${one.status} ${one.endedAt} ${one.asked?.length}`]),
   );
   // A timeline has only the latest tasks.
   if (at < 0 && chosen !== "") versions.set(chosen, "");
