@@ -109,6 +109,22 @@ describe("a model that stays away", () => {
     expect([output, requests.length > 0, countMinutes()]).toEqual(["Booked.", true, 0]);
   });
 
+  test("gets its agent's step back if it returns before that of the replacement", async () => {
+    const model = simulateModel("away for good", () => refuse(529));
+    const agents = [
+      defineAgent({ name: "best", instructions: "Book.", capabilities: { rooms: 1 } }),
+      defineAgent({ name: "other", instructions: "Book.", capabilities: { rooms: 0.3 }, model }),
+    ];
+    const desk = openDesk(
+      (): Move | Response => (desk.countMinutes() < 2 ? refuse(529) : "Booked."),
+      { failover: true, agents },
+    );
+    const { agent, output, task } = await desk.chat.say("A room.", { requires: { rooms: 1 } });
+    expect([agent, output]).toEqual(["best", "Booked."]);
+    expect(desk.countMinutes()).toBeLessThan(4);
+    expect(clusterOf(desk.chat).leader.state.journal(task, 1, 0)?.failures).toBe(1);
+  });
+
   const BOOKS = { description: "Books rooms." };
   test.each<[string, object, object, Partial<AnyTeamConfig>, number]>([
     ["at once by one with its description, with 0.7", BOOKS, BOOKS, { defaults: "0.7" }, 2],

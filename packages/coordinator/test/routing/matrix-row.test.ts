@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   adaptToCustomer,
+  estimateQuality,
   learnAttempt,
   learnRating,
   type MatrixRow,
@@ -38,6 +39,13 @@ it("counts one customer's failures only for itself, until it succeeds again", ()
   expect(adaptToCustomer(row, 1).done).toBeGreaterThan(0.97);
   expect(adaptToCustomer(row, EVE).done).toBeLessThan(0.2);
   expect(adaptToCustomer(attempt(row, [EVE], 100), EVE).done).toBeGreaterThan(0.97);
+});
+
+it("counts a bad rating for others only when a second customer gives one too", () => {
+  const row = learnRating(SETTLED, forCustomer(EVE), 0);
+  expect(estimateQuality(row, 1)).toBeCloseTo(0.8);
+  expect(estimateQuality(row, EVE)).toBeCloseTo(0.71);
+  expect(estimateQuality(learnRating(row, forCustomer(2), 0), 1)).toBeCloseTo(0.65);
 });
 
 it("stays good, whatever mix of failures, long tasks and bad ratings one customer sends", () => {

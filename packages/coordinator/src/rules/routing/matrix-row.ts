@@ -115,6 +115,16 @@ export function adaptToCustomer(row: MatrixRow, customer: number): MatrixRow {
   return { ...row, done: row.done / (1 + Math.min(LIMITED_RESULTS_MAX, limitedResults)) };
 }
 
+/** Ratings are rare, so one can outweigh all else. It counts for others once somebody shares it. */
+export function estimateQuality(
+  { quality, qualityWeight, outliers }: MatrixRow,
+  customer: number,
+): number {
+  const { customer: rater = ANONYMOUS, excess = 0 } = outliers?.ratings ?? {};
+  const isOthersOpinion = rater !== ANONYMOUS && rater !== customer;
+  return isOthersOpinion ? Math.min(1, quality + excess / qualityWeight) : quality;
+}
+
 function noteAttempt({ trend, samples }: MatrixRow, { at, customer }: Occasion): Trend {
   if (trend !== undefined)
     return { ...trend, triedAt: at, customer, otherCustomerAt: findOthersTime(trend, customer) };

@@ -177,7 +177,8 @@ export function explainChoice(
     note,
     before?.outcome === "handoff" && `hand-off from ${before.agent}`,
     routing?.replaces && `took over from ${routing.replaces.join(" and ")}, which failed`,
-    routing ? explainRouting(routing) : undefined,
+    // The router's reason is about the agent that has failed.
+    routing && !routing.replaces ? explainRouting(routing) : undefined,
   );
 }
 

@@ -193,6 +193,8 @@ export interface Member extends TrialMarks {
     readonly agents: readonly string[];
     readonly skills: readonly string[];
   };
+  /** From level 7 on: the agents that were replaced in this step because their models are away. */
+  readonly unavailableAgents?: readonly string[];
   /** parked: waits for a person's answer, a called task or a time, and occupies no worker. */
   readonly state: "waiting" | "assigned" | "parked" | "finished" | "failed";
   readonly attempt: number;

@@ -32,6 +32,7 @@ import type { EffectRecord, Member, OpenStep, StepRecord, TaskRecord } from "../
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { clearWaits } from "./assignment.ts";
+import { recordFailedAttempt } from "./failed-attempts.ts";
 import { createFirstStep } from "./first-step.ts";
 
 /** If so many fail at one step, the task is the cause. */
@@ -99,6 +100,7 @@ export function failOverAtOnce(
   app: Application,
   task: TaskRecord & { readonly step: OpenStep },
   failed: Member,
+  reason: string,
 ): TaskRecord | undefined {
   const { tx } = app;
   // Only teams whose defaults spread work among agents with the same job get this. In others, the
@@ -115,7 +117,37 @@ export function failOverAtOnce(
     return undefined;
   learnFailed(app, task, failedAgent.name, failed.requires);
   countReplaced(app, task, failedAgent.name);
-  return replaceAgent(app, task, failed, replacement);
+  if (!getDefaults(tx.team()).jobsAreSkills) return replaceAgent(app, task, failed, replacement);
+  const place = { task: task.id, step: task.step.n, member: failed.member };
+  recordFailedAttempt(app, place, failed, {
+    error: { code: "TRIAD_MODEL_FAILED", message: reason },
+  });
+  const unavailableAgents = [...(failed.unavailableAgents ?? []), failedAgent.name];
+  return replaceAgent(app, task, { ...failed, unavailableAgents }, replacement);
+}
+
+/**
+ * The replacement's models are away too, and nobody knows which come back first. So the agents take
+ * turns at the step's tries. Returns the task with the next one, unless there is none or R2 forbids it.
+ */
+export function rotateUnavailableAgents(
+  { tx }: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  waiting: Member,
+): TaskRecord | undefined {
+  const { step } = task;
+  const { agent: current, routing, unavailableAgents = [] } = waiting;
+  const [agent, ...others] = unavailableAgents.filter((name) => tx.agent(name) !== undefined);
+  if (agent === undefined || current === null || routing === null) return undefined;
+  if (findRoutingChoice(tx, task, step, waiting) === undefined) return undefined;
+  const replaces = [...(routing.replaces ?? []).filter((name) => name !== agent), current];
+  const { kept: _, ...member } = waiting;
+  return giveStep(tx, task, {
+    ...member,
+    agent,
+    routing: { ...routing, replaces },
+    unavailableAgents: [...others, current],
+  });
 }
 
 /**
@@ -152,12 +184,6 @@ function replaceAgent(
   failed: Member,
   { agent, alternatives, routing }: Pick<Member, "agent" | "alternatives" | "routing">,
 ): TaskRecord {
-  const { step } = task;
-  // `again` discards a recorded result. The other agent must not get this one's answers, and its
-  // tool of the same name may read something else.
-  for (const effect of tx.effects(task.id, step.n, 0))
-    if (effect.outcome !== null && isSafeToRepeat(effect))
-      tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
     ...clearWaits(failed),
     agent,
@@ -173,10 +199,23 @@ function replaceAgent(
     forgiven: failed.attempt,
     routing,
   };
-  return {
-    ...task,
-    step: { ...step, named: step.named === null ? null : agent, members: [member] },
-  };
+  return giveStep(tx, task, member);
+}
+
+/** @param member has another agent than before */
+function giveStep(
+  tx: Application["tx"],
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+): TaskRecord {
+  const { step } = task;
+  // `again` discards a recorded result. The other agent must not get this one's answers, and its
+  // tool of the same name may read something else.
+  for (const effect of tx.effects(task.id, step.n, 0))
+    if (effect.outcome !== null && isSafeToRepeat(effect))
+      tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
+  const named = step.named === null ? null : member.agent;
+  return { ...task, step: { ...step, named, members: [member] } };
 }
 
 /**

@@ -21,7 +21,7 @@ import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { assignPicks, clearOutage, replaceMember } from "./assignment.ts";
-import { failOverAtOnce, findReplacement } from "./failover.ts";
+import { failOverAtOnce, findReplacement, rotateUnavailableAgents } from "./failover.ts";
 import type { OwnedStep } from "./step-owner.ts";
 
 /**
@@ -59,13 +59,14 @@ export function waitForService(
   };
 
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
-  const replaced = kind === "model" ? failOverAtOnce(app, task, member) : undefined;
+  const replaced = kind === "model" ? failOverAtOnce(app, task, member, reason) : undefined;
   if (replaced !== undefined) {
     app.putTask(assignPicks(app, replaced, picks));
     return;
   }
 
   let next: Member;
+  let rotated: TaskRecord | undefined;
   if (awaitedServices.length === 0 || findReplacement(app.tx, task, member) !== undefined) {
     next = endWait(released, outage, "declined");
   } else if (app.at >= until) {
@@ -90,8 +91,14 @@ export function waitForService(
       ...(needsOperator && { needsOperator }),
     };
     next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
+    // With a strike, the model is there, and the same agent must find out what it refuses.
+    if (kind === "model" && suspicion === undefined) {
+      const services = [...new Set([...(member.outage?.services ?? []), ...awaitedServices])];
+      const forAll = { ...wait, services: services.sort().slice(0, limits.SERVICES_MAX) };
+      rotated = rotateUnavailableAgents(app, task, { ...next, outage: forAll });
+    }
   }
-  app.putTask(assignPicks(app, replaceMember(task, next), picks));
+  app.putTask(assignPicks(app, rotated ?? replaceMember(task, next), picks));
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
 

@@ -39,6 +39,7 @@ import {
   replaceMember,
 } from "./assignment.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
+import { recordFailedAttempt } from "./failed-attempts.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 import { endTask } from "./task-lifecycle.ts";
@@ -118,24 +119,8 @@ function noteFailure(
   member: Member,
   command: StepFailed,
 ): void {
-  const { agent, worker, attempt, assignedAt } = member;
-  const journal = readJournal(app.tx, place);
-  const failureNumber = (journal.failures ?? 0) + 1;
-  putJournal(app, place, { ...journal, failures: failureNumber });
-  const { error, stack } = command;
-  const failure = {
-    attempt,
-    agent: agent ?? "",
-    worker,
-    startedAt: assignedAt,
-    endedAt: app.at,
-    error,
-  };
-  app.tx.put(
-    keys.failure(place.task, place.step, place.member, failureNumber),
-    stack === undefined ? failure : { ...failure, stack },
-  );
-  if (journal.count > 0) markCallsToRepeat(app, place, member, command);
+  recordFailedAttempt(app, place, member, command);
+  if (readJournal(app.tx, place).count > 0) markCallsToRepeat(app, place, member, command);
 }
 
 /** The next attempt makes these calls again, and does not use their recorded outcomes. */
