@@ -11,7 +11,6 @@ import { existsSync, globSync, readFileSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { TriadClient } from "@triad/client";
 import { eventually, freePorts } from "@triad/testkit";
 import { FINAL_ANSWER, ParallelTasks } from "./agents/scripts.ts";
 import { SimulatedModel } from "./agents/simulated-model.ts";
@@ -47,7 +46,7 @@ Object.assign(process.env, {
   TRIAD_THREADS: "1",
 });
 await system.start();
-const client = await TriadClient.connect({ url: `http://127.0.0.1:${port}` });
+const client = system.nextClient();
 
 interface Sample {
   readonly main: Report;

@@ -32,7 +32,7 @@ export class TriadSystem extends System {
   readonly #shape: (typeof SHAPES)[keyof typeof SHAPES];
   readonly #name: string;
   readonly #files: TriadFiles;
-  readonly #clients: Promise<TriadClient>[] = [];
+  readonly #clients: TriadClient[] = [];
   #sent = 0;
 
   constructor(place: Place, shape: keyof typeof SHAPES) {
@@ -63,6 +63,11 @@ export class TriadSystem extends System {
         (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0)
           .length >= workers,
     );
+    // A majority is enough for that, so the last coordinator may still be starting.
+    for (let n = this.#clients.length; n < this.#shape.coordinators; n++)
+      await this.ready(async () =>
+        this.#clients.push(await TriadClient.connect({ url: this.url(n) })),
+      );
   }
 
   view(): Promise<ClusterView> {
@@ -85,11 +90,16 @@ export class TriadSystem extends System {
     return read("triad_state_bytes") - read("triad_state_free_bytes");
   }
 
-  /** Returns the pieces of the answer, as a chat route gets them. The coordinators take turns. */
+  /** The coordinators take turns. */
+  nextClient(): TriadClient {
+    const client = this.#clients[this.#sent++ % this.#shape.coordinators];
+    if (client === undefined) throw new Error("the system has not started");
+    return client;
+  }
+
+  /** Returns the pieces of the answer, as a chat route gets them. */
   async streamChat({ to, conversation, input }: Message): Promise<readonly string[]> {
-    const coordinator = this.#sent++ % this.#shape.coordinators;
-    this.#clients[coordinator] ??= TriadClient.connect({ url: this.url(coordinator) });
-    const client = await this.#clients[coordinator];
+    const client = this.nextClient();
     const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: input }] }];
     const pieces: string[] = [];
     for await (const chunk of await client.streamChat({ id: conversation, agent: to, messages })) {
