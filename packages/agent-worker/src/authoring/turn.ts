@@ -641,7 +641,8 @@ export interface Turn extends TurnFiles {
   /**
    * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
    * size of an output (16 MiB) is dropped. After a wait, the step starts again and sends all of its
-   * text again. So a reader of events begins anew at each `started`.
+   * text again. So a reader of events begins anew at each `started`. With `defaults: "0.8"`, texts
+   * that follow closely are sent as one.
    * @example turn.emit("I am looking for your order. ");
    */
   emit(delta: string): void;
