@@ -9,6 +9,8 @@ const CLOSINGS = [
   "What else?",
   "More?",
   "Next?",
+  "Good to go?",
+  "Cool, are we all squared away?",
   "All set?",
   "That it?",
   "All good?",

@@ -1,10 +1,11 @@
 /** A job is a declared skill, on each way to an agent. The models are simulated. */
 import { type AgentOptions, defineTool, manifestOf, type TeamOptions } from "@triad/agent-worker";
-import { testConversation } from "@triad/agent-worker/testing";
+import { replayTask, testConversation } from "@triad/agent-worker/testing";
 import { ROUTING_AGENT } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
+import { EXACT, recorded } from "../packages/agent-worker/test/support/replays.ts";
 import { defineTestTeam } from "./test-team.ts";
 
 type Options = Omit<TeamOptions, "name">;
@@ -164,6 +165,8 @@ describe("a hand-off or a call to a skill", () => {
     });
     await chat.say(REFUND);
     expect(await steering).toMatchObject({ status: "completed", agents: ["main"] });
+    const past = await recorded(chat, "task-2");
+    expect(await replayTask(team, past)).toMatchObject(EXACT);
   });
 
   it.each<[Options, string]>([
@@ -287,6 +290,10 @@ it.each<[Options, RegExp]>([
   [{ agents: createBilling({ capabilities: {} }) }, /can't tell these agents apart.*main, spare/],
   [{ defaults: "0.7", failover: true, agents: createBilling({ capabilities: {} }) }, /^$/],
   [{ failover: true, agents: [createBilling()[0]!, SHIPPING] }, /`failover` can reach nobody/],
+  [
+    { failover: true, agents: [createBilling()[0]!, createBilling({ internal: true })[1]!] },
+    /can reach nobody/,
+  ],
   [{ failover: true, entry: "main", agents: createBilling() }, /Name its skill "billing"/],
   [
     { agents: [TRIAGE, { ...SHIPPING, name: "billing" }, ...createBilling()] },

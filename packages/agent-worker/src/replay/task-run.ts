@@ -27,6 +27,14 @@ function withoutScorer(team: TeamDefinition): TeamDefinition {
   return unscored.get(team) as TeamDefinition;
 }
 
+/** A replay lacks the task that has handed an internal agent on. So its request must reach it. */
+function exposeAgent(team: TeamDefinition, name: string | undefined): TeamDefinition {
+  const agent = team.agents.find((one) => one.name === name);
+  if (agent?.internal !== true) return team;
+  const { internal: _, ...exposed } = agent;
+  return { ...team, agents: team.agents.map((one) => (one === agent ? exposed : one)) };
+}
+
 const STOPPED = Symbol("stopped");
 /** With any other reason, the router has made a choice. */
 const NO_CHOICE: ReadonlySet<string> = new Set(["named", "retry", "lost"]);
@@ -49,7 +57,7 @@ export class TaskRun {
     this.changes = changes;
     this.walls = walls;
     this.nowMs = past.startedAt;
-    this.cluster = walls.cluster(withoutScorer(team), {
+    this.cluster = walls.cluster(exposeAgent(withoutScorer(team), past.inheritedAgent), {
       wallMs: () => this.nowMs,
       // The calls of guardrails are found where they were made.
       skipsChecks: past.check === undefined,
@@ -68,6 +76,7 @@ export class TaskRun {
     const { conversation, request, check } = past;
     leader.submit(past.task, {
       ...request,
+      ...(past.inheritedAgent !== undefined && { to: past.inheritedAgent }),
       conversation,
       input: changes.input ?? request.input,
       facts,

@@ -87,6 +87,8 @@ export const recordingSchema = z.object({
   /** The transcript before the task, and the agent that had the conversation then. */
   history: z.array(event),
   lastAgent: optional(z.string()),
+  /** Its message has steered another task, and so got this agent, which may be internal. */
+  inheritedAgent: optional(z.string()),
   userFacts: factsDeltaSchema,
   /** By agent. */
   variants: z.record(z.string(), z.string()),

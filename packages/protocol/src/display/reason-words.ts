@@ -29,7 +29,10 @@ export function reasonInWords(reason: string): string {
 export function describeDecision({
   rule,
   reason,
-}: Pick<RoutingDecision, "rule" | "reason">): string {
+  replaces,
+}: Pick<RoutingDecision, "rule" | "reason" | "replaces">): string {
+  // The rule, the reason and the scores are those of the first choice.
+  if (replaces !== undefined) return `it took over from ${replaces.join(" and ")}, which failed`;
   return rule === "entry" && reason !== "named"
     ? `it has the skill of the team's entry (${reasonInWords(reason)})`
     : reasonInWords(rule ?? reason);

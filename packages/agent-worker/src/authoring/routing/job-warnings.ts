@@ -44,13 +44,26 @@ function warnOfEqualAgents({ agents }: Team): readonly string[] {
 function warnOfIdleFailover(team: Team): readonly string[] {
   const { agents } = team;
   if (!agents.some(({ failover }) => failover)) return [];
-  const findSharedSkill = ({ capabilities }: JobAgent): string | undefined =>
-    Object.keys(capabilities).find((skill) => listHolders(team, skill).length > 1);
+  const named = listNamed(agents);
+  // An internal agent replaces a public one only if an agent has asked for the skill.
+  const hasOwnSteps = agents.some(
+    ({ instructed, failover }) => failover && instructed !== "rounds",
+  );
+  const askedFor = new Set(
+    agents.flatMap(({ handoffs = [], calls = [] }) => [...handoffs, ...calls]),
+  );
+  const findSharedSkill = (agent: JobAgent): string | undefined =>
+    Object.keys(agent.capabilities).find((skill) =>
+      listHolders(team, skill).some(
+        (other) =>
+          other !== agent &&
+          (other.internal === agent.internal || hasOwnSteps || askedFor.has(skill)),
+      ),
+    );
   if (!agents.some(findSharedSkill))
     return [
-      `\`failover\` can reach nobody, because no two agents share a skill. Give agents that can replace each other ${DECLARE_SKILL}`,
+      `\`failover\` can reach nobody, because no two agents share a skill, or only one of them is internal. Give agents that can replace each other ${DECLARE_SKILL}`,
     ];
-  const named = listNamed(agents);
   return agents
     .filter(({ name }) => named.has(name) && listHolders(team, name).length === 0)
     .filter(findSharedSkill)

@@ -15,20 +15,20 @@ const CLAUSE_END = /[,;:–—]|\s-\s/;
 const toWordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
 
 const COURTESIES = toWordSet(`
-  a able about add advise after afternoon again alright also am an and any anyhow are
-  arise around arrange ask at attend attention away back be been before bit bring business by call
-  can care chat check cheers clarify come comes concern concerns contact conversation could d day
-  deal did discuss do does end enquiries enquiry evening feel find finish for free from fully get
-  give glad go going good got great had hand handle happy has have having here hesitate how i if
-  in information inquiries inquiry into is issue issues it just kindly know let like ll look m
-  maam madam make matter matters may me might mind moment morning much my need needed needing
-  needs not now occasion of offer oh ok okay on or our out perhaps please pleased point possibly
-  present problem problems provide queries query raise re reach really regard remain request
-  requests require required requires requiring right s satisfaction say see service services shall
-  should shout sir so some sort still support tackle take taken thank thanks that the then there
-  these thing things this time to today tonight topic topics touch trouble try up us use ve want
-  was way ways we well were what whatever when where whether which while will wish with work would
-  wrap you your
+  a able about add advise after afternoon again alright also am an and any anyhow are arise around
+  arrange ask at attend attention away back be been before bit bothering bring bugging business by
+  call can care chat check cheers clarify come comes concern concerns contact conversation cool
+  could d day deal did discuss do does end enquiries enquiry evening feel find finish for free
+  from fully get give glad go going good got great had hand handle happy has have having here
+  hesitate how i if in information inquiries inquiry into is issue issues it just kindly know let
+  like ll look m maam madam make matter matters may me might mind moment morning much my need
+  needed needing needs not now occasion of offer oh ok okay on or our out perhaps please pleased
+  point possibly present problem problems provide queries query raise re reach really regard
+  remain request requests require required requires requiring right s satisfaction say see service
+  services shall should shout sir so some sort squared still support tackle take taken thank
+  thanks that the then there these thing things this time to today tonight topic topics touch
+  trick trouble try up us use ve want was way ways we well were what whatever when where whether
+  which while will wish with work would wrap you your
 `);
 /** These ask for more, or whether all is done. */
 const CLOSING_WORDS = toWordSet(`
@@ -39,7 +39,7 @@ const CLOSING_WORDS = toWordSet(`
   sorted suffice sufficient
 `);
 const CLOSING_PHRASE =
-  /\b(?:that (?:be |s )?it|that do it|do for you|of service|(?:we|you) good|what now)\b/;
+  /\b(?:that (?:be |s )?it|that do it|do for you|of service|(?:we|you) good|what now|good to go|the trick)\b/;
 /** Beside these, any words may stand: "Anything else I can do about your trip to Oslo?" */
 const OFFERS = [
   /\b(?:(?:any|some)thing (?:else|more|further)|what else|how else)\b.*\b(?:(?:i|we) (?:can|may|might|could)|(?:can|may|might|could) (?:i|we)|you (?:would like|d like|need|require|wish))\b/,
