@@ -96,8 +96,13 @@ export function summariseAnswers(rows: readonly Row[]): Summary {
   const truest = best(peers, "exact");
   const over = (pool: PoolRows, arm: string, base: string, metric: Metric): string =>
     `${percent(gainOf(pool, arm, base, metric))} in ${metric === "exact" ? "exact match" : "ROUGE-L"}`;
+  const bestAgentsMatch = mean(all.of(BEST, "exact"));
+  const mostExact = best(all, "exact");
+  const winner =
+    mean(all.of(mostExact, "exact")) > bestAgentsMatch ? plain(mostExact) : "no aggregation";
   const sentence = [
-    `On ${all.questions} GSM8K questions with recorded answers of six models, the best aggregation (${plain(wordiest)}) gains ${over(all, wordiest, BY_LOT, "rouge")} over a randomly chosen agent; the paper says +23 %, but compares the outputs before and after a hand-off.`,
+    `On ${all.questions} GSM8K questions with recorded answers of six models, ${winner} beats the best agent's exact match of ${bestAgentsMatch.toFixed(3)}.`,
+    `By wording, the best aggregation (${plain(wordiest)}) gains ${over(all, wordiest, BY_LOT, "rouge")} over a randomly chosen agent; the paper says +23 %, but compares the outputs before and after a hand-off.`,
     `This gain means little compared with exact match: over the same baseline, the best single agent has ${over(all, BEST, BY_LOT, "exact")} and ${over(all, BEST, BY_LOT, "rouge")}.`,
     `Compared with this agent, which needs one call, a majority of six has ${over(all, "majority", BEST, "exact")} and a weighted vote ${percent(gainOf(all, "weighted", BEST, "exact"))}; among the five models without GPT-4, the best aggregation (${plain(truest)}) has ${percent(gainOf(peers, truest, BEST, "exact"))}.`,
   ].join(" ");

@@ -10,11 +10,11 @@ import { threadId } from "node:worker_threads";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { BUDGETS } from "./chains.ts";
 import { type RelayLine, type RelayOrder, relaySteps, STRAY } from "./relay.ts";
 import { chainScript, DESKS, questionOf } from "./script.ts";
@@ -94,7 +94,7 @@ const agent = (name: string): AgentConfig =>
   });
 
 const agents: readonly string[] = [...DESKS, STRAY];
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineNewTeam({
   name: "relay",
   skills: agents,
   agents: agents.map(agent),

@@ -10,9 +10,9 @@ import {
   type View,
   type ViewInput,
 } from "@triad/agent-worker";
-import { budgetOf } from "@triad/agent-worker/core";
 import { limits } from "@triad/protocol";
 import type { SeededRandom } from "@triad/testkit";
+import { fillBudget } from "../../../packages/agent-worker/src/core/view/budget.ts";
 import { readView } from "./reader.ts";
 import { factsAfter, type Said } from "./script.ts";
 
@@ -21,7 +21,11 @@ import { factsAfter, type Said } from "./script.ts";
  * tokens).
  */
 const FACT_SHARE = 0.8;
-const { handedOnTokens: _, ...TODAY } = budgetOf(PROMPT_TOKENS_DEFAULT);
+/** The least that a new team's text gets: the facts take their whole share. */
+const { handedOnTokens: _, ...TODAY } = fillBudget(PROMPT_TOKENS_DEFAULT, {
+  rest: 0,
+  facts: PROMPT_TOKENS_DEFAULT,
+});
 
 export function split(budget: number): {
   readonly factTokens: number;
@@ -72,7 +76,7 @@ export function productView(
 }
 
 /**
- * The product's views for an agent that sets no budget: at feature level 0, and from level 1 on.
+ * The product's views for an agent that sets no budget: at feature level 0, and in a new team.
  */
 export const DEFAULT_VIEWS: Readonly<
   Record<string, { readonly budget: number; view(said: readonly Said[], query: string): View }>
@@ -85,7 +89,7 @@ export const DEFAULT_VIEWS: Readonly<
         textTokens: limits.VIEW_TEXT_TOKENS_DEFAULT,
       }),
   },
-  "default from level 1 on": {
+  "default of a new team": {
     budget: TODAY.factTokens + TODAY.textTokens,
     view: (said, query) => productView(said, query, { ...TODAY, isNewestFirst: true }),
   },

@@ -4,13 +4,14 @@
  * part, and each is rated at once. Our rows come from the product's leader, with its shortlist of
  * candidates.
  */
-import { defineAgent, defineTeam, manifestOf } from "@triad/agent-worker";
+import { defineAgent, manifestOf } from "@triad/agent-worker";
 import type { Dispatch } from "@triad/protocol";
 import { SeededRandom } from "@triad/testkit";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { MemoryLeader } from "../../../packages/coordinator/src/memory/memory-leader.ts";
 import { bootstrap, shown } from "../../shared/estimates.ts";
 import { finishStep } from "../../shared/finish-step.ts";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import type { Measurement, Row, Table } from "../harness/experiment.ts";
 import { DECLARED } from "./learned-policy.ts";
 import { OURS, PAPERS } from "./measure.ts";
@@ -34,17 +35,17 @@ function ours(declared: readonly number[], random: SeededRandom): Serve {
     defineAgent({ name: `a${i}`, instructions: "Answer.", capabilities: { answer } }),
   );
   const dispatches: Dispatch[] = [];
+  let tasks = 0;
   const worker = {
-    wallMs: () => 1,
+    wallMs: () => 1 + tasks,
     run: (dispatch: Dispatch) => void dispatches.push(dispatch),
     abort: () => undefined,
   };
   const leader = new MemoryLeader(
-    manifestOf(defineTeam({ name: "crowd", model: "openai:simulated", agents })),
+    manifestOf(defineNewTeam({ name: "crowd", model: "openai:simulated", agents })),
     worker,
     () => random.unit(),
   );
-  let tasks = 0;
   return (outcomeOf) => {
     const task = `t${++tasks}`;
     leader.submit(task, { conversation: task, input: "", requires: { answer: 1 } });

@@ -3,7 +3,8 @@
  * question per step. TRIAD_LATENCY_MODEL is the model as an agent declares it. The task's input
  * sets the length of the chain, and whether the router or this file chooses the next agent.
  */
-import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { isNamed, OUTPUT_TOKENS_MAX, POOL, type RealOrder, SKILL } from "./real-order.ts";
 
 const model = process.env["TRIAD_LATENCY_MODEL"];
@@ -12,7 +13,7 @@ const nameOf = (place: number): string => `a${(place % POOL) + 1}`;
 const placeOf = (name: string): number => Number(name.slice(1)) - 1;
 const STEP_MS_MAX = 300_000;
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineNewTeam({
   name: "latency-real",
   skills: [SKILL],
   agents: Array.from({ length: POOL }, (_, place) =>

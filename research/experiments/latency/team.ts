@@ -7,11 +7,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { DECLARED } from "./learned-policy.ts";
 import { type LiveOrder, type LiveSetting, LONE, LONE_STEPS, liveBackoffMs } from "./live-world.ts";
 import { serviceMsOf } from "./models.ts";
@@ -58,7 +58,7 @@ const agent = (self: SimulatedAgent): AgentConfig =>
     step: (turn) => act(self, turn),
   });
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineNewTeam({
   name: "latency",
   skills: SKILLS,
   agents: world.agents.map(agent),

@@ -1,8 +1,24 @@
 /** `experiment matrix`: does the work follow the agent that is best now? */
-import type { Experiment } from "../harness/experiment.ts";
+import type { Experiment, Measurement } from "../harness/experiment.ts";
 import { runPhases } from "./run-phases.ts";
 import { MODELS, PHASE_TASKS } from "./scenario.ts";
 import { summariseMatrix } from "./summary.ts";
+import { VIRTUAL_SCENARIOS, VIRTUAL_SEEDS } from "./virtual.ts";
+
+const VIRTUAL = "virtual time";
+
+function runInVirtualTime(): Measurement {
+  const shares = Object.entries(VIRTUAL_SCENARIOS).map(([name, { run }]) => [
+    name,
+    VIRTUAL_SEEDS.map(run),
+  ]);
+  return {
+    clock: "virtual",
+    model: "simulated",
+    where: "core",
+    values: Object.fromEntries(shares),
+  };
+}
 
 export const experiment: Experiment = {
   name: "matrix",
@@ -15,14 +31,17 @@ export const experiment: Experiment = {
   plan: ({ profile, seeds }) => ({
     configuration: { profile, models: MODELS, tasks: PHASE_TASKS },
     dataHash: null,
-    cells: Array.from({ length: seeds }, (_, i) => ({
-      id: `run ${i + 1}`,
-      seed: i + 1,
-      parameters: {},
-    })),
+    cells: [
+      ...Array.from({ length: seeds }, (_, i) => ({
+        id: `run ${i + 1}`,
+        seed: i + 1,
+        parameters: {},
+      })),
+      { id: VIRTUAL, seed: 1, parameters: { part: "virtual" } },
+    ],
   }),
   begin: async (context) => ({
-    run: ({ seed }) => runPhases(seed, context),
+    run: async ({ id, seed }) => (id === VIRTUAL ? [runInVirtualTime()] : runPhases(seed, context)),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   }),
   summarise: summariseMatrix,

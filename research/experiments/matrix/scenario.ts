@@ -44,3 +44,14 @@ export type TaskResult = {
   readonly ms: number;
   readonly costUsd: number;
 };
+
+/** Shares are taken over this many tasks. */
+export const WINDOW = 20;
+
+/** From which task on the best agent always has most of the last WINDOW. */
+export function countTasksUntilWon(agents: readonly string[], best: AgentName): number {
+  const isWon = (end: number): boolean =>
+    end >= WINDOW &&
+    agents.slice(end - WINDOW, end).filter((agent) => agent === best).length > WINDOW / 2;
+  return agents.findLastIndex((_, n) => !isWon(n + 1)) + 2;
+}

@@ -5,16 +5,16 @@ import type { Check, Row, Summary } from "../harness/experiment.ts";
 import {
   AGENTS,
   BEST_POSSIBLE,
+  countTasksUntilWon,
   PHASE_TASKS,
   PHASES,
   type Phase,
   POLICIES,
   ROUTER,
   type TaskResult,
+  WINDOW,
 } from "./scenario.ts";
-
-/** Shares are taken over this many tasks. */
-const WINDOW = 20;
+import { VIRTUAL_SCENARIOS } from "./virtual.ts";
 
 type Run = readonly TaskResult[];
 
@@ -40,11 +40,12 @@ function measurePolicy(rows: readonly Row[], policy: string) {
 function checkPhase(rows: readonly Row[], phase: Phase): readonly Check[] {
   const runs = listRuns(rows, ROUTER, phase).filter(({ length }) => length === PHASE_TASKS);
   if (runs.length === 0) return [];
-  const counts = runs.map((run) => {
-    const isWon = (end: number): boolean =>
-      end >= WINDOW && computeShare(run.slice(end - WINDOW, end), phase.best) > 0.5;
-    return run.findLastIndex((_, n) => !isWon(n + 1)) + 2;
-  });
+  const counts = runs.map((run) =>
+    countTasksUntilWon(
+      run.map(({ agent }) => agent),
+      phase.best,
+    ),
+  );
   return [
     {
       what: `${phase.name}: tasks until ${phase.best} has most of the last ${WINDOW} for good`,
@@ -53,6 +54,21 @@ function checkPhase(rows: readonly Row[], phase: Phase): readonly Check[] {
       holds: counts.every((count) => count <= PHASE_TASKS),
     },
   ];
+}
+
+function checkVirtualRuns(rows: readonly Row[]): readonly Check[] {
+  const { values = {} } = rows.find(({ clock }) => clock === "virtual") ?? {};
+  const toPercent = (share: number): string => `${(100 * share).toFixed(0)} %`;
+  return Object.entries(VIRTUAL_SCENARIOS).flatMap(([name, { what, least }]) => {
+    const shares = values[name] as readonly number[] | undefined;
+    if (shares === undefined) return [];
+    return {
+      what: `in virtual time, on ${shares.length} seeds: ${what}`,
+      expected: `at least ${toPercent(least)}`,
+      measured: toPercent(mean(shares)),
+      holds: mean(shares) >= least,
+    };
+  });
 }
 
 function drawShares(rows: readonly Row[]): LinePanel {
@@ -86,7 +102,7 @@ export function summariseMatrix(rows: readonly Row[]): Summary {
     const { failedPercent, waitMs } = measurePolicy(rows, policy);
     return `${failedPercent.toFixed(1)} % and ${waitMs.toFixed(0)} ms with ${policy}`;
   };
-  const sentence = `While the best of three simulated models fails, gets slow and recovers, the failed tasks and the mean wait are ${Object.keys(POLICIES).map(describe).join(", ")}. No agent declares a skill.`;
+  const sentence = `While the best of three simulated models fails, gets slow and recovers, the failed tasks and the mean wait are ${Object.keys(POLICIES).map(describe).join(", ")}. The agents declare one skill, and the tasks have only a text.`;
   const control = measurePolicy(rows, BEST_POSSIBLE).failedPercent;
   return {
     sentence,
@@ -113,6 +129,7 @@ export function summariseMatrix(rows: readonly Row[]): Summary {
         holds: control === 0,
       },
       ...PHASES.flatMap((phase) => checkPhase(rows, phase)),
+      ...checkVirtualRuns(rows),
     ],
     picture: {
       description: `Lines: each agent's share of the tasks. ${sentence}`,

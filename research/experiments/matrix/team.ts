@@ -1,15 +1,15 @@
-/** No agent declares a skill. A failed task is neither retried nor passed on, so that it shows. */
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
-import { defineAgent, defineTeam } from "triad";
+/** A failed task is neither retried nor passed on, so that it shows. */
+import { defineAgent } from "triad";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { MODELS } from "./scenario.ts";
 
-export default defineTeam({
+export default defineNewTeam({
   name: "translators",
-  defaults: NEWEST_DEFAULTS,
   agents: Object.entries(MODELS).map(([name, { usdPerMillion }]) =>
     defineAgent({
       name,
       description: "Translates texts into German.",
+      capabilities: { translate: 0.8 },
       instructions: "Translate into German.",
       model: `openai-compatible:${process.env["MODEL_URL"]}#${name}`,
       price: { inputUsdPerMillion: usdPerMillion, outputUsdPerMillion: usdPerMillion },

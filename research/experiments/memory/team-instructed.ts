@@ -3,10 +3,10 @@
  * waits, says when it was called, and hands off to the next agent. The last one lists all times.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
 import { TRANSFER } from "@triad/protocol";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { simulateStreamingMiddleware, wrapLanguageModel } from "ai";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { COUNT, type MemoryOrder, nameOf, WAIT_MS } from "./order.ts";
 
 type LanguageModel = ReturnType<typeof wrapLanguageModel>;
@@ -55,9 +55,8 @@ function simulateModel(number: number): LanguageModel {
   return wrapLanguageModel({ model, middleware: simulateStreamingMiddleware() });
 }
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineNewTeam({
   name: "memory",
-  defaults: NEWEST_DEFAULTS,
   agents: Array.from({ length: COUNT }, (_, number) =>
     defineAgent({
       name: nameOf(number),

@@ -8,11 +8,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { COUNT, type MemoryOrder, nameOf, WAIT_MS } from "./order.ts";
 
 async function pass(turn: Turn): Promise<StepResult> {
@@ -39,7 +39,7 @@ const agent = (name: string): AgentConfig =>
     step: pass,
   });
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineNewTeam({
   name: "memory",
   skills: ["work"],
   agents: Array.from({ length: COUNT }, (_, number) => agent(nameOf(number))),

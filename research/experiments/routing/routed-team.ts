@@ -7,7 +7,7 @@ import {
   type TestConversation,
   testConversation,
 } from "@triad/agent-worker/testing";
-import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import { defineNewTeam } from "../../shared/new-team.ts";
 import { agentOf, type Sentence, type Trial } from "./cases.ts";
 
 export type EmbeddingModel = NonNullable<TeamConfig["embedding"]>["model"];
@@ -29,9 +29,8 @@ export class RoutedTeam {
 
   constructor(agents: readonly AgentConfig[], helpers: Helpers) {
     const { embedding, choose, withoutDefaults = false, ...routing } = helpers;
-    const team = defineTeam({
+    const team = (withoutDefaults ? defineTeam : defineNewTeam)({
       name: "routed",
-      ...(withoutDefaults ? {} : { defaults: NEWEST_DEFAULTS }),
       agents: [...agents, agentOf(FALLBACK, "")],
       routing: { ...routing, fallback: FALLBACK, ...(choose && { model: "chooser" }) },
       ...(embedding && { embedding: { model: embedding, withinMs: EMBED_WITHIN_MS } }),
