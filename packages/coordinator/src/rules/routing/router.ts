@@ -85,6 +85,7 @@ export function rankCandidates(
     serviceMs: settings.serviceMsPrior,
     costUsd: 0,
   };
+  const pool = { ...poolMean, size: eligible.length };
   const incumbent = {
     agent: request.incumbent,
     bonus: request.incumbentBonus ?? settings.incumbentBonus,
@@ -96,7 +97,7 @@ export function rankCandidates(
         order,
         required,
         incumbent,
-        poolMean,
+        pool,
         settings,
         request.customer ?? ANONYMOUS,
       ),
