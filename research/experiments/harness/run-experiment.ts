@@ -32,6 +32,14 @@ export function withoutPlace(argument: string): string {
     .replace(/\bopenai-compatible:.*#/, "openai-compatible:#");
 }
 
+function removePlaces<Values extends object>(values: Values): Values {
+  const entries = Object.entries(values).map(([name, value]) => [
+    name,
+    typeof value === "string" ? withoutPlace(value) : value,
+  ]);
+  return Object.fromEntries(entries);
+}
+
 export async function runExperiment(
   experiment: Experiment,
   options: RunOptions,
@@ -63,17 +71,11 @@ export async function runExperiment(
   const missing = cells.filter(({ id }) => !raw.has(id)).length;
   if (missing > 0) return { kind: "stopped", left: missing };
   const file = rawFileName(experiment.name, configurationHash);
-  const told = Object.fromEntries(
-    Object.entries(flags).map(([name, value]) => [
-      name,
-      typeof value === "string" ? withoutPlace(value) : value,
-    ]),
-  );
   const run = {
     command,
     profile,
     seeds,
-    flags: told,
+    flags: removePlaces(flags),
     cells: cells.length,
     configuration,
     configurationHash,
@@ -133,7 +135,7 @@ function rowsOf(
       experiment,
       cell: id,
       seed,
-      parameters,
+      parameters: removePlaces(parameters),
       clock,
       model,
       where,
