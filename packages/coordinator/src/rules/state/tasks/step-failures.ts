@@ -19,7 +19,6 @@ import {
 import { addUsageOfFailure } from "../accounts/usage-sums.ts";
 import { learnFailed } from "../learning/learning.ts";
 import type { CrashRecord } from "../records/effect-records.ts";
-import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import {
