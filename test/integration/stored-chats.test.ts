@@ -29,6 +29,18 @@ describe("a stored chat", () => {
     );
   });
 
+  it("takes a message while its last task sleeps", async () => {
+    const site = new Site(house, "sam", { history: "stored", agents: ["sleepy"] });
+    const page = new StoredPage(site, "asleep");
+    const sleeping = page.type("remind me");
+    const listTasks = async () => (await house.owner.tasks({ user: "sam" })).tasks;
+    await expect.poll(listTasks, { timeout: WAIT_MS }).toMatchObject([{ status: "waiting" }]);
+    const [{ task = "" } = {}] = await listTasks();
+    expect(await new StoredPage(site, page.id).type("hello")).toBe("heard hello");
+    await house.owner.cancel(task);
+    await sleeping;
+  });
+
   it("branches off with the facts and the tool results of what came before", async () => {
     const site = new Site(house, "ada");
     const page = new StoredPage(site, "branches");

@@ -37,8 +37,16 @@ const wordy = defineAgent({
   },
 });
 
+const sleepy = defineAgent({
+  name: "sleepy",
+  async step(turn) {
+    if (turn.input === "remind me") await turn.sleep("1h");
+    return turn.finish({ output: `heard ${turn.input}` });
+  },
+});
+
 export default defineTestTeam({
   ...airline,
-  agents: [...airline.agents, notes, broken, priced, wordy],
+  agents: [...airline.agents, notes, broken, priced, wordy, sleepy],
   chats: { retention: "365d", title: true },
 });

@@ -1,7 +1,7 @@
 /**
  * Compares what a chat shows as an agent's last message with what a task has asked and answered.
  */
-import { bodyHead, TriadError } from "@triad/protocol";
+import { bodyHead, isSleep, TriadError } from "@triad/protocol";
 import { parseChatText } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -57,7 +57,8 @@ export function* listQuestions(
     if (event?.event !== "waiting" || event.effect === undefined) continue;
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
-    if (effect === undefined) continue;
+    // A sleep has such an event too. A message that was taken for its answer would be lost.
+    if (effect === undefined || isSleep(effect)) continue;
     const question = toQuestion(asker, effect);
     // The record stays `asked` if its step ends without an answer.
     const isOpen = effect.state === "asked" && state.task(asker.task)?.step?.n === asker.step;
