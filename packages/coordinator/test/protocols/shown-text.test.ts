@@ -124,3 +124,12 @@ it("live text is whole after a repetition, whatever got lost before", () => {
     { seed: 29, numRuns: 300 },
   );
 });
+
+it("tells a page once that a failed call has succeeded in the next attempt", () => {
+  const failed = { type: "result", step: 1, id: "c", error: "No." } as const;
+  const done = { type: "result", step: 1, id: "c", output: "paid" } as const;
+  const follow = (shown: ShownStep): readonly AnyPart[] =>
+    [failed, failed, done, done].flatMap((result) => [...shown.next([call, result], false)]);
+  expect(follow(new ShownStep(1, "", true))).toEqual([call, failed, done]);
+  expect(follow(new ShownStep(1))).toEqual([call, failed]);
+});

@@ -66,9 +66,16 @@ export class ShownStep {
   private text: string;
   private thoughts = "";
   private readonly told = new Set<string>();
+  /** The calls whose errors a page shows. Another attempt may still make them succeed. */
+  private readonly failedCalls = new Set<string>();
+  private readonly isPage: boolean;
 
-  /** @param text what the reader has already */
-  constructor(step: number, text = "") {
+  /**
+   * @param text what the reader has already
+   * @param isPage only a page can replace a call's result
+   */
+  constructor(step: number, text = "", isPage = false) {
+    this.isPage = isPage;
     this.text = text;
     this.step = step;
   }
@@ -83,14 +90,21 @@ export class ShownStep {
       } else if (item.type === "thoughts") yield* this.think(item);
       else if (this.isNew(item)) {
         this.told.add(`${item.type} ${item.id}`);
+        if (item.type === "result") this.noteResult(item);
         yield item;
       }
     }
     if (isOver && at < this.text.length) yield this.takeBack(at);
   }
 
+  private noteResult({ id, error }: Extract<Happening, { type: "result" }>): void {
+    if (this.isPage && error !== undefined) this.failedCalls.add(id);
+    else this.failedCalls.delete(id);
+  }
+
   /** Progress that comes late must not take the place of the result. */
   private isNew(item: Happening): boolean {
+    if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
     return (
       !this.told.has(`${item.type} ${item.id}`) &&
       !(item.type === "progress" && this.told.has(`result ${item.call}`))
