@@ -22,7 +22,11 @@ export function cleanEnvironment(
 
 export function runTriad(
   args: readonly string[],
-  options: { readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},
+  options: {
+    readonly cwd?: string;
+    readonly env?: Readonly<Record<string, string>>;
+    readonly onStderr?: () => void;
+  } = {},
 ): Promise<Ran> {
   const child = spawn(process.execPath, [ENTRY, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
@@ -36,6 +40,7 @@ export function runTriad(
   });
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     err += text;
+    options.onStderr?.();
   });
   // "close" is emitted only when no process holds the pipes any more. A process that was left
   // behind would block a script, and so it blocks the test too.

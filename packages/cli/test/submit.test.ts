@@ -8,7 +8,6 @@ import { expect, it } from "vitest";
 import { type Ran, runTriad } from "./run-triad.ts";
 
 type Event = readonly [name: string, data: object];
-const SAYS_MS = 300;
 /** A task that t-1 called. */
 const CALLED = {
   task: "t-2",
@@ -29,14 +28,14 @@ const DONE = {
 
 /**
  * Submits to a coordinator whose task has these events and is then done. `view` is the task's state
- * until the events have been read.
+ * until the command has said why it waits.
  */
 async function submit(
   events: readonly Event[],
   view: object,
   ...flags: readonly string[]
 ): Promise<Ran> {
-  const looked = Promise.withResolvers<void>();
+  const explained = Promise.withResolvers<void>();
   const server = createServer(async (request, response) => {
     request.resume();
     if (request.url?.endsWith("/events")) {
@@ -46,32 +45,32 @@ async function submit(
           .map(([event, data]) => `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)
           .join(""),
       );
-      if (events.some(([event]) => event === "waiting")) await looked.promise;
+      if (events.some(([event]) => event === "waiting")) await explained.promise;
       response.end("event: completed\ndata: {}\n\n");
     } else if (request.method === "GET" && request.url === "/v1/tasks/t-1") {
-      response.end(JSON.stringify(view), () => "waitingFor" in view && looked.resolve());
+      response.end(JSON.stringify(view));
     } else if (request.url === "/v1/tasks/t-2") {
-      response.end(JSON.stringify(CALLED), () => setTimeout(looked.resolve, SAYS_MS));
+      response.end(JSON.stringify(CALLED));
     } else if (request.url === "/v1/cluster") {
-      // Leaves time to print the explanation before the end is reported.
-      response.end(JSON.stringify({ leader: "c1", coordinators: [], workers: [] }), () =>
-        setTimeout(looked.resolve, SAYS_MS),
-      );
+      response.end(JSON.stringify({ leader: "c1", coordinators: [], workers: [] }));
     } else {
       // The client waits for the end with ?wait.
-      if (request.url?.includes("?wait") && view !== DONE) await looked.promise;
+      if (request.url?.includes("?wait") && view !== DONE) await explained.promise;
       response.end(JSON.stringify(DONE));
     }
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
-    return await runTriad([
-      "submit",
-      "hello",
-      "--url",
-      `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-      ...flags,
-    ]);
+    return await runTriad(
+      [
+        "submit",
+        "hello",
+        "--url",
+        `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+        ...flags,
+      ],
+      { onStderr: explained.resolve },
+    );
   } finally {
     server.closeAllConnections();
     server.close();
