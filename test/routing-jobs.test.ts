@@ -5,7 +5,7 @@ import { ROUTING_AGENT } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
-import { EXACT, recorded } from "../packages/agent-worker/test/support/replays.ts";
+import { clusterOf, EXACT, recorded } from "../packages/agent-worker/test/support/replays.ts";
 import { defineTestTeam } from "./test-team.ts";
 
 type Options = Omit<TeamOptions, "name">;
@@ -148,6 +148,26 @@ describe("a hand-off or a call to a skill", () => {
     await say(REFUND);
     await say("And the other one.");
     expect(JSON.stringify(chat.modelRequests.at(-2))).toContain("Your earlier work");
+  });
+
+  const ownTool = defineTool({
+    description: "Asks billing.",
+    inputSchema: z.object({ input: z.string() }),
+    effect: false,
+    execute: async ({ input }, { turn }) =>
+      (await turn.call({ requires: { billing: 1 } }, { input })).output,
+  });
+  it.each<[Partial<AgentOptions>, string | undefined]>([
+    [{ calls: ["billing"] }, undefined],
+    [{ tools: { ask_billing: ownTool } }, "ask_billing"],
+  ])("is recorded within a tool only if the author has written that (%#)", async (fields, tool) => {
+    const agents = [createAgent("triage", fields), ...createBilling()];
+    const { chat, say } = openShop({ entry: "triage", agents }, { triage: "ask_billing" });
+    await say(REFUND);
+    const calls = clusterOf(chat)
+      .leader.state.effects("task-1", 1, 0)
+      .filter(({ call }) => call);
+    expect(calls.map(({ inTool }) => inTool?.name)).toEqual([tool]);
   });
 
   it("holds for a message that steers the task just then", async () => {

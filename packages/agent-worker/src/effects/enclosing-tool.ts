@@ -11,6 +11,8 @@ export interface EnclosingTool {
   readonly input: Json;
   readonly toolCallId: string;
   readonly digest: string | undefined;
+  /** Triad has made it for a skill in `calls`. */
+  readonly callsSkill: boolean;
   /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
   applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
   /** An effect inside it has failed, and may have happened. */
@@ -18,6 +20,9 @@ export interface EnclosingTool {
 }
 
 export const enclosingTool: AsyncLocalStorage<EnclosingTool> = new AsyncLocalStorage();
+
+/** The tools that Triad has made for skills in `calls`. An author's tool may have such a name too. */
+export const skillTools: WeakSet<object> = new WeakSet();
 
 /** These stand for a call of their own, or do nothing. */
 const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
@@ -35,8 +40,7 @@ export function describeEnclosingTool({ kind, order }: EffectCall): EffectIntend
   if (tool === undefined || UNMARKED.has(kind)) return undefined;
   const { name, input, toolCallId, digest } = tool;
   // The tools for an agent's `calls` are known by the call of that agent or skill.
-  const callee = order && (order.to ?? Object.keys(order.requires ?? {}).join());
-  if (callee !== undefined && name === ASK + callee) return undefined;
+  if (order !== undefined && (tool.callsSkill || name === ASK + order.to)) return undefined;
   return {
     name,
     arguments: JSON.stringify(input).slice(0, INPUT_LENGTH_MAX).toWellFormed(),

@@ -19,6 +19,7 @@ import type { NamedSkills } from "../authoring/routing/skill-names.ts";
 import { findToolProblem, isPageTool, omitAbsentTools } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { markPrivate } from "../effects/call-marks.ts";
+import { skillTools } from "../effects/enclosing-tool.ts";
 import type { ToolResult } from "../models/run-tools.ts";
 import { addNote } from "../tools/result-notes.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
@@ -77,6 +78,7 @@ export function createAgentTools(
       callReports.get(toolCallId),
     );
   const tools = (agent.calls ?? []).map((to) => {
+    const isSkill = agent.callSkills?.has(to) === true;
     const tool: Tool = {
       description:
         `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to, agent.callSkills)}`.trim(),
@@ -85,12 +87,13 @@ export function createAgentTools(
       ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
       async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
         const id = getEffectId(toolCallId);
-        const callee = agent.callSkills?.has(to) === true ? { requires: { [to]: 1 } } : to;
+        const callee = isSkill ? { requires: { [to]: 1 } } : to;
         const called = await turn.call(callee, id === undefined ? { input } : { input, id });
         callReports.set(toolCallId, called.callReport);
         return called.output;
       },
     };
+    if (isSkill) skillTools.add(tool);
     return [ASK + to, tool] as const;
   });
   return Object.fromEntries(tools);

@@ -6,7 +6,7 @@
 import type { EffectOutcome } from "@triad/protocol";
 import { messageOf } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { type EnclosingTool, enclosingTool } from "../effects/enclosing-tool.ts";
+import { type EnclosingTool, enclosingTool, skillTools } from "../effects/enclosing-tool.ts";
 import { serializeInput } from "../effects/input-digest.ts";
 import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
 import { ToolRefused } from "./approval.ts";
@@ -37,6 +37,7 @@ export async function runUnrecorded(
     input: asJson(known),
     toolCallId,
     digest: tool.needsApproval ? digestCall(name, known) : undefined,
+    callsSkill: skillTools.has(tool),
     isInDoubt: false,
     applyRules(call, hasPolicy) {
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
