@@ -279,43 +279,49 @@ describe("steps with effects", () => {
       { withinMs: 180_000, everyMs: 100 },
     );
 
-  it("have the same results as an outside ledger, although workers are killed, code is edited and calls fail", async () => {
-    ledger.judge = judge;
-    const old = new Set(ledger.calls.map(({ task }) => task));
-    const isNew = ({ task, pid }: LedgerCall): boolean => pid !== 0 && !old.has(task);
-    const moments = [15, 45, 80, 110].map(
-      (count, i) => count + Math.floor(roll(`moment ${i}`) * 25),
-    );
-    const holds = moments.map((count) => ledger.standstill(count, isNew));
-    const errands = Object.keys(trades).flatMap((trade): readonly Errand[] =>
-      [1, 2, 3].map((n) => ({ trade, label: `${trade} ${n}` })),
-    );
-    const tasks = await Promise.all(
-      errands.map(
-        async (errand) =>
-          (await cluster.submit({ input: JSON.stringify(errand), requires: { trading: 1 } })).task,
-      ),
-    );
-    const ends = Promise.all(tasks.map(ended));
-    for (const [i, hold] of holds.entries()) {
-      const call = await hold.reached;
-      writeFileSync(editionFile(), `${i + 1}`);
-      expect(strike(call.pid, "SIGKILL")).toBe(true);
-      hold.release();
-    }
-    const views = await ends;
-    const said = views.map(({ status, output, error }, i) => [
-      errands[i]?.label,
-      status,
-      error ?? (JSON.parse(output ?? "[]") as string[]).toSorted(),
-    ]);
-    const known = tasks.map((task, i) => [
-      errands[i]?.label,
-      "completed",
-      [...ledger.standing(task)]
-        .flatMap(([deed, count]) => new Array<string>(count).fill(deed))
-        .toSorted(),
-    ]);
-    expect(said, `SEED=${seed}`).toEqual(known);
-  });
+  let edition = 0;
+
+  // Each run kills three workers. A step that lost four at one point would fail as their cause.
+  it.each([{ counts: [15, 45, 80] }, { counts: [30, 70, 110] }])(
+    "have the same results as an outside ledger, although calls fail, and workers are killed and code is edited after $counts calls",
+    async ({ counts }) => {
+      ledger.judge = judge;
+      const old = new Set(ledger.calls.map(({ task }) => task));
+      const isNew = ({ task, pid }: LedgerCall): boolean => pid !== 0 && !old.has(task);
+      const moments = counts.map((count, i) => count + Math.floor(roll(`moment ${i}`) * 25));
+      const holds = moments.map((count) => ledger.standstill(count, isNew));
+      const errands = Object.keys(trades).flatMap((trade): readonly Errand[] =>
+        [1, 2, 3].map((n) => ({ trade, label: `${trade} ${n}` })),
+      );
+      const tasks = await Promise.all(
+        errands.map(
+          async (errand) =>
+            (await cluster.submit({ input: JSON.stringify(errand), requires: { trading: 1 } }))
+              .task,
+        ),
+      );
+      const ends = Promise.all(tasks.map(ended));
+      for (const hold of holds) {
+        const call = await hold.reached;
+        edition += 1;
+        writeFileSync(editionFile(), `${edition}`);
+        expect(strike(call.pid, "SIGKILL")).toBe(true);
+        hold.release();
+      }
+      const views = await ends;
+      const said = views.map(({ status, output, error }, i) => [
+        errands[i]?.label,
+        status,
+        error ?? (JSON.parse(output ?? "[]") as string[]).toSorted(),
+      ]);
+      const known = tasks.map((task, i) => [
+        errands[i]?.label,
+        "completed",
+        [...ledger.standing(task)]
+          .flatMap(([deed, count]) => new Array<string>(count).fill(deed))
+          .toSorted(),
+      ]);
+      expect(said, `SEED=${seed}`).toEqual(known);
+    },
+  );
 });
