@@ -135,8 +135,11 @@ export interface EffectCall {
   readonly onRepeat?: () => void;
   /** It does nothing but call an MCP server, so it can be made again when that is back. */
   readonly isServerCall?: boolean;
-  /** The model gets tools that its provider defines. */
-  readonly hasProviderTools?: boolean;
+  /**
+   * For a model: the tools that its provider defines. `mayWrite`: the provider may run it, and it
+   * is not `readOnly`.
+   */
+  readonly providerTools?: readonly { readonly name: string; readonly mayWrite: boolean }[];
   /**
    * For a call with limits: waits until it may be made, or until the signal fires. The returned
    * function frees its place.

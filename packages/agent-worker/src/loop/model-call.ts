@@ -75,7 +75,7 @@ export async function callRoundModel(
     input,
     lasting: null,
     onDoubt: "sameKey",
-    hasProviderTools: Object.values(tools).some(({ type }) => type === "provider"),
+    providerTools: listProviderTools(tools),
     request: () => sent,
     // A stream that breaks after its first text ends the attempt.
     onRepeat() {
@@ -129,6 +129,15 @@ export async function callRoundModel(
   if (sent === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
     generation.emit(response.text);
   return { response, record };
+}
+
+function listProviderTools(tools: ToolSet): NonNullable<EffectCall["providerTools"]> {
+  return Object.entries(tools)
+    .filter(([, { type }]) => type === "provider")
+    .map(([name, { execute, readOnly }]) => ({
+      name,
+      mayWrite: execute === undefined && readOnly !== true,
+    }));
 }
 
 /** `prepareStep` sees the request for the agent's first model, and may pick others. */

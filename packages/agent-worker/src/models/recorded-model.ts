@@ -126,7 +126,9 @@ async function callRecorded(
     tools.length === 0 ? {} : { setup: hashBriefly(tools) };
   const call: EffectCall = {
     ...describeEffect(options, read, given),
-    hasProviderTools: tools.some(({ type }) => type === "provider"),
+    providerTools: tools
+      .filter(({ type }) => type === "provider")
+      .map(({ name }) => ({ name, mayWrite: true })),
     isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === hashSetup().setup,
   };
   const send = async (current: ModelTry, key: string): Promise<Candidate<RecordedResult>> => {

@@ -126,10 +126,10 @@ export class ReplayJournal extends EffectJournal {
 
   private async unrecorded(call: EffectCall, invoke: () => unknown): Promise<unknown> {
     const { owner } = this;
-    const { name, readOnly, hasProviderTools } = call;
+    const { name, readOnly, providerTools = [] } = call;
     const { work } = getCallKind(call);
     if (work === "model") {
-      if (hasProviderTools === true)
+      if (providerTools.length > 0)
         return owner.stop(
           "unknown",
           "the model was not asked, because its provider would run tools of its own",

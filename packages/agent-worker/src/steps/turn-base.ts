@@ -30,6 +30,7 @@ import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { sleep } from "../tools/sleep.ts";
+import { StaffTryJournal } from "../tools/staff-try-journal.ts";
 import { waitForSignal } from "../tools/wait-for-signal.ts";
 import { orderEventFields } from "./event-order.ts";
 import { findMisspeltOptions } from "./misspelt-options.ts";
@@ -261,8 +262,8 @@ export abstract class TurnBase {
 
   private newJournal(): EffectJournal {
     const { dispatch, surroundings, halt, begin } = this;
-    const { journalOf = (ports: JournalPorts) => new EffectJournal(dispatch, ports) } =
-      surroundings;
+    const Journal = dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
+    const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = surroundings;
     return journalOf({
       recorder: surroundings.effects,
       begin,
