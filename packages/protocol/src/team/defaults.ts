@@ -86,7 +86,7 @@ const ROWS = {
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](../agents/tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown",
+      "a [tool that gets no answer](../agents/tools.md#time-outs-and-idempotency-keys) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown",
     ],
     without: [true, "it is called again at once"],
   }),
