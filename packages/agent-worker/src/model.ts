@@ -14,7 +14,9 @@ import type { EarlierRounds } from "./compat/tool-round.ts";
 
 /** A tool that the model may ask for. Whoever asked the model calls it. */
 export interface ToolSpec {
+  /** The name by which the model calls it, such as `refund` or `transfer_to_billing`. */
   readonly name: string;
+  /** What the model reads of it. A function has already become its text. */
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: unknown;
@@ -26,7 +28,9 @@ export interface ToolSpec {
 }
 
 export interface ModelRequest extends ModelSettings, EarlierRounds {
+  /** The text that is asked. In the rounds of an agent with instructions, the task's input. */
   readonly prompt: string;
+  /** The system prompt, such as the agent's instructions. */
   readonly system?: string;
   /** Key under which a replay model finds its recorded answer. */
   readonly key: string;
@@ -35,6 +39,7 @@ export interface ModelRequest extends ModelSettings, EarlierRounds {
    * twice.
    */
   readonly idempotencyKey?: string;
+  /** What the model may call. Hand-offs and subagents are tools too. */
   readonly tools?: readonly ToolSpec[];
   /** The last of `messages` asks for an answer that fits, after one in words. */
   readonly isAskedAgain?: boolean;

@@ -6,6 +6,7 @@ import type { Chunk } from "./chunk-joiner.ts";
 export interface ChatError extends Error {
   /** Set if a tool has failed. */
   readonly toolName?: string;
+  /** The id of that call's part in the page. Absent for the error of a task. */
   readonly toolCallId?: string;
 }
 

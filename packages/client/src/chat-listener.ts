@@ -8,19 +8,29 @@ import { type ChatHandlerOptions, chatHandler } from "./chat-handler.ts";
  * body, `body`.
  */
 export interface IncomingRequest extends AsyncIterable<Uint8Array> {
+  /** Default: `GET`. */
   readonly method?: string | undefined;
+  /** The path with its query. Default: `/`. */
   readonly url?: string | undefined;
+  /** The path before a router has removed its prefix. It wins over `url`. */
   readonly originalUrl?: string;
+  /** By their names in lower case. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** What a middleware has read: bytes, a text or parsed JSON. Without it, the stream is read. */
   readonly body?: unknown;
 }
 
 /** What this needs of Node's ServerResponse. */
 export interface OutgoingResponse {
+  /** Is called once, before the first piece. */
   writeHead(status: number, headers: Record<string, string>): unknown;
+  /** If it returns false, the next piece waits for `drain`. */
   write(piece: Uint8Array): boolean;
+  /** Is called only after a whole answer. */
   end(): unknown;
+  /** Is called in place of `end` if the answer breaks off. */
   destroy(error: Error): unknown;
+  /** `close` aborts the request to the coordinator. */
   once(event: "close" | "drain", listener: () => void): unknown;
 }
 

@@ -3,10 +3,15 @@ import type { Chunk } from "./chunk-joiner.ts";
 
 /** Like `LanguageModelUsage` of the AI SDK. */
 export interface ChatUsage {
+  /** All that the models have read, with the cached tokens. */
   inputTokens: number;
+  /** The parts of `inputTokens`. A cache count that the provider does not report is 0. */
   inputTokenDetails: { noCacheTokens: number; cacheReadTokens: number; cacheWriteTokens: number };
+  /** All that the models have written, with their thoughts. */
   outputTokens: number;
+  /** The parts of `outputTokens`. Tool calls count as text. */
   outputTokenDetails: { textTokens: number; reasoningTokens: number };
+  /** The sum of `inputTokens` and `outputTokens`. */
   totalTokens: number;
 }
 

@@ -11,12 +11,17 @@ import {
 } from "./stream-chat.ts";
 
 export interface ChatView {
+  /** The id that your page or route gave it. Two users can have the same one. */
   readonly id: string;
+  /** The chat's first words, until a model or the user sets one. At most 200 characters. */
   readonly title: string;
   /** A model is writing the title. */
   readonly titlePending?: true;
+  /** If true, only the list of archived chats has it. */
   readonly archived: boolean;
+  /** Your own data, up to 16 KiB. Empty until you set it. */
   readonly metadata: Readonly<Record<string, Json>>;
+  /** When Triad first stored it, in ISO 8601. */
   readonly createdAt: string;
   /** When a message came, or an answer ended. */
   readonly updatedAt: string;

@@ -7,6 +7,7 @@ import type { TaskView } from "./types.ts";
 
 /** Thrown if a task ended without completing. `task` holds all its committed steps. */
 export class TaskFailedError extends TriadError {
+  /** The task as it ended. Its `status` is `failed`, `cancelled` or `expired`. */
   readonly task: TaskView;
 
   constructor(task: TaskView) {

@@ -7,9 +7,13 @@ export type ErrorCode = keyof typeof ERRORS;
 
 /** The form of an error in HTTP answers, logs and the command line. */
 export interface ErrorBody {
+  /** It stays the same in later releases, so programs can match it. */
   readonly code: ErrorCode;
+  /** For people. Its words can change. */
   readonly message: string;
+  /** Whether the same request can succeed later. Repeat it with the same idempotency key. */
   readonly retryable: boolean;
+  /** Only some codes have them, such as `bytesMax` with TRIAD_BODY_TOO_LARGE. */
   readonly details?: unknown;
 }
 

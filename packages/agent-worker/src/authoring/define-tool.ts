@@ -26,16 +26,22 @@ export type DefinedTool<Input, Output> = FunctionTool<Input, Output> | ProviderT
 export interface FunctionTool<Input, Output> extends TypedTool<Input, Output> {
   readonly type?: OfSdk;
   readonly id?: never;
+  /** Tells the model what the tool does, and when to call it. */
   readonly description?: OfSdk;
+  /** Asks the provider to hold the model to the schema, if it supports that. */
   readonly strict?: boolean;
+  /** Valid inputs, each as `{ input }`. They are passed on to the provider. */
   readonly inputExamples?: OfSdk;
 }
 
 /** With this member, a variable that has a tool of `defineTool` still takes any {@link AnyTool}. */
 export interface ProviderTool<Input, Output> extends TypedTool<Input, Output> {
   readonly type: "provider";
+  /** The provider's name and the tool's, such as `openai.web_search`. */
   readonly id: `${string}.${string}`;
+  /** The tool's settings for its provider. They are not the input of a call. */
   readonly args: OfSdk;
+  /** Whether the provider runs the tool, and not a worker. */
   readonly isProviderExecuted: OfSdk;
   readonly description?: never;
   readonly strict?: never;

@@ -27,6 +27,7 @@ export interface Recalled {
    * are empty.
    */
   readonly event: TranscriptEvent;
+  /** Higher is better. It may exceed 1, and compares only the results of one search. */
   readonly score: number;
   /** Set if it is from another conversation. */
   readonly conversation?: string;

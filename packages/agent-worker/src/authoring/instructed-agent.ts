@@ -76,8 +76,8 @@ export interface ModelChoice {
   /** Its rate limits, for the whole cluster. Default: none. */
   readonly limits?: ModelLimits;
   /**
-   * The next model is asked if this one has not begun to answer by then. Default: it has all the
-   * time of the step.
+   * The next model is asked if this one has not begun to answer by then. Default: only the agent's
+   * `timeoutMs` limits it.
    */
   readonly withinMs?: number;
 }
@@ -102,6 +102,7 @@ export type ToolTable = Readonly<Record<string, AgentTool | undefined>>;
 
 /** The text that goes on in place of the checked one. */
 export interface Rewrite {
+  /** It replaces the whole message or answer. The task's `input` keeps the original message. */
   readonly text: string;
 }
 

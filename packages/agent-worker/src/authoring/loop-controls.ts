@@ -7,21 +7,27 @@ import type { PickOptions, RequestSituation } from "./model-pick.ts";
 import type { AnswerSchema, AnyModel } from "./turn.ts";
 
 export interface StepCall {
+  /** The same in a call and in its result. */
   readonly toolCallId: string;
+  /** As the model knows it. A hand-off is `transfer_to_NAME`, and a subagent `ask_NAME`. */
   readonly toolName: string;
+  /** The call's arguments, as a value and not as JSON text. */
   readonly input: unknown;
 }
 
 /** One round, like a step of the AI SDK. A round that a summary covers is empty. */
 export interface LoopStep {
+  /** What the model has written, without its thoughts. Empty if it has only called tools. */
   readonly text: string;
   /** Such as `tool-calls` or `length`. */
   readonly finishReason?: string;
+  /** The tokens of this round's model call. 0 if none were recorded. */
   readonly usage?: {
     readonly inputTokens: number | undefined;
     readonly outputTokens: number | undefined;
     readonly totalTokens: number | undefined;
   };
+  /** All that the model has asked for, also those that failed or were refused. */
   readonly toolCalls: readonly StepCall[];
   /** Of the calls that have succeeded. */
   readonly toolResults: readonly (StepCall & { readonly output: unknown })[];
@@ -37,9 +43,11 @@ export interface LoopStep {
 export interface StepSituation extends Situation {
   /** From 0. It counts the agent's rounds since it got the task. */
   readonly stepNumber: number;
+  /** The agent's rounds since it got the task, oldest first. Empty in the first round. */
   readonly steps: readonly LoopStep[];
   /** What the model is about to get. */
   readonly instructions: string;
+  /** The history that the model is about to get, without the instructions. */
   readonly messages: ModelMessage[];
 }
 

@@ -13,14 +13,17 @@ export interface ShowOptions {
 
 /** A `UIMessageChunk` of the AI SDK. */
 export interface PageChunk {
+  /** Such as `data-weather` or `text-delta`. It decides which other fields the chunk has. */
   readonly type: string;
   readonly [field: string]: unknown;
 }
 
 /** A `UIMessageStreamWriter` of the AI SDK, of any version and for any type of message. */
 export interface PageWriter {
+  /** Passes on data, text, sources, files and metadata. The log warns of other chunks. */
   write(chunk: PageChunk): void;
   /** What the stream has after the step's end is lost. So let the tool wait for that stream. */
   merge(stream: ReadableStream<PageChunk>): void;
+  /** Logs a warning. It gets the error of a merged stream, which does not fail the step. */
   onError: ((error: unknown) => void) | undefined;
 }

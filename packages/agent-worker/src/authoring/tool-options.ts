@@ -83,8 +83,8 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   readonly onError?: "tell" | "fail" | undefined;
   /**
    * Returns true if an error proves that nothing has happened, and false if the service may have
-   * acted. Default: Triad decides by the error. After a time-out, for example, the service may have
-   * acted.
+   * acted. Default: Triad decides by the error and by the tool's HTTP requests. After a time-out or
+   * a 5xx to a POST, for example, the service may have acted.
    */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
   /**

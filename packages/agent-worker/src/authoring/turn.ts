@@ -34,17 +34,25 @@ export type StepResult = HandoffResult | FinishResult;
 
 export interface HandoffResult {
   readonly kind: "handoff";
+  /** The next agent's name. Absent if the router chooses. */
   readonly to?: string;
+  /** The skills by which the router chooses, with their weights. */
   readonly requires?: Requirements;
+  /** The text that the next agent reads. It may be empty. */
   readonly output: string;
+  /** Only the changes. `null` removes a fact. */
   readonly facts: FactsDelta;
+  /** The agent's own rating, from 0 to 1. Absent if it gave none. */
   readonly quality?: number;
 }
 
 export interface FinishResult {
   readonly kind: "finish";
+  /** The task's answer. Any value but a string has become JSON text. */
   readonly output: string;
+  /** Only the changes. `null` removes a fact. */
   readonly facts: FactsDelta;
+  /** The agent's own rating, from 0 to 1. Absent if it gave none. */
   readonly quality?: number;
 }
 
@@ -103,7 +111,7 @@ export interface Tool {
   readonly description?: string | ((options: never) => string) | undefined;
   /** Schema of the input: a zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: unknown;
-  /** Default: `onDoubt` of the `generate` call, else `sameKey`. */
+  /** Default: `onDoubt` of the `generate` call, else as in `ToolOptions.onDoubt`. */
   readonly onDoubt?: OnDoubt;
   /**
    * See {@link EffectOptions.id}. One id for all calls of the tool, or a function that makes it
@@ -158,9 +166,13 @@ export interface Tool {
   readonly type?: string | undefined;
   /** As in the AI SDK: passed on to the model's provider. */
   readonly title?: string | undefined;
+  /** Asks the provider to hold the model to the schema, if it supports that. */
   readonly strict?: boolean | undefined;
+  /** Valid inputs, each as `{ input }`. They are passed on to the provider. */
   readonly inputExamples?: unknown;
+  /** Options of this tool, by the provider's name. They are passed on unchanged. */
   readonly providerOptions?: unknown;
+  /** Triad checks a result against it only if the tool runs in the page. */
   readonly outputSchema?: unknown;
   /**
    * Runs as an effect: once recorded, the call is not made again, and its result is in `toolCalls`
@@ -253,8 +265,11 @@ export interface GenerateOptions extends PromptOptions {
 
 /** A tool call that the model asked for, with its result. */
 export interface GeneratedToolCall {
+  /** The tool's name, as the model has called it. */
   readonly name: string;
+  /** The arguments, as a value and not as JSON text. */
   readonly input: Json;
+  /** What the tool returned, in full, also if the model got less. Check `error` first. */
   readonly result: unknown;
   /** Why the call failed, or that a person refused it. */
   readonly error?: string;
@@ -300,8 +315,8 @@ export interface EffectOptions {
   readonly id?: string;
   /**
    * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it
-   * may have. By default, time-outs, aborts and lost connections mean that it may have
-   * happened, and any other error that it did not.
+   * may have. By default, it may have happened after a time-out, an abort or a lost connection, and
+   * if a writing HTTP request got no whole answer or a 5xx.
    */
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
@@ -436,7 +451,7 @@ export interface CallOptions {
   readonly id?: string;
 }
 
-/** The result of a subagent. @typeParam T type of its answer, if `schema` was given */
+/** The result of a subagent. `T` is the type of its answer, if `schema` was given. */
 export interface Called<T = string> {
   /** The subagent's answer. With a `schema`, it is the parsed value. */
   readonly output: T;
@@ -491,7 +506,9 @@ export type FanOutResult<T = string> =
 
 /** The answer of one member of an ensemble. */
 export interface Answer {
+  /** The member's name. A judge returns it as `answer` to choose this one. */
   readonly agent: string;
+  /** The whole text, also if the judge's prompt has only a part of it. */
   readonly output: string;
 }
 

@@ -3,9 +3,13 @@
  * Agent Skills.
  */
 
+/** What a shell command has printed, and how it has ended. */
 export interface CommandOutput {
+  /** The standard output. A sandbox must not cut it. */
   readonly stdout: string;
+  /** The standard error. A command that succeeds may write notes there too. */
   readonly stderr: string;
+  /** 0 for success. Another code does not throw, so check it. */
   readonly exitCode: number;
 }
 
@@ -22,8 +26,9 @@ export interface Sandbox {
 }
 
 export interface CommandRun extends CommandOutput {
-  /** The paths of the files that the command has written, and of those that it has removed. */
+  /** The paths of the files that the command has written. */
   readonly changed: readonly string[];
+  /** The paths of the files that it has removed. */
   readonly removed: readonly string[];
   /** Changes that the workspace has not taken, and why. */
   readonly notKept?: string;

@@ -10,6 +10,7 @@ export const VERDICTS = [
   "unknown",
   "not replayable",
 ] as const;
+/** `same`, `other words`, `other actions`, `failed`, `unknown` or `not replayable`. */
 export type ReplayVerdict = (typeof VERDICTS)[number];
 
 export interface ReplayChanges {
@@ -23,23 +24,31 @@ export interface ReplayChanges {
 
 /** A call that may change something, or a question to a person. A question has the name `ask`. */
 export interface ReplayAction {
+  /** Of the tool or the effect, without the prefix `tool:`. */
   readonly name: string;
+  /** The call's arguments, or the question's text. */
   readonly input: unknown;
 }
 
 /** How a task went, then or now. */
 export interface ReplaySide {
+  /** The task's message. The two sides differ only if the replay was given another one. */
   readonly input: string;
   /** `stopped`: the replay could not go on. */
   readonly status: "completed" | "failed" | "stopped";
+  /** The task's answer. Empty if it has none. */
   readonly output: string;
+  /** Why the task has failed. The reason for a stop is in `Replayed.why`. */
   readonly error: { readonly code: string; readonly message: string } | undefined;
+  /** What a guardrail has refused, if anything: the message, or the answer. */
   readonly refusal: Refusal | undefined;
+  /** The agents that had the task, in the order of their hand-offs, without subagents. */
   readonly agents: readonly string[];
   /** With the one at which the replay stopped, which was not made. */
   readonly actions: readonly ReplayAction[];
   /** Also the calls that only read. */
   readonly toolCalls: readonly ScoredCall[];
+  /** The facts of the conversation at the task's end, and not only its changes. */
   readonly facts: Readonly<Record<string, Json>>;
   /** What the task costs in production. */
   readonly costUsd: number;
@@ -49,7 +58,9 @@ export interface ReplaySide {
 
 /** What `replayTask` returns. */
 export interface Replayed {
+  /** The id of the recorded task. */
   readonly task: string;
+  /** The id of the recorded task's conversation. */
   readonly conversation: string;
   /** How the replay compares with the recording. */
   readonly verdict: ReplayVerdict;

@@ -9,6 +9,7 @@ import type { RecordedAnswers } from "./compat/recorded-answers.ts";
 export interface SaidBefore {
   /** Name of the agent, or `user` for the input of a task. */
   readonly by: string;
+  /** What the user wrote, or the agent's output. */
   readonly text: string;
   /** Facts that the message set. `null` removes one. */
   readonly facts?: Readonly<Record<string, Json>>;
@@ -101,7 +102,9 @@ export interface StepGiven extends StandIns {
 
 /** A call of `turn.effect`. */
 export interface EffectRun {
+  /** The first argument of `turn.effect`. A stand-in in `effects` has the same name. */
   readonly name: string;
+  /** The second argument of `turn.effect`. */
   readonly input: unknown;
   /**
    * The idempotency key. Undefined if nothing was called, because an earlier run had recorded the
@@ -110,6 +113,7 @@ export interface EffectRun {
   readonly key: string | undefined;
   /** What the call returned. Undefined if it threw. */
   readonly result: unknown;
+  /** What the call threw. Undefined if it returned. */
   readonly error: unknown;
 }
 
@@ -118,11 +122,15 @@ export interface EffectRun {
  * again.
  */
 export interface ToolRun {
+  /** The agent whose model called it. That may be a subagent. */
   readonly agent: string;
+  /** The tool's name, without the prefix `tool:` of its stand-in. */
   readonly name: string;
+  /** The arguments with which it ran. */
   readonly input: unknown;
   /** Undefined if it threw. */
   readonly result: unknown;
+  /** What it threw. Undefined if it returned. */
   readonly error: unknown;
 }
 
@@ -130,6 +138,7 @@ export interface ToolRun {
 export interface RoundRun extends Pick<StepRun, "facts" | "usage"> {
   /** In the form in which a transcript has it. */
   readonly round: string;
+  /** `summary` if the model has summarized the history, and else `round`. */
   readonly goesOn: "round" | "summary";
 }
 

@@ -19,11 +19,13 @@ interface InStep {
  */
 export interface StepBegins extends InStep {
   readonly type: "step";
+  /** The agent's name. Each round of its model begins another step. */
   readonly agent: string;
 }
 
 export interface TextPart extends InStep {
   readonly type: "text";
+  /** The next piece of the step's text. Append it. It may hold several tokens. */
   readonly text: string;
 }
 
@@ -33,6 +35,7 @@ export interface TextPart extends InStep {
  */
 export interface VoidPart extends InStep {
   readonly type: "void";
+  /** Show this in place of the step's text so far. It may be empty. */
   readonly kept: string;
 }
 
@@ -42,7 +45,9 @@ export interface VoidPart extends InStep {
  */
 export interface ReasoningPart extends InStep {
   readonly type: "reasoning";
+  /** How many characters of the step's thoughts stay. 0 begins anew. */
   readonly at: number;
+  /** The next piece: the thoughts are now `thoughts.slice(0, at) + text`. */
   readonly text: string;
 }
 
@@ -51,9 +56,13 @@ export interface SourcePart extends InStep {
   readonly type: "source";
   /** Unique within the task. */
   readonly id: string;
+  /** The address of a page. Absent for a document. */
   readonly url?: string;
+  /** Absent if the provider gave none. */
   readonly title?: string;
+  /** Only for a document, such as `application/pdf`. */
   readonly mediaType?: string;
+  /** Only for a document, if the provider has named its file. */
   readonly filename?: string;
 }
 
@@ -62,7 +71,9 @@ export interface DataPart extends InStep {
   readonly type: "data";
   /** Unique within the task. */
   readonly id: string;
+  /** The first argument of `turn.show`. A chat page gets the part as `data-NAME`. */
   readonly name: string;
+  /** The second argument of `turn.show`. No model sees it. */
   readonly data: Json;
   /** The author's id. This part replaces an earlier one with the same name and key. */
   readonly key?: string;
@@ -75,7 +86,9 @@ export interface ProgressPart extends InStep {
   readonly type: "progress";
   /** Unique within the task. */
   readonly id: string;
+  /** The `id` of the tool's `call` part. */
   readonly call: string;
+  /** It replaces what the call has yielded before. */
   readonly output: Json;
 }
 
@@ -86,6 +99,7 @@ export interface CalledPart extends InStep {
   readonly id: string;
   /** The tool call that stands for the subagent. */
   readonly call: string;
+  /** The subagent that made this step. */
   readonly agent: string;
   /** Without its questions, which are parts of the task itself. */
   readonly parts: readonly AnyPart[];
@@ -96,16 +110,22 @@ export interface CallPart extends InStep {
   readonly type: "call";
   /** Unique within the task. */
   readonly id: string;
+  /** The tool's name. A subagent that is shown has `ask_NAME`. */
   readonly tool: string;
+  /** The arguments, as a value and not as JSON text. */
   readonly input: Json;
 }
 
 /** The end of a tool call: its result, its error, or a person's refusal. */
 export interface ResultPart extends InStep {
   readonly type: "result";
+  /** The `id` of its `call` part. */
   readonly id: string;
+  /** What the tool returned, or null for nothing. Absent after an error or a refusal. */
   readonly output?: Json;
+  /** A message, if the call has failed or was cut off. It may still have happened. */
   readonly error?: string;
+  /** Set if the call got no approval, so the tool did not run. */
   readonly refused?: true;
 }
 
@@ -114,7 +134,9 @@ export interface QuestionPart extends InStep {
   readonly type: "question";
   /** Unique within the task. */
   readonly id: string;
+  /** The whole question, in words for a person. */
   readonly text: string;
+  /** The answers to offer, at most 32. Absent if the question has no list. */
   readonly choices?: readonly string[];
   /** JSON Schema of the answer. */
   readonly schema?: Json;
@@ -129,8 +151,11 @@ export interface QuestionPart extends InStep {
   readonly task: string;
   /** The step that asks, in that task. */
   readonly asked: number;
+  /** The number of the ensemble's member that asks. 0 without an ensemble. */
   readonly member: number;
+  /** The question's number among the effects of its step. A later step may use it again. */
   readonly n: number;
+  /** Send it with the answer, so that this counts for no later question. */
   readonly questionId: string;
   /** For an approval: says that equal calls have run. `text` ends with it. */
   readonly warning?: string;
@@ -143,17 +168,22 @@ export interface AnswerPart extends InStep {
   readonly type: "answer";
   /** The question's. */
   readonly id: string;
+  /** What the step got. Absent if nobody answered. */
   readonly answer?: Json;
+  /** The name that came with the answer, if any. It is not checked. */
   readonly by?: string;
   /** What the step's models had used by then. */
   readonly usage: Usage;
 }
 
+/** A step is committed. Its text and its calls no longer change. */
 export interface StepEnds extends InStep {
   readonly type: "stepEnd";
+  /** `handoff`: another step follows. `finish`: the step has given an answer. */
   readonly outcome: "handoff" | "finish";
   /** With `handoff`: the step was a round of a model, and the same agent goes on. */
   readonly goesOn?: true;
+  /** The tokens and the cost of this step, not of the task so far. */
   readonly usage: Usage;
 }
 
@@ -162,16 +192,22 @@ export interface WaitsPart {
   readonly type: "waits";
   /** A question for the staff is open, which this reader does not get. */
   readonly forStaff?: true;
+  /** The tokens and the cost of the task so far. */
   readonly usage: Usage;
 }
 
+/** The last part of a task. */
 export interface TaskEnds {
   readonly type: "end";
+  /** A guardrail's refusal is `completed` too, and has `refusal`. */
   readonly status: EndStatus;
+  /** The whole answer, also if it was streamed before. Empty if the task has none. */
   readonly output: string;
   /** The files of the answer. */
   readonly files?: readonly FileView[];
+  /** Why the task has not completed. With output guardrails, it has no `details`. */
   readonly error?: TaskError;
+  /** The tokens and the cost of the whole task, with its subagents. */
   readonly usage: Usage;
   /** The last answer of the model reached its limit of tokens. */
   readonly cutShort?: true;

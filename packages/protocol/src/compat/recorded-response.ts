@@ -25,6 +25,7 @@ import { restoreParts } from "./released-round.ts";
 
 /** The scripts of tests return this form too. */
 export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {
+  /** What the model has written, without its thoughts. Empty if it only calls tools. */
   readonly text: string;
   /** Tools that the model wants called before it continues. */
   readonly calls?: readonly ToolCall[];

@@ -13,8 +13,11 @@ export type FinishReason =
   | "other";
 
 export interface ToolCall {
+  /** Pairs the call with its result. A scripted call may leave it out. */
   readonly id: string;
+  /** The tool's name. A hand-off is `transfer_to_NAME`, and a subagent `ask_NAME`. */
   readonly name: string;
+  /** The arguments, as a value and not as JSON text. */
   readonly input: Json;
   /** What the model sent, if the tool's schema makes values of it that JSON can't hold. */
   readonly sent?: Json;
@@ -25,7 +28,9 @@ export interface ToolCall {
 }
 
 export interface ModelUsage {
+  /** All that the model has read, with the cached tokens. */
   readonly tokensIn: number;
+  /** All that the model has written, with its thoughts. */
   readonly tokensOut: number;
   /** How many of `tokensIn` the provider read from its cache. */
   readonly tokensInCached?: number;
@@ -33,6 +38,7 @@ export interface ModelUsage {
   readonly tokensInCacheWrite?: number;
   /** How many of `tokensOut` were thoughts. */
   readonly tokensReasoning?: number;
+  /** By the model's `price`. 0 if it has none. */
   readonly costUsd: number;
 }
 

@@ -32,6 +32,7 @@ export const WHEN_BUSY = ["queue", "interrupt", "reject"] as const;
  * model's current round, from feature level 3.
  */
 export const ALL_WHEN_BUSY = [...WHEN_BUSY, "steer"] as const;
+/** What a new task does in a busy conversation: `queue`, `interrupt`, `steer` or `reject`. */
 export type WhenBusy = (typeof ALL_WHEN_BUSY)[number];
 
 export const TRANSCRIPT_EVENT_TYPES = ["observed", "opened", "step", "ended"] as const;
@@ -41,6 +42,7 @@ export type TranscriptEventType = (typeof ALL_EVENT_TYPES)[number];
 
 /** What a guardrail has refused: the user's message, or the agent's answer. */
 export const REFUSALS = ["input", "output"] as const;
+/** What a guardrail has refused: the user's message (`input`), or the answer (`output`). */
 export type Refusal = (typeof REFUSALS)[number];
 
 /** How agents are weighted in the negotiation of a team. */

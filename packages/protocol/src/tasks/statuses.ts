@@ -1,6 +1,7 @@
 /** The statuses of a task. Apart from enums.ts, because a browser loads only these. */
 
 export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as const;
+/** `completed`, `failed`, `cancelled`, or `expired` if the task's deadline has passed. */
 export type EndStatus = (typeof END_STATUSES)[number];
 
 /**
@@ -16,4 +17,5 @@ export const TASK_STATUSES = [
   "cancelled",
   "expired",
 ] as const;
+/** `queued`, `running` or `waiting`, and then an `EndStatus`. */
 export type TaskStatus = (typeof TASK_STATUSES)[number];

@@ -192,6 +192,7 @@ export type AgentTrust = readonly [agent: string, quality: number];
 
 /** The protocols beside Triad's own through which a client can open a task. */
 export const CLIENT_PROTOCOLS = ["openai", "ai-sdk", "mcp", "a2a"] as const;
+/** `openai`, `ai-sdk`, `mcp` or `a2a`. */
 export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number];
 
 export const manifestSchema = z.object({

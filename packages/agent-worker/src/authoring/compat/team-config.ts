@@ -57,6 +57,7 @@ export interface AgentConfig<M extends Models = string> {
 
 /** What `defineAgent` returns for `StepAgentOptions`. */
 export interface DefinedAgent<M extends Models = string> extends AgentConfig<M> {
+  /** The agent's template. `version` is 0 unless you have set one. */
   readonly prompt: { readonly template: string; readonly version: number };
 }
 

@@ -3,25 +3,35 @@ import type { EndStatus, Json, Refusal } from "@triad/protocol";
 import type { Turn } from "../turn.ts";
 
 export interface ScoredCall {
+  /** The agent that made the call. */
   readonly agent: string;
   /** Of the tool, or of the effect. */
   readonly name: string;
-  /** Only its beginning, as a text, if it is above 8 KiB. The same holds for `result`. */
+  /** Only its beginning, as a text, if it is above 8 KiB. */
   readonly input: unknown;
+  /** What the call returned. Absent if it has failed. */
   readonly result?: unknown;
+  /** The error's message, if the call has failed. */
   readonly error?: string;
 }
 
 /** A task that has ended. */
 export interface ScoredTask {
+  /** The id of the task that is scored. */
   readonly task: string;
+  /** The id of its conversation. */
   readonly conversation: string;
+  /** The person for whom it was done. Undefined if the request named nobody. */
   readonly user: string | undefined;
+  /** In production, cancelled tasks are not scored. */
   readonly status: EndStatus;
+  /** The whole message that opened the task. */
   readonly input: string;
   /** Empty unless the task has completed. */
   readonly output: string;
+  /** Why it has failed or expired. Undefined if it has completed. */
   readonly error: { readonly code: string; readonly message: string } | undefined;
+  /** What a guardrail has refused, if anything. `output` is then the guardrail's text. */
   readonly refusal: Refusal | undefined;
   /** The facts of the conversation when the task ended. */
   readonly facts: Readonly<Record<string, Json>>;
@@ -31,7 +41,9 @@ export interface ScoredTask {
   readonly agents: readonly string[];
   /** The latest calls of tools and effects, oldest first. */
   readonly toolCalls: readonly ScoredCall[];
+  /** With its subagents. A model without a `price` counts as free. */
   readonly costUsd: number;
+  /** From its opening to its end, with all waits, also those for people. */
   readonly durationMs: number;
 }
 
@@ -52,7 +64,9 @@ export type ScoreFunction = (
 ) => ScoreAnswer | Promise<ScoreAnswer>;
 
 export interface Scored {
+  /** From 0 to 1. Null if the score does not apply to the task, or has failed. */
   readonly score: number | null;
+  /** From the function or the judge, if it gave one. It is cut after 2,000 characters. */
   readonly reason?: string;
   /** Why there is no score. */
   readonly error?: string;

@@ -9,14 +9,18 @@ export type OfSdk = any;
 
 export type ApprovalType = "not-applicable" | "approved" | "denied" | "user-approval";
 export interface ApprovalVerdict {
+  /** `user-approval` asks a person, and `denied` refuses the call. The others let it run. */
   readonly type: ApprovalType;
+  /** With `denied`, the model reads it in the tool's error. */
   readonly reason?: string | undefined;
 }
 export type ApprovalStatus = ApprovalType | ApprovalVerdict | undefined;
 type Decided = ApprovalStatus | PromiseLike<ApprovalStatus>;
 
 export interface ApprovalSituation extends Situation {
+  /** The conversation that led to this call, without the instructions. */
   readonly messages: ModelMessage[];
+  /** The agent's values and the request's secrets. Of equal names, the request's wins. */
   readonly runtimeContext: DeclaredContext;
 }
 
@@ -34,32 +38,43 @@ export type ToolApproval<Tools> =
 
 export interface SystemMessage {
   readonly role: "system";
+  /** The instructions. Several messages are joined with a blank line. */
   readonly content: string;
+  /** It has no effect. Triad asks for caching itself. */
   readonly providerOptions?: unknown;
 }
 
 /** `Output.object(…)` and the like. */
 export interface SdkOutput {
+  /** The kind of output, such as `object`. With `text`, the answer has no schema. */
   readonly name: string;
+  /** Its `schema` is the JSON Schema that the model gets. */
   readonly responseFormat: PromiseLike<OfSdk>;
+  /** Checks the whole answer. If it rejects, the answer does not fit. */
   parseCompleteOutput(answer: { text: string }, context: OfSdk): Promise<unknown>;
 }
 
 /** A round that has ended. Triad keeps neither the bodies nor the headers of HTTP. */
 export interface RoundEvent extends LoopStep, Situation {
+  /** From 0. It counts the agent's rounds since it got the task. */
   readonly stepNumber: number;
+  /** Always empty. Callbacks of the AI SDK expect it. */
   readonly request: { readonly body?: unknown };
+  /** The messages of this round alone, and the model that answered. `headers` is absent. */
   readonly response: {
     readonly messages: readonly ModelMessage[];
     readonly modelId?: string | undefined;
     readonly headers?: unknown;
   };
+  /** The agent's values and the request's secrets. Of equal names, the request's wins. */
   readonly runtimeContext: OfSdk;
 }
 
 /** The last round. Its calls, parts and usage are those of all the agent's rounds in this task. */
 export interface AnswerEvent extends RoundEvent {
+  /** The agent's rounds since it got the task, oldest first, with the last one. */
   readonly steps: readonly LoopStep[];
+  /** The sum over `steps`. It equals `usage`. */
   readonly totalUsage: LoopStep["usage"];
 }
 

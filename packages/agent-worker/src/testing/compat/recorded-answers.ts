@@ -43,6 +43,7 @@ type Entry = z.infer<typeof entrySchema>;
 
 /** A value for `model` of runStep, made by recordedAnswers. */
 export interface RecordedAnswers {
+  /** The absolute path of the YAML file. */
   readonly answersFile: string;
 }
 
