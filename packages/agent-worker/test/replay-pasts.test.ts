@@ -2,6 +2,7 @@
  * Replays of tasks whose past was not plain: a crash, the routing agent, other servers, another
  * day.
  */
+import type { Recording } from "@triad/protocol";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { defineTestTeam } from "../../../test/test-team.ts";
@@ -293,5 +294,43 @@ describe("a task of another day", () => {
       ...EXACT,
       now: { output: `${DAY},${DAY},0,true` },
     });
+  });
+});
+
+describe("a chat whose summary leaves out a payment", () => {
+  const NOTE = "pay (done)";
+  const tools = { pay: defineTool({ description: "Pays.", inputSchema, execute: () => "paid" }) };
+  const fields = { tools, contextTokens: 1_000 };
+
+  async function recordChat(): Promise<readonly Recording[]> {
+    let requests = 0;
+    const chat = testConversation(desk(fields), {
+      model: () => (requests++ === 0 ? call("pay") : "Fine."),
+    });
+    const recordings: Recording[] = [];
+    for (let n = 0; n < 10; n++) {
+      const { task } = await chat.say(`Message ${n}. ${"And so on. ".repeat(40)}`);
+      recordings.push(await recorded(chat, task));
+    }
+    expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain(NOTE);
+    return recordings;
+  }
+
+  it("is replayed without a model", async () => {
+    for (const past of await recordChat())
+      expect(await replayTask(desk(fields), past, { model: [] })).toMatchObject(EXACT);
+  });
+
+  it("tells the model of that payment under new instructions", async () => {
+    const past = (await recordChat()).at(-1) ?? {};
+    let sent = "";
+    const replayed = await replayTask(desk({ ...fields, instructions: "Be brief." }), past, {
+      model({ messages }) {
+        sent = JSON.stringify(messages);
+        return "Yes.";
+      },
+    });
+    expect(replayed.verdict).toBe("other words");
+    expect(sent).toContain(NOTE);
   });
 });

@@ -109,6 +109,13 @@ export class TaskRecord {
     );
   }
 
+  /** What the task's model was last told of omitted calls, up to this step. */
+  findOmittedCalls(task: string, step: number): RecordedCall["omittedCalls"] {
+    return this.past.calls.findLast(
+      (call) => call.task === task && call.step <= step && call.omittedCalls !== undefined,
+    )?.omittedCalls;
+  }
+
   /** The value that the step has noted, such as its time. */
   noted(name: string, { task, step }: Place): string | undefined {
     return this.past.calls.find(

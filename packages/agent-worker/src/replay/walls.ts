@@ -1,5 +1,6 @@
 /** Puts steps behind both walls of a replay: the journal, and the seal. */
 import { setTimeout as pause } from "node:timers/promises";
+import type { StepReply, StepRequest } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
@@ -79,16 +80,32 @@ export class Walls implements JournalOwner {
     const owner: ClusterOwner = {
       surroundings: (dispatch) => this.surroundings(dispatch),
       warn: () => undefined,
-      ask: () =>
-        this.stop(
-          "unknown",
-          "it uses a file or the user's other conversations, which a replay does not have",
-        ),
+      ask: (request) => this.answer(request, cluster),
       ...hooks,
     };
-    const cluster = this.seal(() => new MemoryCluster(team, owner));
+    const cluster: MemoryCluster = this.seal(() => new MemoryCluster(team, owner));
     this.pastMs = () => cluster.leader.nowMs;
     return cluster;
+  }
+
+  /** Undefined if the replay's own leader knows the answer. */
+  private answer(request: StepRequest, { leader }: MemoryCluster): Promise<StepReply> | undefined {
+    if (["equalCall", "lessons", "taskEnd"].some((field) => field in request)) return undefined;
+    if (!("omittedCalls" in request))
+      return this.stop(
+        "unknown",
+        "it uses a file or the user's other conversations, which a replay does not have",
+      );
+    // That leader lacks the calls of earlier tasks, so the model is told what it was told then.
+    const { task } = request;
+    const omittedCalls = this.record.findOmittedCalls(task, leader.task(task).steps + 1);
+    if (omittedCalls === undefined && this.live.modelCalls > 0) return undefined;
+    // Up to 0.7.0, it was told nothing.
+    return Promise.resolve({
+      kind: "memory",
+      exchanges: [],
+      ...(omittedCalls && { omittedCalls }),
+    });
   }
 
   surroundings(dispatch: Parameters<ClusterOwner["surroundings"]>[0]): OwnSurroundings {

@@ -16,6 +16,7 @@ import {
   getDefaults,
   isSleep,
   parsedJson,
+  type StepReply,
   type StepRequest,
   type StoredBody,
   type TeamManifest,
@@ -51,8 +52,8 @@ export interface ClusterOwner {
   intercept?(command: Command): Command | CommandResult | Promise<Command>;
   /** Changes a choice of the router. */
   picked?(pick: Assignment): Assignment;
-  /** Answers in the leader's place if a step wants a file, or the memory of its user. */
-  ask?(request: StepRequest): Promise<never>;
+  /** Answers a step in the leader's place, unless it returns undefined. */
+  ask?(request: StepRequest): Promise<StepReply> | undefined;
   wallMs?(): number;
   /**
    * Turns on the cache of waiting steps, and says whether a step is still in it. Authors' tests do
@@ -111,11 +112,7 @@ export class MemoryCluster {
       read: async (conversation: string, from: number, to: number) =>
         this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
-      // A task, its equal calls and the lessons are in this leader, also in a replay.
-      ask: (request: StepRequest) =>
-        (["equalCall", "lessons", "taskEnd"].some((field) => field in request)
-          ? undefined
-          : owner.ask?.(request)) ?? this.leader.steps.answer(request),
+      ask: (request: StepRequest) => owner.ask?.(request) ?? this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
     this.sink = createStepSettler({

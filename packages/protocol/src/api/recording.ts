@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
+import { omittedCallsSchema } from "../conversation/omitted-calls.ts";
 import { ALL_EVENT_TYPES, REFUSALS } from "../tasks/enums.ts";
 import {
   observationSchema,
@@ -49,6 +50,8 @@ const call = z.object({
   overwritten: optional(z.array(z.string()).readonly()),
   /** What `toModelOutput` returned, if `value` is not enough to make it again. */
   modelOutput: optional(z.string()),
+  /** What a model was told of the calls that its history left out. */
+  omittedCalls: optional(omittedCallsSchema),
   endedAt: optional(whole),
   /** The message with which the user answered the question in the chat. */
   said: optional(z.string()),
