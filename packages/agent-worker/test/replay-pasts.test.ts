@@ -334,3 +334,41 @@ describe("a chat whose summary leaves out a payment", () => {
     expect(sent).toContain(NOTE);
   });
 });
+
+describe("a payment that got no answer", () => {
+  const loseAnswer = (): never => {
+    throw new TypeError("fetch failed", { cause: new Error("other side closed") });
+  };
+
+  it("is still in doubt for the caller of its subagent", async () => {
+    const pay = defineTool({ description: "Pays.", inputSchema, execute: loseAnswer });
+    const agents = [
+      defineAgent({ name: "lead", instructions: "Help.", calls: ["cashier"] }),
+      defineAgent({ name: "cashier", instructions: "Pay.", tools: { pay } }),
+    ];
+    const team = defineTestTeam({ name: "desk", model: MODEL, entry: "lead", agents });
+    const chat = testConversation(team, {
+      model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Unsure.", "Done."],
+    });
+    await chat.say("Pay.");
+    expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain("pay (outcome unknown");
+    expect(await replayTask(team, await recorded(chat), { model: [] })).toMatchObject(EXACT);
+  });
+
+  it("needs no second approval if its next try has succeeded", async () => {
+    let tries = 0;
+    const pay = defineTool({
+      description: "Pays.",
+      inputSchema,
+      needsApproval: true,
+      onError: "fail",
+      execute: () => (tries++ === 0 ? loseAnswer() : "paid"),
+    });
+    const team = desk({ tools: { pay } });
+    const chat = testConversation(team, { model: [call("pay"), "Done."] });
+    await chat.say("Pay.");
+    expect((await chat.answer("yes")).status).toBe("waiting");
+    expect((await chat.answer("yes")).output).toBe("Done.");
+    expect(await replayTask(team, await recorded(chat), { model: [] })).toMatchObject(EXACT);
+  });
+});

@@ -112,6 +112,8 @@ export interface EffectCall {
   readonly edit?: EffectIntended["edit"];
   /** For a tool: adds to its error that its requests have left the outcome unknown. */
   readonly addDoubt?: (error: unknown) => unknown;
+  /** For `triad replay`, which sends no requests: whether the recorded outcome was unknown. */
+  readonly wasInDoubt?: () => boolean;
   /** Its HTTP requests don't decide about its outcome. */
   readonly isUnwatched?: boolean;
   /**

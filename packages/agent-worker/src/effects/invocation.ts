@@ -97,7 +97,7 @@ function judgeFailure(
         : call.certain?.(error),
   };
   const isErrorInDoubt = !(failed.certain ?? failed.error !== "unanswered");
-  const isWatchDoubt = !isErrorInDoubt && hasUnclearRequest(failed);
+  const isWatchDoubt = !isErrorInDoubt && (call.wasInDoubt?.() ?? hasUnclearRequest(failed));
   // A 409 for a key that is in use says nothing about the try before it.
   const hidesDoubt = isWatchDoubt || (followsDoubt && !isErrorInDoubt);
   return {

@@ -13,6 +13,7 @@ import {
 } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { hasSameInput } from "../core/index.ts";
+import { ASK_AGAIN } from "../effects/effect-call.ts";
 
 export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & {
   readonly plainDigest?: string;
@@ -52,9 +53,14 @@ export class TaskRecord {
     return kind === "question" || (kind === "deed" && readOnly !== true && !this.reads.has(name));
   }
 
-  /** What the past did, and the replay has not. */
+  /**
+   * What the past did, and the replay has not. A record has only the last try of a call, so a
+   * replay needs no approval for another.
+   */
   get leftOut(): readonly RecordedCall[] {
-    return this.past.calls.filter((call) => this.isAction(call) && !this.used.has(call));
+    return this.past.calls.filter(
+      (call) => this.isAction(call) && !this.used.has(call) && call.name !== ASK_AGAIN,
+    );
   }
 
   /**

@@ -69,8 +69,14 @@ export class ReplayJournal extends EffectJournal {
       }
       return textToValue(found.value ?? "");
     };
+    const doubt = {
+      // With `ask`, the record has what a person has said since.
+      wasInDoubt: () => found?.doubt === true && call.onDoubt !== "ask",
+      // The recorded error says it already.
+      addDoubt: (error: unknown) => error,
+    };
     return super.run(
-      { ...call, ...facts, place: undefined, undo: undo && (() => undefined) },
+      { ...call, ...facts, ...doubt, place: undefined, undo: undo && (() => undefined) },
       answer,
       undoing,
     );

@@ -45,6 +45,8 @@ const call = z.object({
   /** The whole result, in the form of the log. Without this and `error`, the call has not ended. */
   value: optional(z.string()),
   error: optional(taskErrorSchema),
+  /** It may have happened despite its error. */
+  doubt: optional(z.literal(true)),
   facts: optional(factsDeltaSchema),
   /** See the outcome of an effect. */
   overwritten: optional(z.array(z.string()).readonly()),
