@@ -23,6 +23,7 @@ import { BEGINNING_BYTES_MAX } from "../../effects/effect-outcome.ts";
 import { COMMAND_BYTES, type SizedCommand } from "../../effects/step-command.ts";
 import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../../ports.ts";
 import type { BodyUploader } from "../cluster/body-uploader.ts";
+import { createOutageLog } from "./outage-log.ts";
 
 export interface StepSettlerOptions {
   readonly bus: Pick<Bus, "publish">;
@@ -57,8 +58,11 @@ export function createStepSettler(options: StepSettlerOptions): StepSink {
   const unrecorded = new Map<number, Unrecorded>();
   /** Outputs and results that are being stored, by the fence of their step. */
   const uploads = new Map<number, Set<AbortController>>();
+  const logOutage = createOutageLog(log);
   return {
     settle: (command, bytes) => {
+      if (command.type === "StepWaits" && command.outage !== undefined)
+        logOutage(command.task, command.outage);
       if (isStepCommand(command)) void settle(command, bytes);
     },
     abandon: (fence) => {
