@@ -322,3 +322,8 @@ it.each<[Options, RegExp]>([
 ])("the start warns of jobs that don't work as they seem to (%#)", (options, warning) => {
   expect(teamWarnings(manifestOf(defineShop(options))).join("\n")).toMatch(warning);
 });
+
+it("a request with a skill in `to` is told of `requires`", async () => {
+  const chat = testConversation(defineShop({ agents: createBilling() }), { model: [] });
+  await expect(chat.say(REFUND, { to: "billing" })).rejects.toThrow("name it in `requires`");
+});

@@ -99,7 +99,11 @@ export function validateTaskOrder(
   if (to !== undefined && strategy.kind === "ensemble")
     return refuseCommand("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
   const whyUnreachable = to === undefined ? undefined : checkReachable(app.tx, to, asker);
-  if (whyUnreachable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
+  if (to !== undefined && whyUnreachable !== undefined) {
+    const isSkill = app.tx.agent(to) === undefined && team.skills.includes(to);
+    const advice = isSkill ? "; that is a skill, so name it in `requires`" : "";
+    return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable + advice);
+  }
   const skillError = findUnknownSkills(command.requires, team.skills);
   if (skillError !== undefined)
     return refuseCommand("TRIAD_SKILL_UNKNOWN", skillError.message, skillError.details);
