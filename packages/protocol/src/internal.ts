@@ -26,6 +26,7 @@ export {
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { answererWords } from "./display/effect-words.ts";
+export { isCostUnknown } from "./display/figures.ts";
 export {
   type Branch,
   linkRows,
@@ -36,7 +37,7 @@ export {
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
-export { SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
+export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export {
   addTry,
   type FailedTry,

@@ -107,7 +107,7 @@ export function testAllChats(house: House): void {
       const costs = db
         .prepare(readSample("sql"))
         .all()
-        .filter(({ usdPerChat }) => usdPerChat !== 0);
+        .filter(({ usdPerChat }) => usdPerChat !== null);
       expect(costs).toMatchObject([{ agent: "priced", chats: 2, usdPerChat: 2 }]);
     });
 

@@ -15,6 +15,7 @@ import {
   TOOL_PREFIX,
   TRANSFER,
 } from "@triad/protocol";
+import { PICKED_MODEL } from "@triad/protocol/internal";
 import { z } from "zod";
 import { isSchema } from "./answer-schema.ts";
 import type { Guardrails } from "./guardrails.ts";
@@ -263,9 +264,6 @@ export function withDefaults(config: unknown, problems: string[]): unknown {
   // Scores, titles and the router have no user to pick a model for.
   return { ...config, agents, ...(typeof model === "function" && { model: undefined }) };
 }
-
-/** Stands for the model in the manifest, and in the records of calls. */
-const PICKED_MODEL = "picked for each request";
 
 function moveModelFunction(
   agent: Readonly<Record<string, unknown>>,

@@ -2,6 +2,7 @@
 import { generateText } from "ai";
 import { describe, expect, test } from "vitest";
 import { defineTestTeam } from "../../../../test/test-team.ts";
+import { readRunTree } from "../../../coordinator/src/api/views/run-tree/run-tree.ts";
 import type { AgentOptions, PickedModel, RequestSituation, TeamOptions } from "../../src/index.ts";
 import { identifyKey, sharesPauses } from "../../src/models/model-keys.ts";
 import { testConversation } from "../../src/testing.ts";
@@ -148,4 +149,14 @@ describe("a control", () => {
     expect((await chat.say("Hi.", { facts: { isWrong: true } })).status).toBe("failed");
     expect(countMinutes()).toBeLessThan(1);
   });
+});
+
+test("the tree names a picked model, and does not call it a fallback", async () => {
+  const { chat } = openChat({ model: () => simulateModel("ninth", () => "Hello.") });
+  const { task } = await chat.say("Hi.");
+  const { leader } = clusterOf(chat);
+  const { rows } = await readRunTree(leader.state, leader.task(task), async () => "", leader.nowMs);
+  const row = rows.find(({ kind }) => kind === "model");
+  expect(row?.name).toContain("ninth");
+  expect(JSON.stringify(row)).not.toContain("in place of");
 });

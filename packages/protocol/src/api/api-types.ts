@@ -520,7 +520,8 @@ export type ExportLine = {
   readonly agent: string | null;
   readonly tokensIn: number;
   readonly tokensOut: number;
-  readonly costUsd: number;
+  /** null if its models have no price. */
+  readonly costUsd: number | null;
 } | {
   readonly type: "rating";
   /** A later line with this `type` and `id` replaces this one. */

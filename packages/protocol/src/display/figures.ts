@@ -26,8 +26,12 @@ export function usd(value: number): string {
 }
 
 /** Tokens cost nothing only if their model has no `price`. */
-export function costWords({ tokensIn, tokensOut, costUsd }: Usage): string {
-  return costUsd === 0 && tokensIn + tokensOut > 0 ? "unknown cost" : usd(costUsd);
+export function isCostUnknown({ tokensIn, tokensOut, costUsd }: Usage): boolean {
+  return costUsd === 0 && tokensIn + tokensOut > 0;
+}
+
+export function costWords(usage: Usage): string {
+  return isCostUnknown(usage) ? "unknown cost" : usd(usage.costUsd);
 }
 
 export function duration(ms: number): string {

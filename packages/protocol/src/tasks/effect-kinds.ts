@@ -114,9 +114,10 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     labels: { input: "Prompt of the model call", output: "Model's answer", ended: "answered" },
     title: ({ input, fallback, isSummary }) => {
       const title = isSummary === true ? "model call for a summary" : "model call";
-      return fallback === undefined
-        ? withModel(title, input)
-        : `${title}, ${withoutServer(fallback)} in place of ${modelName(input) ?? "the first"}`;
+      if (fallback === undefined) return withModel(title, input);
+      const asked = modelName(input) ?? "the first";
+      const replaced = asked === PICKED_MODEL ? "" : ` in place of ${asked}`;
+      return `${title}, ${withoutServer(fallback)}${replaced}`;
     },
     input: promptOf,
     output: formatRecordedResponse,
@@ -295,6 +296,9 @@ export function modelName(input?: string): string | undefined {
   const model = modelOf(input);
   return model === undefined ? undefined : withoutServer(model);
 }
+
+/** Stands for a `model` that is a function, in the manifest and in the input of a call. */
+export const PICKED_MODEL = "picked for each request";
 
 export const withoutServer = (model: string): string => model.replace(/^.*#/s, "");
 

@@ -11,7 +11,9 @@ import {
   spaceOf,
   toBody,
   type Usage,
+  withoutServer,
 } from "@triad/protocol";
+import { isCostUnknown } from "@triad/protocol/internal";
 import { iso } from "../../iso-time.ts";
 import { loadQuestion } from "../../leader/questions/whole-question.ts";
 import { tracePath } from "../../rules/state/conversations/chat-branches.ts";
@@ -31,7 +33,7 @@ import { countMembers } from "../../rules/state/tasks/members.ts";
 import { lastAgent } from "./last-agent.ts";
 import { Pace } from "./pace.ts";
 import { shownValue } from "./shown-value.ts";
-import { EFFECT_STATES, type ReadBody } from "./step-work.ts";
+import { answerNotes, EFFECT_STATES, type ReadBody } from "./step-work.ts";
 import { readWholeText } from "./whole-texts.ts";
 
 export interface ExportPorts {
@@ -245,8 +247,10 @@ async function* exportWork(source: Source): AsyncGenerator<ExportLine> {
   const last = lastAgent(state, task);
   const rest = subtractUsage(task.usage ?? NO_USAGE, explained);
   if (rest.tokensIn + rest.tokensOut > 0 || rest.costUsd > COST_USD_MIN) charge(last, rest);
-  for (const [agent, usage] of costs)
-    yield { type: "cost", ...identify(source, agent ?? ""), agent, ...usage };
+  for (const [agent, usage] of costs) {
+    const costUsd = isCostUnknown(usage) ? null : usage.costUsd;
+    yield { type: "cost", ...identify(source, agent ?? ""), agent, ...usage, costUsd };
+  }
 
   for (const { quality, step, at } of ratings) {
     const agent = state.step(task.id, step)?.agent ?? null;
@@ -288,12 +292,14 @@ async function exportCall(
   // A model's input is the chat so far.
   const shownInput = kind === "model" ? null : (input ?? question);
   const value = result && shownValue(result.text);
+  const { fallback } = answerNotes(value);
+  const model = fallback === undefined ? modelName(input) : withoutServer(fallback);
   return {
     type: "call",
     ...identify(source, `${step}/${member}/${n}`, startedAt),
     agent,
     kind,
-    name: (kind === "model" ? modelName(input) : undefined) ?? calledName(effect),
+    name: (kind === "model" ? model : undefined) ?? calledName(effect),
     status: callState ?? EFFECT_STATES[effect.state],
     input: shownInput,
     output: value === undefined ? (result?.text ?? null) : JSON.stringify(value),

@@ -61,7 +61,7 @@ export const exportLine = z
       agent: text.nullable(),
       tokensIn: whole,
       tokensOut: whole,
-      costUsd: z.number(),
+      costUsd: z.number().nullable().describe("null if its models have no price."),
     }),
     z.object({
       type: z.literal("rating"),

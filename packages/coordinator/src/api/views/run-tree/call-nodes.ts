@@ -10,7 +10,7 @@ import {
   modelName,
   withoutServer,
 } from "@triad/protocol";
-import { answererWords } from "@triad/protocol/internal";
+import { answererWords, PICKED_MODEL } from "@triad/protocol/internal";
 import type { EffectRecord } from "../../../rules/state/records/records.ts";
 import {
   getEffectState,
@@ -122,7 +122,10 @@ function describeModelCall(effect: EffectRecord, result: string | undefined): De
     kind: "model",
     name: fallback === undefined ? asked : withoutServer(fallback),
     text: operation === "chat" ? (formatOutput?.(output) ?? "") : readCallInput(effect),
-    note: joinNotes(fallback && `in place of ${asked}`, isSummary && "a summary of the history"),
+    note: joinNotes(
+      fallback && asked !== PICKED_MODEL && `in place of ${asked}`,
+      isSummary && "a summary of the history",
+    ),
     ...usageOf(output),
   };
 }
