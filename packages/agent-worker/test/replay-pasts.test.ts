@@ -355,6 +355,21 @@ describe("a payment that got no answer", () => {
     expect(await replayTask(team, await recorded(chat), { model: [] })).toMatchObject(EXACT);
   });
 
+  it("needs nobody for its undo", async () => {
+    const pay = defineTool({
+      description: "Pays.",
+      inputSchema,
+      onError: "fail",
+      execute: loseAnswer,
+      undo: () => undefined,
+    });
+    const team = desk({ tools: { pay }, retry: { attempts: 1 } });
+    const chat = testConversation(team, { model: [call("pay")] });
+    await chat.say("Pay.");
+    expect((await chat.answer(null)).status).toBe("failed");
+    expect((await replayTask(team, await recorded(chat), { model: [] })).verdict).toBe("same");
+  });
+
   it("needs no second approval if its next try has succeeded", async () => {
     let tries = 0;
     const pay = defineTool({
@@ -371,4 +386,20 @@ describe("a payment that got no answer", () => {
     expect((await chat.answer("yes")).output).toBe("Done.");
     expect(await replayTask(team, await recorded(chat), { model: [] })).toMatchObject(EXACT);
   });
+});
+
+it("a subagent that remembers an earlier call still passes the user's messages on", async () => {
+  const agents = [
+    defineAgent({ name: "lead", instructions: "Help.", calls: ["clerk"] }),
+    defineAgent({ name: "clerk", instructions: "Check.", calls: ["runner"] }),
+    defineAgent({ name: "runner", instructions: "Fetch." }),
+  ];
+  const team = defineTestTeam({ name: "desk", model: MODEL, entry: "lead", agents });
+  const ask = (agent: string) => call(`ask_${agent}`, { input: "Go." });
+  const chat = testConversation(team, {
+    model: [ask("clerk"), "One.", "Done.", ask("clerk"), ask("runner"), "Here.", "Two.", "Done."],
+  });
+  await chat.say("First.");
+  const { task } = await chat.say("Second.");
+  expect(await replayTask(team, await recorded(chat, task), { model: [] })).toMatchObject(EXACT);
 });

@@ -98,6 +98,17 @@ export class TaskRun {
   /** Ends the wait that ended first in the past. Returns false if the task can't go on. */
   private goOn(): boolean {
     const { leader } = this.cluster;
+    // A replay undoes nothing. So it needs nobody to say whether there is something to undo.
+    const ofUndo = leader
+      .waiting()
+      .find(
+        ({ task, step, member, n }) =>
+          leader.state.effect(task, step, member, n)?.undoes !== undefined,
+      );
+    if (ofUndo !== undefined) {
+      leader.resolve(ofUndo, { kind: "done", value: "null" });
+      return true;
+    }
     const waits = leader.waiting().map((wait) => ({ wait, call: this.recordOf(wait) }));
     const unasked = waits.find(({ wait, call }) => !wait.isSleep && call === undefined);
     if (unasked !== undefined) {
@@ -201,7 +212,11 @@ export class TaskRun {
       { task, step, attempt: 0 },
     );
     if (then?.opened !== undefined && then.recalled !== undefined) {
-      const past = { conversation: then.opened.conversation, history: then.recalled };
+      const past = {
+        conversation: then.opened.conversation,
+        history: then.recalled,
+        inherited: then.inherited ?? 0,
+      };
       placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
     }
     return { ...command, call: { ...command.call, ...then?.opened } };

@@ -1,5 +1,5 @@
 /** Gives a leader the conversation that a recorded task began with. */
-import type { Recording, StoredBody } from "@triad/protocol";
+import type { RecordedCall, Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
 import { mergeFacts } from "../rules/state/conversations/facts.ts";
 import { Application } from "../rules/state/store/application.ts";
@@ -12,7 +12,7 @@ import type { MemoryLeader } from "./memory-leader.ts";
  */
 export function placeHistory(
   leader: MemoryLeader,
-  past: Pick<Recording, "conversation" | "history" | "lastAgent">,
+  past: Pick<Recording, "conversation" | "history" | "lastAgent"> & Pick<RecordedCall, "inherited">,
   store: (text: string) => StoredBody,
 ): void {
   leader.edit((app) => {
@@ -35,6 +35,7 @@ export function placeHistory(
         ...body,
       });
     }
-    app.putConversation(conversation);
+    const history = { id: past.conversation, events: past.inherited ?? 0 };
+    app.putConversation({ ...conversation, ...(history.events > 0 && { inherits: { history } }) });
   });
 }

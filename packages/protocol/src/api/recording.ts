@@ -63,6 +63,8 @@ const call = z.object({
   opened: optional(z.object({ task: id, conversation: id })),
   /** What that agent remembered of its earlier calls. */
   recalled: optional(z.array(event)),
+  /** So many of these events are its caller's messages, which it passes on to its own subagents. */
+  inherited: optional(whole),
 });
 export interface RecordedCall extends Shape<typeof call> {}
 
