@@ -2,8 +2,9 @@
  * Runs the programs of docs/agents/workflows.md on a cluster, with a simulated model, and kills a process
  * in the middle of each. `scripts/test workflows` runs them at their full size.
  */
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
@@ -143,6 +144,7 @@ it(
     await expect.poll(countStarts).toBe(1);
     await cluster.killWorker();
     killed.resolve();
+    // The first build holds the folder's lock, so the second starts only if it has ended.
     await expect.poll(countStarts).toBe(2);
     await pause(SIZE.commandMs);
     writeFileSync(join(folder, "finish"), "");
@@ -159,3 +161,24 @@ it(
   },
   JOB_MS,
 );
+
+async function startBuild(script: string): Promise<string> {
+  writeFileSync(join(folder, "build.sh"), script);
+  return (await cluster.submit({ to: "builder", input: "Go." })).task;
+}
+
+it("the model reads the exit code and the output's end of a failed build", async () => {
+  const task = await startBuild("seq 9000; echo FAIL cart; echo broken >&2; exit 3");
+  const { output } = await cluster.outcome(task, JOB_MS);
+  expect(output).toMatch(/"exitCode":3.*FAIL cart.*broken/);
+});
+
+it("a cancel ends the children of a build", async () => {
+  const task = await startBuild("flock child.lock sh -c 'touch locked; sleep 3600'; echo passed");
+  await expect.poll(() => existsSync(join(folder, "locked"))).toBe(true);
+  const isChildAlive = (): boolean =>
+    spawnSync("flock", ["--nonblock", "child.lock", "true"], { cwd: folder }).status !== 0;
+  expect(isChildAlive()).toBe(true);
+  await cluster.ask("DELETE", `/v1/tasks/${task}`);
+  await expect.poll(isChildAlive).toBe(false);
+});
