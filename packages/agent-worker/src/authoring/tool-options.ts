@@ -1,7 +1,8 @@
 /** The options of `defineTool`. They grow in place, like those of an agent. */
 import type { DeclaredContext, DeclaredFacts, OnDoubt } from "@triad/protocol";
-import type { FlexibleSchema } from "ai";
+import type { FlexibleSchema, ModelMessage } from "ai";
 import type { Situation } from "./instructed-agent.ts";
+import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
 import type { CallLimits, ToolCallOptions, Turn } from "./turn.ts";
 
 /** The second argument of a tool's `execute`. */
@@ -11,6 +12,13 @@ export interface ToolCallContext extends ToolCallOptions {
    * the step ends. Later calls of the round wait for one that has read them, and see its changes.
    */
   readonly facts: DeclaredFacts;
+  // With `never[]`, a call still fits `ToolCallOptions` and the tools of each version of `ai`. The
+  // last part keeps the variable of a `for` loop from being `never`.
+  /**
+   * The AI SDK's `ModelMessage`s that led to this call, without the instructions. Read one with
+   * `messages.at(0)`, because `messages[0]` has the type `never`.
+   */
+  readonly messages: ModelMessage[] & never[] & Record<typeof Symbol.iterator, OfSdk>;
   /** The person for whom the task is done, as your server has named them. */
   readonly user: string | undefined;
   /** The secrets of the request, such as the user's token. Keep them out of results and facts. */
@@ -111,11 +119,22 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
   readonly effect?: false | undefined;
   /** The model gets the tool only after it has found it with a search. Default: false. */
   readonly deferLoading?: boolean | undefined;
+  // The type is that of a method, so that a function with a narrower parameter fits too.
   /**
-   * Turns the result into what the model reads, as in the AI SDK. Default: it reads the whole
-   * result.
+   * Turns the result into what the model reads, as in the AI SDK. It gets `output`, `input` and
+   * `toolCallId`. Write it after `execute`, which gives `output` its type. Default: the model reads
+   * the whole result.
+   * @example toModelOutput: ({ output }) => ({ type: "text", value: output.id })
    */
-  readonly toModelOutput?: ((options: never) => unknown) | undefined;
+  readonly toModelOutput?:
+    | {
+        convert(call: {
+          toolCallId: string;
+          input: NoInfer<Input>;
+          output: NoInfer<unknown extends Result ? OfSdk : Settled<Result>>;
+        }): unknown;
+      }["convert"]
+    | undefined;
   /** With `"dynamic"`, a page gets the calls as `dynamic-tool` parts. Default: `"function"`. */
   readonly type?: string | undefined;
   /** A name for people, as in the AI SDK. Default: none. */

@@ -1,6 +1,7 @@
 /** The current option types, and the forms that they allow. */
+import type { ModelMessage } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
-import { expect, it } from "vitest";
+import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { defineTestTeam } from "../../../../test/test-team.ts";
 import { type AgentOptions, defineAgent, defineTool, type ToolOptions } from "../../src/index.ts";
@@ -30,4 +31,35 @@ it("takes `maxOutputTokens` in `settings`, but only once", () => {
     outputTokensMax: 9,
   });
   expect(() => createTeam({ name: "desk", settings, maxOutputTokens: 5 })).toThrow("remove one");
+});
+
+const search = { description: "Searches.", inputSchema: z.object({ word: z.string() }) };
+
+it("infers what `toModelOutput` gets from the schema and from `execute`", () => {
+  defineTool({
+    ...search,
+    execute: async ({ word }) => ({ rows: [word] }),
+    toModelOutput({ input, output }) {
+      expectTypeOf(input).toEqualTypeOf<{ word: string }>();
+      expectTypeOf(output).toEqualTypeOf<{ rows: string[] }>();
+    },
+  });
+  defineTool({
+    ...search,
+    async *execute({ word }) {
+      yield await Promise.resolve(word.length);
+    },
+    toModelOutput: ({ output }) => expectTypeOf(output).toEqualTypeOf<number>(),
+  });
+});
+
+it("types the messages of a call as those of the AI SDK", () => {
+  defineTool({
+    ...search,
+    execute(_input, { messages }) {
+      expectTypeOf(messages.map(({ role }) => role)).toEqualTypeOf<ModelMessage["role"][]>();
+      expectTypeOf(messages.at(-1)).toEqualTypeOf<ModelMessage | undefined>();
+      for (const message of messages) expect(message.role).not.toBe("system");
+    },
+  });
 });
