@@ -22,6 +22,12 @@ export default defineConfig({
     attrs: { disable: true },
     anchor: { slugify: toAnchor },
     config({ renderer: { rules } }) {
+      // The style sheet gives a least width to cells with sentences, and none to those with figures.
+      rules["td_open"] = (tokens, index, options, _env, renderer) => {
+        const words = tokens[index + 1]?.content.split(" ") ?? [];
+        if (words.length > 6) tokens[index]?.attrJoin("class", "prose");
+        return renderer.renderToken(tokens, index, options);
+      };
       for (const name of ["text", "code_inline"]) {
         const render = rules[name];
         if (render) rules[name] = (...args) => render(...args).replaceAll("{{", "&#123;&#123;");
