@@ -52,6 +52,17 @@ describe("the samples", () => {
     expect(wide).toEqual([]);
   });
 
+  it("of LangGraph equal the example that `scripts/test frameworks` runs", () => {
+    const dropLayout = (code: string): string => code.replaceAll(/\s|,(?=\s*[)}\]])/g, "");
+    const excerpts = samples.filter(({ page }) => page.endsWith("coming-from-langgraph.md"));
+    expect(excerpts).not.toEqual([]);
+    for (const { text } of excerpts) {
+      const [, file = "", code = ""] = /^\/\/ (\w+\.ts).*?\n(.*)/s.exec(text) ?? [];
+      const source = readFileSync(join(root, "examples/other-frameworks/langgraph", file), "utf8");
+      expect(dropLayout(source)).toContain(dropLayout(code));
+    }
+  });
+
   it("show assertions only on a page or under a heading about tests", () => {
     const misplaced = samples.filter(({ page, line, text }) => {
       if (!/\bassert\b/.test(text)) return false;
@@ -90,6 +101,17 @@ describe("the site", () => {
     expect(collectSiteFiles(project, "https://git.example").get("index.md")).toBe(
       `${sample}[code](https://git.example/a.ts)`,
     );
+  });
+
+  it("shows an example's code as a page if the repository has no address", () => {
+    const project = writeFolder([
+      ["docs/README.md", "[code](../examples/team.ts)"],
+      ["examples/team.ts", "run();\n"],
+    ]);
+    expect(Object.fromEntries(collectSiteFiles(project))).toEqual({
+      "index.md": "[code](./project/examples/team.ts.md)",
+      "project/examples/team.ts.md": "# examples/team.ts\n\n~~~tsx\nrun();\n~~~\n",
+    });
   });
 
   it.each(["gone.md", "#gone"])("is not built with a dead link to %s", (target) => {

@@ -7,18 +7,20 @@ import { dirname, join, relative } from "node:path";
 import { findDeadLinks } from "../suite/page-links.ts";
 
 const ON_SITE = /\.(?:md|png|svg)$/;
+const EXAMPLE_CODE = /^examples\/.*\.tsx?$/;
 /** Code comes first, so that nothing in it is taken for a comment or a link. */
 const CODE_OR_COMMENT = /(```.*?```|`[^`\n]*`)|<!--.*?-->/gs;
 const CODE_OR_LINK = /```.*?```|\[((?:`[^`\n]*`|[^[\]`])*)\]\((?!https?:)([^)\s#]+)(#[^)\s]*)?\)/gs;
 
 function toSitePath(file: string): string {
   const path = file.startsWith("docs/") ? relative("docs", file) : join("project", file);
-  return path.replace(/README\.md$/, "index.md");
+  return EXAMPLE_CODE.test(file) ? `${path}.md` : path.replace(/README\.md$/, "index.md");
 }
 
 /**
  * Returns the contents of the site's files, by their paths.
- * @param sourceUrl where the repository's files can be read. Without it, a link to code becomes text
+ * @param sourceUrl where the repository's files can be read. Without it, the code of an example
+ * becomes a page, and a link to other code becomes text
  * @throws Error if a link is dead
  */
 export function collectSiteFiles(
@@ -38,18 +40,23 @@ export function collectSiteFiles(
         const linked = join(dirname(page), path);
         const readme = join(linked, "README.md");
         const target = existsSync(join(root, readme)) ? readme : linked;
-        if (!ON_SITE.test(target)) return sourceUrl ? `[${text}](${sourceUrl}/${target})` : text;
+        if (!ON_SITE.test(target)) {
+          if (sourceUrl) return `[${text}](${sourceUrl}/${target})`;
+          if (!EXAMPLE_CODE.test(target)) return text;
+        }
         reached.add(target);
         return `[${text}](./${relative(dirname(toSitePath(page)), toSitePath(target))}${anchor})`;
       },
     );
   }
 
+  function convertFile(file: string): string | Buffer {
+    if (file.endsWith(".md")) return convertPage(file);
+    const content = readFileSync(join(root, file));
+    return EXAMPLE_CODE.test(file) ? `# ${file}\n\n~~~tsx\n${content}~~~\n` : content;
+  }
+
   const files = new Map<string, string | Buffer>();
-  for (const file of reached)
-    files.set(
-      toSitePath(file),
-      file.endsWith(".md") ? convertPage(file) : readFileSync(join(root, file)),
-    );
+  for (const file of reached) files.set(toSitePath(file), convertFile(file));
   return files;
 }
