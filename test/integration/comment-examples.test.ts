@@ -12,7 +12,8 @@ const SURROUNDINGS = `
 import assert from "node:assert/strict";
 import type { RequestListener } from "node:http";
 import { createOpenAI } from "@ai-sdk/openai";
-import { createUIMessageStreamResponse, generateText, hasToolCall, isStepCount } from "ai";
+import { createProviderRegistry, createUIMessageStreamResponse } from "ai";
+import { generateText, hasToolCall, isStepCount } from "ai";
 import type * as types from "triad";
 import type { AnswerGuardrail, MessageGuardrail } from "triad";
 import { chatHandler, chatListener, defineAgent, defineTeam, defineTool } from "triad";
@@ -28,7 +29,7 @@ declare const taskId: string, chatId: string, fileId: string, apiKey: string, in
 declare const request: Request, app: { use(path: string, listener: RequestListener): void };
 declare const bank: { refund(order: object, options: { idempotencyKey: string }): Promise<object> };
 declare const hotel: { cancel(id: string, key: string): Promise<void> };
-declare const registry: { languageModel(id: string): types.AnyModel };
+const registry = createProviderRegistry({ openai: createOpenAI() });
 declare function readUserId(request: Request): Promise<string>;
 declare function isStaff(user: string | undefined): boolean;
 `;

@@ -118,7 +118,9 @@ export interface AgentOptions<Tools = ToolTable>
   /**
    * A model of the AI SDK, or a name such as `"openai:gpt-4.1-mini"`. In a list, the later models
    * are fallbacks. A function picks the model for each request. Default: the team's.
-   * @example model: ({ facts }) => registry.languageModel(String(facts.model))
+   * @example
+   * model: ({ facts }) =>
+   *   registry.languageModel(`openai:${facts.model ?? "gpt-4.1-mini"}`)
    */
   readonly model?: Models | ModelFunction;
   /**
