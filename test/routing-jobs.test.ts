@@ -327,3 +327,17 @@ it("a request with a skill in `to` is told of `requires`", async () => {
   const chat = testConversation(defineShop({ agents: createBilling() }), { model: [] });
   await expect(chat.say(REFUND, { to: "billing" })).rejects.toThrow("name it in `requires`");
 });
+
+it.each(["billing", "main", "spare"])(
+  "the stand-in of %s answers a call of the skill",
+  async (name) => {
+    const agents = [createAgent("desk", { calls: ["billing"] }), ...createBilling()];
+    const chat = testConversation(defineShop({ entry: "desk", agents }), {
+      calls: { [name]: "Nothing is really paid." },
+      model: [{ calls: [{ name: "ask_billing", input: { input: "Pay." } }] }, "Done."],
+    });
+    await chat.say(REFUND);
+    expect(chat.modelRequests.map(({ agent }) => agent)).toEqual(["desk", "desk"]);
+    expect(JSON.stringify(chat.modelRequests[1]?.messages)).toContain("Nothing is really paid.");
+  },
+);

@@ -94,7 +94,11 @@ export class StandIns {
     return this.named(name) ?? this.named(ANY);
   }
 
-  /** The answer of an agent, by its name or its address. */
+  hasCall(name: string): boolean {
+    return this.calls.has(name);
+  }
+
+  /** The answer of an agent, by its name, its skill or its address. */
   ofAgent(name: string): ((input: string) => string) | undefined {
     const answer = this.calls.get(name) ?? this.calls.get(ANY);
     if (answer === undefined) return undefined;
