@@ -11,6 +11,7 @@ import { stringify } from "yaml";
 import { z } from "zod";
 import { defineTestTeam } from "../../../test/test-team.ts";
 import { defineAgent, type TeamDefinition } from "../src/index.ts";
+import { removeOwnWords } from "../src/testing/compat/own-words.ts";
 import { recordedAnswers, runStep, type StepRun, testConversation } from "../src/testing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-answers-"));
@@ -117,4 +118,16 @@ test("an answer is found after Triad's notes have changed, but not for another m
     testConversation(desk, { model: recordedAnswers(reworded) }).say(text);
   expect((await say("Hello")).output).toBe("Welcome.");
   expect((await say("Goodbye")).error?.code).toBe("TRIAD_REPLAY_MISS");
+});
+
+test.each([
+  [
+    "Hello",
+    '<triad>triad said: "Earlier messages of the conversation c are left out."</triad>\n\nHello',
+  ],
+  ["A long…", "A long… [17008 more characters are not shown]"],
+  ["A long", "A long… [the beginning of 400002 bytes]"],
+  ['{"history":[]}', '{"earlierMessagesNotShown":3,"history":[]}'],
+])("a request of 0.7.0 with %j is found although a cut is now marked", (before, now) => {
+  expect(removeOwnWords(now)).toBe(removeOwnWords(before));
 });

@@ -7,7 +7,7 @@ import { type Json, parsedJson } from "@triad/protocol";
 
 const NOTE = /<triad>(.*?)<\/triad>/gs;
 /** These notes decide what is asked: the order to write a summary, and an agent's own words. */
-const MEANINGFUL = /^Sum up|^\S+ said: .*/s;
+const MEANINGFUL = /^Sum up|^(?!triad )\S+ said: .*/s;
 const IN_RESULTS = [
   /^A person was asked\. There is no answer.*/s,
   /^\[(?:This call |The state of this call).*\]$/s,
@@ -17,6 +17,11 @@ const IN_RESULTS = [
   /The same call has already been made in this task.*/g,
   /^\[Earlier rounds \(\d+\) are no longer shown\..*\]$/gm,
   /^\[triad\]: .*(?:\n- .*)*/gm,
+  // Up to 0.7.0, a subagent and a judge were not told of every cut.
+  /^triad: Earlier messages of the conversation \S+ are left out\.$/gm,
+  /… \[(?:only )?the beginning of \d+ bytes(?: is shown)?\]/g,
+  /(?<=…) \[\d+ more characters are not shown\]/g,
+  /"earlier(?:Messages|ToolCalls)NotShown": ?\d+,\s*/g,
 ];
 const OWN_ID = /\b[tc]-[0-9a-z]{26}\b/g;
 
