@@ -94,6 +94,14 @@ export function valuesSuite(getCluster: () => TestCluster): void {
     await client.removeConversation(tasks[0]!.conversation);
   });
 
+  it("can be the input of a schedule", async () => {
+    const client = await connect();
+    const task = { to: "echo", input: write("schedule") };
+    const added = await client.addSchedule({ id: "large", cron: "0 8 29 2 *", task });
+    expect(JSON.stringify(added)).toContain(`get all ${Buffer.byteLength(task.input)} bytes`);
+    await client.removeSchedule("large");
+  });
+
   it("are not stored if the request is refused", async () => {
     const input = "refused ".repeat(20_000);
     expect(await post("/v1/tasks", { to: "nobody", input })).toContain("TRIAD_AGENT_UNKNOWN");

@@ -18,6 +18,7 @@ import {
   splitBody,
   TriadError,
 } from "@triad/protocol";
+import { addFirstSlot } from "../../leader/duties/slots.ts";
 import { attachChatAnswer } from "../../leader/questions/chat-answer.ts";
 import type { Clock, Sha256 } from "../../ports.ts";
 import { rules } from "../../rules/state/rules.ts";
@@ -74,7 +75,9 @@ export class ValueProposer {
       for (const [hash, bytes] of split.chunks) chunks.set(hash, bytes);
       return split.body;
     });
-    const { result } = rules.rehearse(state, command, clock.wallMs(), sha256);
+    const nowMs = clock.wallMs();
+    const planned = command.type === "AddSchedule" ? addFirstSlot(command, nowMs) : command;
+    const { result } = rules.rehearse(state, planned, nowMs, sha256);
     if (result.outcome !== "ok") return { ...result, index: replica.appliedIndex }; // Follows V1.
     await storeChunks(chunks);
     return propose(command);

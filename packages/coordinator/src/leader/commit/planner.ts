@@ -28,7 +28,7 @@ import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
-import { findCronProblem, findNextSlot } from "../duties/slots.ts";
+import { addFirstSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
 import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
@@ -258,13 +258,7 @@ export class Planner {
   private resolveTimes(command: Command, nowMs: number): Command {
     if (command.type === "StepFailed")
       return { ...command, retryAt: this.computeRetryAt(command, nowMs) };
-    if (command.type === "AddSchedule") {
-      const nextAt =
-        findCronProblem(command.cron, command.zone) === undefined
-          ? findNextSlot(command.cron, command.zone, nowMs)
-          : undefined;
-      return { ...command, ...(nextAt === undefined ? {} : { nextAt }) };
-    }
+    if (command.type === "AddSchedule") return addFirstSlot(command, nowMs);
     if (
       command.type !== "OpenTask" ||
       (command.deadlineMs === undefined && command.startInMs === undefined)

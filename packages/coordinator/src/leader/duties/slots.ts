@@ -8,7 +8,7 @@
  * skipped hour moves to the end of that hour. If they are set back, a time that occurs twice is one
  * slot. Only a pattern for every hour follows the hours as they pass.
  */
-import { localOf, momentOf } from "@triad/protocol";
+import { type AddSchedule, localOf, momentOf } from "@triad/protocol";
 import { Cron } from "croner";
 
 /** Beyond this, the exact number does not matter, and counting would delay the leader. */
@@ -128,4 +128,12 @@ function listSlotsUntil(
   )
     found.push(next);
   return found;
+}
+
+/** Without a slot, `apply` refuses the schedule. */
+export function addFirstSlot(command: AddSchedule, nowMs: number): AddSchedule {
+  const { cron, zone } = command;
+  const nextAt =
+    findCronProblem(cron, zone) === undefined ? findNextSlot(cron, zone, nowMs) : undefined;
+  return { ...command, ...(nextAt === undefined ? {} : { nextAt }) };
 }
