@@ -111,3 +111,9 @@ test.each([
   expect({ questions: asked.length, requests }).toEqual(expected);
   expect(cluster.task("try").status).toBe(requests === 1 ? "completed" : "failed");
 });
+
+test("a try takes no second message, whose tools would not ask", async () => {
+  const cluster = new SmallCluster(teamOf(["clerk"], (turn) => turn.finish()));
+  await runTry(cluster, () => "yes");
+  expect(() => cluster.say(cluster.task("try").conversation, "Pay.")).toThrow("start another try");
+});

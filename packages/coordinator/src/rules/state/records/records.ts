@@ -435,6 +435,8 @@ export interface PartialRecord {
 export interface ConversationRecord {
   /** Set in a subagent's conversation. From level 7 on. */
   readonly inherits?: Inheritance;
+  /** It takes no other task, whose tools would run without asking. From level 7 on. */
+  readonly isStaffTry?: true;
   readonly id: string;
   readonly root: string;
   /** The number of transcript events so far. */

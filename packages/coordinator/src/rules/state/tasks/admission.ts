@@ -154,6 +154,11 @@ export function checkAdmission(
       "TRIAD_BAD_REQUEST",
       `the conversation ${conversation.id} belongs to a score, and takes no tasks`,
     );
+  if (conversation?.isStaffTry && command.staffTry === undefined && asker === "user")
+    return refuseCommand(
+      "TRIAD_BAD_REQUEST",
+      `the conversation ${conversation.id} is a try by the staff, and takes no further message; start another try`,
+    );
   if (
     whenBusy === "reject" &&
     conversation !== undefined &&

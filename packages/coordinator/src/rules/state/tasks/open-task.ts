@@ -116,7 +116,12 @@ export function addTask(
   if (task.parent === undefined) noteWriter(app, before.id, task.user);
 
   // 4. Start or queue it, unless it is scheduled for later.
-  const conversation = { ...before, opened: before.opened + 1, tasks: before.tasks + 1 };
+  const conversation = {
+    ...before,
+    opened: before.opened + 1,
+    tasks: before.tasks + 1,
+    ...(task.isStaffTry && { isStaffTry: task.isStaffTry }),
+  };
   const announced = app.tell(task, { event: "accepted" });
   if (task.startAt === undefined) startOrEnqueue(app, announced, conversation, command.assign);
   else {
