@@ -162,6 +162,8 @@ async function* listMessages(
       role: string;
       parts: { type: string; text?: string }[];
     };
+    // A route has written it for the model alone, for example as a summary.
+    if (parts.length === 0) continue;
     const texts = parts.flatMap(({ type, text = "" }) => (type === "text" ? text : []));
     yield { part: `imported/${n}`, role, body: texts.join("\n\n") };
   }
