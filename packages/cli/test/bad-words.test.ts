@@ -110,6 +110,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--effect": [...NUMBERS, "0"],
   "--expires": TIMES,
   "--fact": ["", "tier", "=1"],
+  "--runtime-context": ["", "missing.json", "."],
   "--file": ["", "missing.png", "."],
   "--files": PATHS,
   "--file-mib": NUMBERS,

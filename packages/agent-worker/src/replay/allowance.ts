@@ -3,6 +3,7 @@
  * cluster's budgets, so it has its own.
  */
 import { modelOf, type Recording, usd } from "@triad/protocol";
+import { textToValue } from "../authoring/results/stored-value.ts";
 import type { SdkPorts } from "../ports.ts";
 import type { ModelOf } from "../testing/test-models.ts";
 import type { ReplayChanges } from "./replay-types.ts";
@@ -33,9 +34,12 @@ export class Allowance {
   }
 }
 
-/** The models that a task was meant for. */
+/** The models that a task was meant for, and the picked ones and fallbacks that have answered. */
 export function modelsIn({ calls }: Recording): readonly string[] {
-  return calls.flatMap(({ kind, input }) => (kind === "model" ? (modelOf(input) ?? []) : []));
+  return calls
+    .filter(({ kind }) => kind === "model")
+    .flatMap(({ input, value }) => [modelOf(input), value && Object(textToValue(value)).fallback])
+    .filter((model) => typeof model === "string");
 }
 
 export interface ReplaySetup extends ReplayChanges {

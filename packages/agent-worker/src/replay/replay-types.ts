@@ -20,6 +20,8 @@ export interface ReplayChanges {
   readonly facts?: Readonly<Record<string, Json>>;
   /** The variant of all agents that have it. Default: the one that each agent had. */
   readonly variant?: string;
+  /** No recording has the request's secrets, such as a customer's key. Default: none. */
+  readonly runtimeContext?: Readonly<Record<string, Json>>;
 }
 
 /** A call that may change something, or a question to a person. A question has the name `ask`. */

@@ -80,6 +80,7 @@ export class TaskRun {
       conversation,
       input: changes.input ?? request.input,
       facts,
+      ...(changes.runtimeContext && { runtimeContext: changes.runtimeContext }),
       history: check?.history ?? [],
     });
     void walls.whenStopped.then(() => cluster.fail(STOPPED));

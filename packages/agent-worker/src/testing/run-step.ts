@@ -150,7 +150,7 @@ class Attempt {
    * come from.
    */
   private dispatched(sent: Dispatch): Dispatch {
-    const { requires = {}, joins } = this.given;
+    const { requires = {}, joins, runtimeContext } = this.given;
     const joined =
       joins === undefined
         ? {}
@@ -167,6 +167,7 @@ class Attempt {
       requires,
       events,
       ...joined,
+      ...(runtimeContext && { runtimeContext: JSON.stringify(runtimeContext) }),
       ensemble: this.isInRounds && joins !== undefined,
     };
     this.last = {

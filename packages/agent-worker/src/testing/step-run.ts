@@ -55,6 +55,8 @@ export interface StepGiven extends StandIns {
   readonly user?: string;
   /** Facts of the conversation, in addition to those that `transcript` sets. Default: none. */
   readonly facts?: Readonly<Record<string, Json>>;
+  /** The secrets of the request. Default: none. */
+  readonly runtimeContext?: Readonly<Record<string, Json>>;
   /** The earlier messages, oldest first. Default: none. */
   readonly transcript?: readonly SaidBefore[];
   /**

@@ -5,8 +5,9 @@ import { defineTestTeam } from "../../../../test/test-team.ts";
 import { readRunTree } from "../../../coordinator/src/api/views/run-tree/run-tree.ts";
 import type { AgentOptions, PickedModel, RequestSituation, TeamOptions } from "../../src/index.ts";
 import { identifyKey, sharesPauses } from "../../src/models/model-keys.ts";
-import { testConversation } from "../../src/testing.ts";
-import { clusterOf } from "../support/replays.ts";
+import { modelsIn } from "../../src/replay/allowance.ts";
+import { replayTask, runStep, testConversation } from "../../src/testing.ts";
+import { clusterOf, recorded } from "../support/replays.ts";
 import { type ChatRequest, isControl, refuse, simulateModel } from "./simulated-services.ts";
 
 const price = { inputUsdPerMillion: 1_000, outputUsdPerMillion: 1_000 };
@@ -159,4 +160,21 @@ test("the tree names a picked model, and does not call it a fallback", async () 
   const row = rows.find(({ kind }) => kind === "model");
   expect(row?.name).toContain("ninth");
   expect(JSON.stringify(row)).not.toContain("in place of");
+});
+
+test("a replay and a single step get a key of the tester's", async () => {
+  const model = ({ runtimeContext }: RequestSituation) =>
+    simulateModel("ninth", () => Object.keys(runtimeContext).join());
+  const { chat } = openChat({ model });
+  await chat.say("Hi.");
+  const past = await recorded(chat);
+  expect(modelsIn(past)).toContainEqual(expect.stringContaining("ninth"));
+
+  const team = defineTestTeam({
+    name: "desk",
+    agents: [{ name: "clerk", instructions: "Other.", model }],
+  });
+  const runtimeContext = { testKey: "sk-of-the-tester" };
+  expect((await replayTask(team, past, { runtimeContext })).now.output).toBe("testKey");
+  expect((await runStep(team, "clerk", { input: "Hi.", runtimeContext })).output).toBe("testKey");
 });

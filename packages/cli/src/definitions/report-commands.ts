@@ -70,6 +70,10 @@ function addReplayCommand(
       "with --task: another fact, as JSON or a text; may be repeated",
       collect,
     )
+    .option(
+      "--runtime-context <file>",
+      "a JSON file with the `runtimeContext` for all tasks, which no recording has",
+    )
     .option("--keep <path>", "with --task: write it as a test, PATH.test.ts and PATH.json")
     .option("--variant <name>", "use this variant (default: the one that each task had)")
     .addOption(

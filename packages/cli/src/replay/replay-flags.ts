@@ -1,8 +1,17 @@
 /** Checks the flags of `triad replay`. */
+import { readFileSync } from "node:fs";
 import type { ReplayChanges } from "@triad/agent-worker/replay";
 import type { TaskFilter } from "@triad/client";
-import { isFactName, isId, type Json, TriadError } from "@triad/protocol/words";
+import {
+  isFactName,
+  isId,
+  type Json,
+  messageOf,
+  parsedJson,
+  TriadError,
+} from "@triad/protocol/words";
 import { filterOf, type ListFlags } from "../commands/tasks-list.ts";
+import { utf8Of } from "../run/text-bytes.ts";
 import { parsePath, parseWhole } from "../settings/values.ts";
 
 export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
@@ -10,6 +19,7 @@ export interface ReplayFlags extends Omit<ListFlags, "status" | "limit"> {
   readonly task?: string;
   readonly input?: string;
   readonly fact?: readonly string[];
+  readonly runtimeContext?: string;
   readonly keep?: string;
   readonly ask?: "changed" | "always";
   readonly liveReads?: boolean;
@@ -37,7 +47,7 @@ const usage = (problem: string): TriadError => new TriadError("TRIAD_USAGE", `re
 /** @throws TriadError TRIAD_USAGE */
 export function planOf(flags: ReplayFlags): ReplayPlan {
   const { variant, ...selection } = flags;
-  const { task, input, fact, keep, budget = "5" } = flags;
+  const { task, input, fact, runtimeContext, keep, budget = "5" } = flags;
   const [misplaced] = (task === undefined ? OF_ONE_TASK : SELECTING).filter(
     (name) => flags[name] !== undefined,
   );
@@ -60,6 +70,7 @@ export function planOf(flags: ReplayFlags): ReplayPlan {
       ...(input === undefined ? {} : { input }),
       ...(fact === undefined ? {} : { facts: Object.fromEntries(fact.map(factOf)) }),
       ...(variant === undefined ? {} : { variant }),
+      ...(runtimeContext === undefined ? {} : { runtimeContext: readContext(runtimeContext) }),
     },
     // To keep a task, no model is needed.
     budgetUsd: keep === undefined ? Number(budget) : 0,
@@ -82,4 +93,17 @@ function factOf(word: string): readonly [string, Json] {
   } catch {
     return [name, text]; // What is no JSON is a text.
   }
+}
+
+/** The error quotes nothing of the file, because that has secrets. */
+function readContext(file: string): Readonly<Record<string, Json>> {
+  let context: Json | undefined;
+  try {
+    context = parsedJson(new TextDecoder().decode(utf8Of(file, readFileSync(file))));
+  } catch (error) {
+    throw usage(`--runtime-context can't be read: ${messageOf(error)}`);
+  }
+  if (typeof context !== "object" || context === null || Array.isArray(context))
+    throw usage('--runtime-context must be a file with a JSON object, such as {"key":"…"}');
+  return context as Readonly<Record<string, Json>>;
 }
