@@ -35,6 +35,21 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
   ).toEqual(RECIPES.map(([, , output]) => output));
   expect((await cluster.outcome(renewed)).output).toContain(digestOf(`${TOKEN} anew`));
 
+  // A reference of A2A does not bring back what a guardrail has redacted.
+  const message = {
+    messageId: "m",
+    contextId: "referring",
+    role: "ROLE_USER",
+    parts: [{ text: "Hello." }],
+    referenceTaskIds: [tasks[RECIPES.findIndex(([to]) => to === "redacts")]],
+  };
+  await cluster.ask("POST", "/agents/plain/a2a", {
+    body: { jsonrpc: "2.0", id: 1, method: "SendMessage", params: { message } },
+  });
+  expect((await cluster.ask("GET", "/v1/conversations/referring")).text).toContain(
+    "Its request: My card is [card].",
+  );
+
   const handler = chatHandler({ url, agents: ["plain"], runtimeContext: () => ({ token: TOKEN }) });
   const messages = [{ id: "m1", role: "user", parts: [{ type: "text", text: "Hello." }] }];
   const body = JSON.stringify({ id: "chat", messages, runtimeContext: { token: "of the page" } });

@@ -63,6 +63,15 @@ export function valuesSuite(getCluster: () => TestCluster): void {
     ).toContain(sha256(text));
     const message = { messageId: "m", role: "ROLE_USER", parts: [{ text }] };
     expect(await post("/agents/echo/a2a", rpc("SendMessage", { message }))).toContain(sha256(text));
+
+    const { task } = await getCluster().submit({ to: "echo", input: earlier });
+    const { output } = await getCluster().outcome(task);
+    const referring = { ...message, messageId: "n", referenceTaskIds: [task] };
+    expect(await post("/agents/echo/a2a", rpc("SendMessage", { message: referring }))).toContain(
+      sha256(
+        `The message refers to a task that is completed.\nIts request: ${earlier}\nIts answer: ${output}`,
+      ),
+    );
   });
 
   it("arrive from a route's chat, which finds them unchanged in its next request", async () => {

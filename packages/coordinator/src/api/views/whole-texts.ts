@@ -46,3 +46,8 @@ export async function readWholeText(
     return { text: body.head, isCut: true };
   }
 }
+
+/** For a place that has no room for a large text. */
+export function markBeginning(body: Body): string {
+  return typeof body === "string" ? body : `${body.head}… [the beginning of ${body.bytes} bytes]`;
+}

@@ -3,19 +3,18 @@
  * that it names. Its id makes a repetition harmless.
  */
 
-import { isId, limits, utf8Length } from "@triad/protocol";
+import { getDefaults, isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
-import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
+import { conversationOf } from "../../api/access/owners.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
-import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
-import type { Said } from "../chats/chat-request.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
 import { listAnswerIds, listOpenQuestions } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { A2A, noPush } from "./errors.ts";
+import { describeReferences } from "./references.ts";
 
 const REFERENCES_MAX = 100;
 
@@ -98,8 +97,10 @@ export async function takeMessage(
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
   const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
   const observations = toObservations(
-    referenced(session, message),
+    await describeReferences(session, message.referenceTaskIds ?? [], contextId),
     utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
+    [],
+    getDefaults(state.team()).allowsLargeValues,
   );
   // Only a message without anything else answers a question with `inChat`.
   const more =
@@ -124,37 +125,6 @@ function asksInChat({ ports: { state }, caller }: Session, context: string): boo
   );
 }
 
-/**
- * What the agent is told of the tasks that the message refers to. It knows those of its own
- * conversation.
- */
-function referenced(session: Session, { referenceTaskIds, contextId }: Message): readonly Said[] {
-  const {
-    caller,
-    ports: { state },
-  } = session;
-  return (referenceTaskIds ?? []).flatMap((name) => {
-    const task = isId(name) && session.may("read") ? state.task(idOf(caller, name)) : undefined;
-    if (task === undefined || !reaches(caller, { task }))
-      return [{ by: "reference", text: "The message refers to a task that is not known here." }];
-    if (contextId && task.conversation === conversationOf(caller, contextId)) return [];
-    const output =
-      typeof task.output === "string"
-        ? task.output
-        : task.output === null
-          ? ""
-          : `${task.output.head}… [the beginning of ${task.output.bytes} bytes]`;
-    const input =
-      task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
-    return [
-      {
-        by: "reference",
-        text: `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}`,
-      },
-    ];
-  });
-}
-
 async function answer(
   session: Session,
   name: string,
@@ -167,7 +137,7 @@ async function answer(
   const task = await session.find(name);
   if (
     contextId &&
-    ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
+    ![conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
   )
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);

@@ -1,0 +1,45 @@
+/** What an agent is told of the tasks in a message's `referenceTaskIds`. */
+import { type Body, getDefaults, isId, limits, toBody } from "@triad/protocol";
+import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
+import { markBeginning } from "../../api/views/whole-texts.ts";
+import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
+import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
+import type { Said } from "../chats/chat-request.ts";
+import type { Session } from "../session/session.ts";
+
+/** For the large texts of all references. The rest of a history's room is for the small ones. */
+const WHOLE_BYTES_MAX = limits.VALUE_BYTES_MAX - limits.INLINE_BODY_BYTES_MAX;
+
+/** Leaves out the tasks of the message's own conversation, which the agent knows. */
+export async function describeReferences(
+  session: Session,
+  names: readonly string[],
+  contextId: string | null | undefined,
+): Promise<readonly Said[]> {
+  const { caller, ports } = session;
+  const { state } = ports;
+  let room = getDefaults(state.team()).allowsLargeValues ? WHOLE_BYTES_MAX : 0;
+  async function read(body: Body): Promise<string> {
+    if (typeof body === "string" || body.bytes > room) return markBeginning(body);
+    room -= body.bytes;
+    return ports.readBody(body);
+  }
+
+  const texts: string[] = [];
+  for (const name of names) {
+    const task = isId(name) && session.may("read") ? state.task(idOf(caller, name)) : undefined;
+    if (task === undefined || !reaches(caller, { task })) {
+      texts.push("The message refers to a task that is not known here.");
+      continue;
+    }
+    if (contextId && task.conversation === conversationOf(caller, contextId)) continue;
+    // A reference must not bring back what a guardrail has refused or redacted.
+    const record = task.refusal === "input" || isUnchecked(task) ? undefined : state.input(task.id);
+    const input = await read(toBody(getAgentInput(record), getAgentInputBody(record)));
+    const output = await read(task.output ?? "");
+    texts.push(
+      `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}`,
+    );
+  }
+  return texts.map((text) => ({ by: "reference", text }));
+}
