@@ -20,6 +20,7 @@ import {
   type TaskError,
   TOOL_PREFIX,
 } from "@triad/protocol";
+import { PICKED_MODEL } from "@triad/protocol/internal";
 import type { HistoryReader, Sha256 } from "../../ports.ts";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StepRecord, TaskRecord } from "../../rules/state/records/records.ts";
@@ -29,6 +30,7 @@ import { type ReadBody, type StepWork, stepWork } from "../views/step-work.ts";
 import { endingOf } from "../views/task-summary.ts";
 import { stepsOf } from "../views/task-view.ts";
 import { loadInput } from "../views/whole-requests.ts";
+import { markBeginning } from "../views/whole-texts.ts";
 import { type Attributes, answerAttributes } from "./answer-attributes.ts";
 import { modelAttributes, NO_PROVIDER } from "./model-attributes.ts";
 import type { SpanContent } from "./span-content.ts";
@@ -74,11 +76,7 @@ export async function taskTrace(
   const { refusal, steeredBy } = endingOf(task);
   const failure = failureOf(steeredBy === undefined ? task.error : null);
   const output =
-    task.status !== "completed"
-      ? undefined
-      : typeof task.output === "string"
-        ? task.output
-        : task.output?.head;
+    task.status === "completed" && task.output !== null ? markBeginning(task.output) : undefined;
   const [, linked, span = "", flags = ""] = task.traceparent?.split("-") ?? [];
   const spans: TraceSpan[] = [
     {
@@ -178,7 +176,7 @@ function agentSpan(
   const startMs = Math.min(...begins, step?.startedAt ?? Number.POSITIVE_INFINITY);
   const agent = step?.agent ?? failedAttempts.at(-1)?.agent ?? "";
   const models = effects.flatMap((effect) =>
-    effectKind(effect).operation === "chat" ? (modelOf(effect.input) ?? []) : [],
+    effectKind(effect).operation === "chat" ? (findAskedModel(effect) ?? []) : [],
   );
   const failed =
     step === undefined
@@ -256,7 +254,7 @@ function effectSpan(
   spanId: string,
   content: SpanContent | undefined,
 ): readonly TraceSpan[] {
-  const { name, input, startedAt, endedAt, error, usage, answeredBy } = effect;
+  const { name, startedAt, endedAt, error, usage, answeredBy } = effect;
   const { work, operation } = effectKind(effect);
   // The first release did not record times. Notes take none.
   if (startedAt === undefined || work === "note") return [];
@@ -265,7 +263,7 @@ function effectSpan(
     endMs: endedAt === undefined ? endMs : Date.parse(endedAt),
   };
   const { status, attributes: failure } = failureOf(error);
-  const model = work === "model" ? (effect.fallback ?? modelOf(input)) : undefined;
+  const model = work === "model" ? (effect.fallback ?? findAskedModel(effect)) : undefined;
   const called: Readonly<Record<string, string | number>> =
     work === "model"
       ? {
@@ -332,4 +330,10 @@ function usageOf(
     "gen_ai.usage.output_tokens": usage.tokensOut,
     ...cost,
   };
+}
+
+/** Only its answer names a model that a function has picked. */
+function findAskedModel({ input, fallback }: EffectView): string | undefined {
+  const model = modelOf(input);
+  return model === PICKED_MODEL ? fallback : model;
 }
