@@ -75,12 +75,16 @@ test("one yes is enough if the input has a new random id at each start", async (
   expect(cluster.task("try").output).toBe("paid");
 });
 
-test("the approval of a tool covers the effects in it", async () => {
+test.each([
+  [false, 'May the tool "book" be called with {}?'],
+  [true, 'May "pay" be called with {}?'],
+])("an effect in a tool with readOnly: %s asks once", async (readOnly, question) => {
   const team = teamOf(["clerk"], async (turn) => {
     const book = defineTool({
       description: "Books a room.",
       inputSchema: z.object({}),
       effect: false,
+      readOnly,
       execute: () => turn.effect("pay", {}, () => "paid"),
     });
     const output = await turn
@@ -89,7 +93,7 @@ test("the approval of a tool covers the effects in it", async () => {
     return turn.finish({ output: String(output) });
   });
   const cluster = new SmallCluster(team);
-  expect(await runTry(cluster, () => "yes")).toEqual(['May the tool "book" be called with {}?']);
+  expect(await runTry(cluster, () => "yes")).toEqual([question]);
   expect(cluster.task("try").output).toBe("paid");
 });
 
@@ -116,4 +120,13 @@ test("a try takes no second message, whose tools would not ask", async () => {
   const cluster = new SmallCluster(teamOf(["clerk"], (turn) => turn.finish()));
   await runTry(cluster, () => "yes");
   expect(() => cluster.say(cluster.task("try").conversation, "Pay.")).toThrow("start another try");
+});
+
+test("no webhook hears of a try", async () => {
+  const cluster = new SmallCluster(teamOf(["clerk"], (turn) => turn.finish()));
+  cluster.apply({ type: "SetNoticeAddresses", addresses: ["shop"] });
+  await runTry(cluster, () => "yes");
+  cluster.open("real", "Go.");
+  await cluster.settle("real");
+  expect(cluster.state.outboxMessage(1)).toMatchObject({ task: "real" });
 });

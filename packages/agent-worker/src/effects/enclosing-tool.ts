@@ -13,6 +13,7 @@ export interface EnclosingTool {
   readonly digest: string | undefined;
   /** Triad has made it for a skill in `calls`. */
   readonly callsSkill: boolean;
+  readonly isReadOnly: boolean;
   /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
   applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
   /** An effect inside it has failed, and may have happened. */

@@ -12,8 +12,8 @@ import { askPerson, fitQuestion } from "./ask-person.ts";
 export class StaffTryJournal extends EffectJournal {
   override async run(...given: Parameters<EffectJournal["run"]>): Promise<unknown> {
     const [call, , undoing] = given;
-    // An undo takes back what the staff has allowed, and a tool has asked for all of its effects.
-    const isAllowed = undoing === null || enclosingTool.getStore() !== undefined;
+    // An undo takes back what the staff has allowed. A tool that writes has asked for its effects.
+    const isAllowed = undoing === null || enclosingTool.getStore()?.isReadOnly === false;
     const question = isAllowed ? undefined : writeQuestion(call);
     if (question !== undefined) await this.askStaff(call, question);
     return super.run(...given);

@@ -38,6 +38,7 @@ export async function runUnrecorded(
     toolCallId,
     digest: tool.needsApproval ? digestCall(name, known) : undefined,
     callsSkill: skillTools.has(tool),
+    isReadOnly: tool.readOnly === true,
     isInDoubt: false,
     applyRules(call, hasPolicy) {
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")

@@ -53,6 +53,8 @@ export function fillOutbox({ tx, events, at }: Application): void {
     if (
       task === undefined ||
       task.parent !== undefined ||
+      // A receiver would pass it on to the user, who must not read it.
+      task.isStaffTry ||
       !addToOutbox(tx, { task: task.id, event: n })
     )
       continue;
