@@ -47,11 +47,21 @@ test.each([
   expect(sent).toHaveLength(given.streams * given.perSecond);
 });
 
+test("a model with two tokens between ticks is paced too", async () => {
+  const { output, sent } = createOutput();
+  for (let ms = 0; ms < 2_000; ms += 25) {
+    if (ms === 1_000) sent.length = 0;
+    output.add(1, "a", "delta", true);
+    await advance(25);
+  }
+  expect(sent).toHaveLength(20);
+});
+
 test("the first thought, the first word and the end don't wait, and no timer remains", () => {
   const { output, sent } = createOutput();
   for (const text of "abc") output.add(1, text, "thoughts", true);
-  for (const text of "xyz") output.add(1, text, "delta", true);
-  expect(sent.map(({ text }) => text)).toEqual(["a", "bc", "x"]);
+  for (const text of "vwxyz") output.add(1, text, "delta", true);
+  expect(sent.map(({ text }) => text)).toEqual(["a", "bc", "v", "w", "x"]);
   output.flush(1);
   expect(sent.at(-1)?.text).toBe("yz");
   expect(vi.getTimerCount()).toBe(0);
@@ -59,11 +69,10 @@ test("the first thought, the first word and the end don't wait, and no timer rem
 
 test("text that was held as bytes leaves at the same tick", async () => {
   const { pace, output, sent } = createOutput();
-  output.add(1, "a", "delta", true);
-  output.add(1, "b", "delta", true);
+  for (const text of "aaab") output.add(1, text, "delta", true);
   pace.hold("parse", () => queueMicrotask(() => output.add(1, "c", "delta", true)));
   await advance(50);
-  expect(sent.map(({ text }) => text)).toEqual(["a", "bc"]);
+  expect(sent.map(({ text }) => text)).toEqual(["a", "a", "a", "bc"]);
 });
 
 test("the pieces of each call's input are joined, but not with those of a repeated request", () => {

@@ -1,6 +1,6 @@
 /**
- * Sends the live text of a thread's steps at its pace. The first piece of an answer, of a thought
- * or of the calls' input leaves at once. What a step sends keeps its order.
+ * Sends the live text of a thread's steps at its pace. The beginning of an answer, of a thought or
+ * of the calls' input leaves at once. What a step sends keeps its order.
  */
 import type { AnyLivePart, InputPiece } from "@triad/protocol/internal";
 import type { LiveChannel } from "../ports.ts";
@@ -8,10 +8,18 @@ import type { LivePace } from "./live-pace.ts";
 
 type Send = (fence: number, text: string, channel: LiveChannel) => void;
 
+/**
+ * The pieces of an answer that leave at once. Its first word may have several tokens, and a short
+ * answer that ends before the first tick must still stream.
+ */
+const FIRST_PIECES = 3;
+
 interface Stream {
   readonly channel: LiveChannel;
   readonly pass: () => void;
   held: string;
+  pieces: number;
+  piecesAtTick: number;
 }
 
 export class PacedOutput {
@@ -28,15 +36,16 @@ export class PacedOutput {
   add(fence: number, text: string, channel: LiveChannel, mayJoin: boolean): void {
     const open = this.streams.get(fence);
     if (mayJoin && open?.channel === channel) {
-      open.held += text;
+      open.pieces++;
+      if (channel === "delta" && open.pieces <= FIRST_PIECES) this.send(fence, text, channel);
+      else open.held += text;
       return;
     }
     this.flush(fence);
     this.send(fence, text, channel);
     if (!mayJoin) return;
-    const pass = (): void =>
-      stream.held === "" ? this.flush(fence) : this.sendHeld(fence, stream);
-    const stream: Stream = { channel, pass, held: "" };
+    const pass = (): void => this.tick(fence, stream);
+    const stream: Stream = { channel, pass, held: "", pieces: 1, piecesAtTick: 1 };
     this.streams.set(fence, stream);
     this.pace.hold("send", pass);
   }
@@ -48,6 +57,13 @@ export class PacedOutput {
     this.streams.delete(fence);
     this.pace.release("send", stream.pass);
     if (stream.held !== "") this.sendHeld(fence, stream);
+  }
+
+  /** A stream that has got nothing since the last tick begins anew with its next piece. */
+  private tick(fence: number, stream: Stream): void {
+    if (stream.pieces === stream.piecesAtTick) this.flush(fence);
+    else if (stream.held !== "") this.sendHeld(fence, stream);
+    stream.piecesAtTick = stream.pieces;
   }
 
   private sendHeld(fence: number, stream: Stream): void {
