@@ -198,7 +198,16 @@ export function listTasksOfWeek({
       for (const name of ["password", "worker-password", "route-password"])
         setNatsVariable(name, createSecret());
       await apply();
-      await plane.kubectl("delete pods -l app=triad-nats");
+      const listNatsPods = (): string[] =>
+        kubelet.listPods("triad-nats").map(({ metadata }) => metadata.uid);
+      const oldPods = new Set(listNatsPods());
+      // kubectl may wait for ever if a new pod has taken the name of a deleted one.
+      await plane.kubectl("delete pods -l app=triad-nats --wait=false");
+      await eventually(
+        "the old nats-servers are gone",
+        () => !listNatsPods().some((uid) => oldPods.has(uid)),
+        PATIENCE,
+      );
       await awaitRollout(NATS);
     },
 
