@@ -137,11 +137,11 @@ describe("a thread", () => {
     });
   });
 
-  test("sends the first delta at once, and the others together before the end of the step", async () => {
+  test("sends the first deltas at once, and the others together before the end of the step", async () => {
     b.deltas.length = 0;
-    const talk = run("talks", "a b c");
+    const talk = run("talks", "a b c d e");
     await ended(talk);
-    expect(b.deltas).toEqual(["a", "bc"]);
+    expect(b.deltas).toEqual(["a", "b", "c", "de"]);
   });
 
   test("combines the deltas of a step that emits very many, and limits their total size", async () => {

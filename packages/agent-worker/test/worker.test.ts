@@ -114,14 +114,15 @@ describe("a registered worker", () => {
       error: { code: "TRIAD_STEP_FAILED", message: "as told" },
     });
     await until(
-      () => s.coordinator.live.filter((event) => event.fence === 1).length === 3,
+      () => s.coordinator.live.filter((event) => event.fence === 1).length === 4,
       "live events",
     );
     const live = s.coordinator.live.filter((event) => event.fence === 1);
     expect(live.map((event) => [event.n, event.event, event.text])).toEqual([
       [0, "started", ""],
       [1, "delta", "a"],
-      [2, "delta", "bc"],
+      [2, "delta", "b"],
+      [3, "delta", "c"],
     ]);
     // A heartbeat names a step until the worker has the reply to its result.
     await expect
