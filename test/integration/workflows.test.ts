@@ -174,7 +174,9 @@ it("the model reads the exit code and the output's end of a failed build", async
 });
 
 it("a cancel ends the children of a build", async () => {
-  const task = await startBuild("flock child.lock sh -c 'touch locked; sleep 3600'; echo passed");
+  // If the cancel misses this child, it ends when the test's folder is removed.
+  const child = "touch locked; while [ -e locked ]; do sleep 1; done";
+  const task = await startBuild(`flock child.lock sh -c '${child}'; echo passed`);
   await expect.poll(() => existsSync(join(folder, "locked"))).toBe(true);
   const isChildAlive = (): boolean =>
     spawnSync("flock", ["--nonblock", "child.lock", "true"], { cwd: folder }).status !== 0;
