@@ -6,7 +6,7 @@
 import { getDefaults, isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
-import { conversationOf } from "../../api/access/owners.ts";
+import { conversationOf, idOf } from "../../api/access/owners.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
@@ -137,7 +137,7 @@ async function answer(
   const task = await session.find(name);
   if (
     contextId &&
-    ![conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
+    ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
   )
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);
