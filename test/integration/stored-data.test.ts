@@ -39,6 +39,7 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
       ["released-9db61c2e-chats-a.tar.zst", "agents/check.mjs"],
       ["released-6bba3ddb-chats-a.tar.zst", "agents/check.mjs"],
       ["released-435af713-chats-a.tar.zst", "agents/check.mjs"],
+      ["released-8654363c-chats-a.tar.zst", "agents/check.mjs"],
     ]
   : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
 /**

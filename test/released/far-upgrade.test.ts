@@ -25,7 +25,7 @@ const contentsOf = (folder: string): readonly string[] =>
         `${join(parentPath, name)} ${hash("sha256", readFileSync(join(parentPath, name)))}`,
     );
 
-describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1", "9db61c2e", "6bba3ddb"])(
+describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1", "9db61c2e", "6bba3ddb", "435af713"])(
   "an upgrade from %s",
   (release) => {
     let installation: Installation;

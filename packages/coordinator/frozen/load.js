@@ -12,4 +12,5 @@ export const LOADERS = [
   () => require("./level-4.js").LEVEL_4,
   () => require("./level-5.js").LEVEL_5,
   () => require("./level-6.js").LEVEL_6,
+  () => require("./level-7.js").LEVEL_7,
 ];
