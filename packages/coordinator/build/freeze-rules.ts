@@ -2,7 +2,7 @@
  * Freezes what `apply` computes at a released feature level: bundles the rules of that release's
  * commit into one file without imports.
  *
- *     node packages/coordinator/build/freeze-rules.ts LEVEL COMMIT
+ *     node packages/coordinator/build/freeze-rules.ts LEVEL COMMIT [FILE]
  *
  * Run it before the first change to `rules/state` after a release, with the release's level and
  * commit. Then raise FEATURE_LEVEL in packages/protocol/src/feature-level.ts and add the level to
@@ -38,13 +38,13 @@ export const rules = {
  */
 const CONSTANT = /^((?:export )?const \w+ = )([\s\S]*?);(?=\n(?![\s})\]]))/gm;
 
-const [level, commit] = process.argv.slice(2);
+const [level, commit, file] = process.argv.slice(2);
 if (level === undefined || !/^\d+$/.test(level) || commit === undefined) {
-  console.error("usage: freeze-rules.ts LEVEL COMMIT");
+  console.error("usage: freeze-rules.ts LEVEL COMMIT [FILE]");
   process.exit(2);
 }
 const root = resolve(import.meta.dirname, "../../..");
-const target = join(root, FROZEN, `level-${level}.js`);
+const target = file ?? join(root, FROZEN, `level-${level}.js`);
 const folder = mkdtempSync(join(tmpdir(), "triad-freeze-"));
 try {
   const name = execFileSync("git", ["-C", root, "rev-parse", "--short=12", commit], {
