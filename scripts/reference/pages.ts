@@ -13,6 +13,7 @@ import { llmsText } from "./llms.ts";
 import { code, filled, table } from "./markdown.ts";
 import { coordinatorMetrics, metricTable, workerMetrics } from "./metrics.ts";
 import { settingsReference } from "./settings.ts";
+import { listStateTables } from "./state-tables.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const PAGES = [
@@ -22,6 +23,7 @@ const PAGES = [
   "agents/ensembles.md",
   "reference/http-api.md",
   "reference/metrics.md",
+  "internals/state.md",
 ];
 const DASHBOARD = "deploy/grafana/dashboards/triad.json";
 
@@ -46,6 +48,7 @@ export async function referencePages(): Promise<readonly Page[]> {
       Object.entries(AGGREGATIONS).map(([name, { result }]) => [code(name), result]),
     ),
     limits: formatLimits(),
+    "state-tables": listStateTables(),
     routes,
     answers,
     "coordinator-metrics": metricTable(coordinators),

@@ -6,6 +6,7 @@ import type {
   TaskEventRecord,
   TaskRecord,
 } from "../../../rules/state/records/records.ts";
+import type { RecordAt } from "../../../rules/state/records/tables.ts";
 import { readTaskEvent } from "../../../rules/state/records/task-events.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import type { Pace } from "../pace.ts";
@@ -73,9 +74,9 @@ export async function readTaskEvents(
   if (hasRunStraight(task)) return { starts, pauses };
   // Consecutive events share a record, which is decoded only once.
   let page: { readonly key: string; readonly record: unknown } | undefined;
-  const get = (key: string): unknown => {
+  const get = <K extends string>(key: K): RecordAt<K> | undefined => {
     if (page?.key !== key) page = { key, record: state.get(key) };
-    return page.record;
+    return page.record as RecordAt<K> | undefined;
   };
   let lastAt = task.openedAt;
   for (let n = 1; n <= task.events; n++) {

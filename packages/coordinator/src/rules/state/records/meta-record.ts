@@ -19,8 +19,8 @@ export interface MetaRecord {
   readonly openBytes: number;
   readonly ended: Readonly<Record<EndStatus, number>>;
   /**
-   * Log time of the oldest due record of each kind, or null. Saves a lookup for each command. 0
-   * while a deletion on request is under way.
+   * Log time of the oldest due record of each kind, or null. Saves a lookup for each command. The
+   * first also marks a pending removal (deletion.ts).
    */
   readonly oldestTask: number | null;
   readonly oldestKey: number | null;

@@ -7,11 +7,12 @@
 import type { TranscriptEvent } from "@triad/protocol";
 import { keys } from "./keys.ts";
 import type { RareParts, StepRecord as Step, StepPage, StepRow } from "./step-records.ts";
+import type { Key, RecordAt } from "./tables.ts";
 
 /** What this needs of a transaction. */
 interface RecordStore {
-  get(key: string): unknown;
-  put(key: string, page: StepPage): void;
+  get<K extends string>(key: K): RecordAt<K> | undefined;
+  put(key: Key<"steps">, page: StepPage): void;
   remove(key: string): void;
 }
 
@@ -23,10 +24,10 @@ const VERSION = 15;
 const RARE_PARTS = 16;
 const TERMS = 17;
 
-const getPageKey = (task: string, n: number): string =>
+const getPageKey = (task: string, n: number): Key<"steps"> =>
   keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
-const readPage = (state: Pick<RecordStore, "get">, key: string): StepPage | undefined =>
-  state.get(key) as StepPage | undefined;
+const readPage = (state: Pick<RecordStore, "get">, key: Key<"steps">): StepPage | undefined =>
+  state.get(key);
 
 /** @param event the step's event in the transcript of `conversation`: its number and text */
 export function addStep(

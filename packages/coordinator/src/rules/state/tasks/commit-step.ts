@@ -165,17 +165,19 @@ function appendStepEvents(
     ...toEventText(round ?? ""),
     facts: goesOn === undefined ? {} : event.facts,
   } as const;
+
   const isOfToolLoop = round !== undefined || goesOn !== undefined;
   const withRound = isOfToolLoop
     ? app.append(before, roundEvent)
     : tellOpenStep(app, before, task, "committed");
   const conversation =
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
-  if (
+
+  const sharesTexts =
     !app.rehearsal &&
     task.strategy.kind === "single" &&
-    app.tx.agent(by)?.manifest.instructed !== undefined
-  ) {
+    app.tx.agent(by)?.manifest.instructed !== undefined;
+  if (sharesTexts) {
     // The step's recorded calls have the same texts as this event. They refer to it, to save space.
     const sharedEvent = app.tx.event(
       before.id,
@@ -184,6 +186,7 @@ function appendStepEvents(
     if (sharedEvent !== undefined)
       shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
   }
+
   return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
 }
 
@@ -310,15 +313,18 @@ function advanceTask(
     attempt,
     fence,
   });
+
   const charged = chargeTask(
     announced,
     sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
   );
+
   const countsAsRound = round !== undefined && goesOn !== "summary";
   const rounds = {
     count: (task.rounds?.count ?? 0) + (countsAsRound ? 1 : 0),
     ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
   };
+
   return {
     ...charged,
     status: "running",
