@@ -241,19 +241,19 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     const { clock, sink } = this.options;
     const sentMs = clock.monotonicMs();
     const result = await sink.record(command, bytes, isApart);
+
     const nowMs = clock.monotonicMs();
     if (nowMs - this.answeredMs > limits.WORKER_LOST_MS) this.silenceEndedMs = nowMs;
     this.answeredMs = nowMs;
+
     const isOwnCall =
       command.type === "EffectIntended" &&
       command.question === undefined &&
       command.call === undefined;
-    if (
-      !isOwnCall ||
-      result.effect?.parked !== false ||
-      this.silenceEndedMs - sentMs <= limits.WORKER_LOST_MS
-    )
-      return result;
+    const allowsCall = isOwnCall && result.effect?.parked === false;
+    const mayBeStale = this.silenceEndedMs - sentMs > limits.WORKER_LOST_MS;
+    if (!allowsCall || !mayBeStale) return result;
+
     if (this.steps.get(command.fence)?.aborted !== false) return { outcome: "fenced" };
     const again = await sink.record(command, bytes, isApart);
     return again.outcome === "fenced" || again.outcome === "ended" ? again : result;

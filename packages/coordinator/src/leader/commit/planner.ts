@@ -22,8 +22,8 @@ import type { Sha256 } from "../../ports.ts";
 import { tooEarly } from "../../rules/released/older-levels.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
-import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { rules as newestRules, type Rules } from "../../rules/state/rules.ts";
+import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
+import { rules as newestRules, type Rehearsal, type Rules } from "../../rules/state/rules.ts";
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
@@ -31,7 +31,7 @@ import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
-import type { TryResult, WaitingQueue } from "../live/waiting-queue.ts";
+import type { Blocker, TryResult, WaitingQueue } from "../live/waiting-queue.ts";
 import { attachChatAnswer } from "../questions/chat-answer.ts";
 import type { Router } from "../router/router.ts";
 import { readRetryAfterMs } from "./retry-after.ts";
@@ -68,6 +68,12 @@ export interface WaitingPlan {
   readonly placed: readonly string[];
 }
 
+/** The picks of one Assign command so far, and their estimated size. */
+interface PickBatch {
+  readonly picks: Assignment[];
+  bytes: number;
+}
+
 export class Planner {
   private readonly state: StateReader;
   private readonly router: Router;
@@ -97,56 +103,15 @@ export class Planner {
   plan(proposed: Command, nowMs: number): Plan {
     const levelRefusal = tooEarly(proposed, this.state.level());
     if (levelRefusal !== undefined) return { kind: "answer", result: levelRefusal };
+
     const command = attachChatAnswer(this.state, this.resolveTimes(proposed, nowMs));
-    const {
-      result,
-      events,
-      after: stateAfter,
-    } = this.rules().rehearse(this.state, attachPicks(command, []), nowMs, this.sha256);
-    const tx = stateAfter instanceof Transaction ? stateAfter : new Transaction(stateAfter);
-    if (result.outcome !== "ok") {
-      const needsLogEntry =
-        result.outcome === "refused"
-          ? NEEDS_LOG.has(result.code ?? "")
-          : hasFenceFromLaterEntry(tx, command);
-      return needsLogEntry
-        ? { kind: "append", command: attachPicks(command, []), picks: [] }
-        : { kind: "answer", result };
-    }
-    // A repeated request and an answer in a chat open no task, so they pass. A schedule tries again
-    // until there is room.
-    if (
-      (command.type === "OpenTask" || command.type === "StartSlot") &&
-      this.isDiskFull() &&
-      tx.task(command.task) !== undefined
-    )
-      return {
-        kind: "answer",
-        result: {
-          outcome: "refused",
-          code: "TRIAD_DISK_FULL",
-          message: DISK_FULL_MESSAGE,
-        },
-      };
-    const refusal =
-      command.type === "OpenTask"
-        ? (this.checkRoutable(tx, command) ?? this.checkQueueWait(tx, command, result, nowMs))
-        : undefined;
+    const { result, events, tx } = this.rehearse(command, nowMs);
+    if (result.outcome !== "ok") return planWithoutChange(tx, command, result);
+
+    const refusal = this.checkAdmission(tx, command, result, nowMs);
     if (refusal !== undefined) return { kind: "answer", result: refusal };
-    if (!("assign" in command)) return { kind: "append", command, picks: [] };
-    // planWaiting made these picks. They count as load from here on.
-    if (command.type === "Assign") return { kind: "append", command, picks: command.assign };
-    const picks: Assignment[] = [];
-    const at = tx.meta().at;
-    for (const event of events) {
-      if (event.kind !== "waiting") continue;
-      const task = tx.task(event.task);
-      if (task !== undefined) picks.push(...this.router.pickAssignments(tx, task, at, picks));
-    }
-    // So many picks might not fit an entry together with the command. The next entry assigns the
-    // waiting steps instead.
-    if (picks.reduce((bytes, pick) => bytes + estimateBytes(pick), 0) > limits.ENTRY_BYTES_MAX)
-      picks.length = 0;
+
+    const picks = this.routeSteps(tx, command, events);
     return { kind: "append", command: attachPicks(command, picks), picks };
   }
 
@@ -155,55 +120,128 @@ export class Planner {
    * entry. There is no plan if no task finds an agent.
    */
   planWaiting(waiting: WaitingQueue, outages: OutageLines, nowMs: number): WaitingPlan {
-    const tx = this.state;
+    const at = Math.max(this.state.meta().at, nowMs);
+    const batch: PickBatch = { picks: [], bytes: 0 };
+    const { picks } = batch;
+
+    const placed = waiting.tryTasks(
+      (id) => this.tryWaitingTask(id, outages, at, batch),
+      () => isBatchFull(batch),
+      this.router.running(this.state, picks),
+    );
+
+    if (picks.length === 0) return { placed, plan: undefined };
+    return { placed, plan: { kind: "append", command: { type: "Assign", assign: picks }, picks } };
+  }
+
+  private rehearse(
+    command: Command,
+    nowMs: number,
+  ): Omit<Rehearsal, "after"> & { tx: StateReader } {
+    const unrouted = attachPicks(command, []);
+    const { result, events, after } = this.rules().rehearse(
+      this.state,
+      unrouted,
+      nowMs,
+      this.sha256,
+    );
+
+    // Frozen rules have a class of their own, without today's readers.
+    const tx = after instanceof Transaction ? after : new Transaction(after);
+    return { result, events, tx };
+  }
+
+  /** Refuses a new task for which the cluster has no disk, no agent or no time. */
+  private checkAdmission(
+    tx: StateReader,
+    command: Command,
+    result: CommandResult,
+    nowMs: number,
+  ): CommandResult | undefined {
+    if (command.type !== "OpenTask" && command.type !== "StartSlot") return undefined;
+
+    // A repeated request and an answer in a chat open no task, so they pass. A schedule tries again
+    // until there is room.
+    const opensTask = tx.task(command.task) !== undefined;
+    if (opensTask && this.isDiskFull()) {
+      return { outcome: "refused", code: "TRIAD_DISK_FULL", message: DISK_FULL_MESSAGE };
+    }
+
+    if (command.type === "StartSlot") return undefined;
+    return this.checkRoutable(tx, command) ?? this.checkQueueWait(tx, command, result, nowMs);
+  }
+
+  /** Picks an agent and a worker for each step that waits after the command. */
+  private routeSteps(
+    tx: StateReader,
+    command: Command,
+    events: Rehearsal["events"],
+  ): readonly Assignment[] {
+    if (!("assign" in command)) return [];
+    // planWaiting made these picks. They count as load from here on.
+    if (command.type === "Assign") return command.assign;
+
     const picks: Assignment[] = [];
-    let bytes = 0;
-    const at = Math.max(tx.meta().at, nowMs);
-    // `asleep` takes a task out of the queue. `full` keeps it there, grouped by what it `wants`,
-    // and names the agent that has no room, if any. Its party is its tenant and user, who take
-    // turns.
-    const tryOne = (id: string): TryResult => {
-      const task: TaskRecord | undefined = tx.task(id);
-      if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
-      const party = getParty(task);
-      if (waitsForBudget(tx, task, at))
-        return { kind: "full", agent: "", wants: `money of ${party.space}`, party };
-      if (this.router.newTasks?.holdsBack(task) === true)
-        return { kind: "full", agent: "", wants: LEADER, party };
-      const unavailableService =
-        outages.has(id) && isProbeDue(task, at) ? outages.holdBack(id, at) : undefined;
-      if (unavailableService !== undefined)
-        return { kind: "full", agent: "", wants: `service ${unavailableService}`, party };
-      const { picks: taskPicks, full: fullAgent } = this.router.placeTask(tx, task, at, picks);
-      if (fullAgent && tx.team()?.pools !== undefined)
-        this.router.newTasks?.notePool(id, getPool(tx.agent(fullAgent)?.manifest));
-      for (const pick of taskPicks) {
-        picks.push(pick);
-        bytes += estimateBytes(pick);
-      }
-      if (taskPicks.length > 0) {
-        outages.noteStart(id);
-        return { kind: "placed" };
-      }
-      if (fullAgent !== undefined)
-        return { kind: "full", agent: fullAgent, wants: getQueueGroupKey(task), party };
-      // A member that is due but was not tried is part of an entry in flight. Keep the task queued
-      // until that entry is applied.
-      const isDue =
-        task.step?.members.some((member) => member.state === "waiting" && member.retryAt <= at) ??
-        false;
-      return isDue ? { kind: "full", agent: "", wants: IN_FLIGHT, party } : { kind: "asleep" };
-    };
-    const isCommandFull = (): boolean =>
-      picks.length > limits.ASSIGNMENTS_MAX - limits.ENSEMBLE_MAX || bytes > limits.ENTRY_BYTES_MAX;
-    const placed = waiting.tryTasks(tryOne, isCommandFull, this.router.running(tx, picks));
-    return {
-      placed,
-      plan:
-        picks.length === 0
-          ? undefined
-          : { kind: "append", command: { type: "Assign", assign: picks }, picks },
-    };
+    const { at } = tx.meta();
+    for (const event of events) {
+      if (event.kind !== "waiting") continue;
+      const task = tx.task(event.task);
+      if (task !== undefined) picks.push(...this.router.pickAssignments(tx, task, at, picks));
+    }
+
+    // If they don't fit beside the command, the next entry assigns the waiting steps.
+    const fitsEntry = estimateBytes(picks) <= limits.ENTRY_BYTES_MAX;
+    return fitsEntry ? picks : [];
+  }
+
+  /** Adds the task's picks to the batch, or says what it waits for. */
+  private tryWaitingTask(
+    id: string,
+    outages: OutageLines,
+    at: number,
+    batch: PickBatch,
+  ): TryResult {
+    const tx = this.state;
+    const task = tx.task(id);
+    if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
+
+    const party = getParty(task);
+    const blocker = this.findBlocker(task, party.space, outages, at);
+    if (blocker !== undefined) return { kind: "blocked", ...blocker, party };
+
+    const { picks, full: fullAgent } = this.router.placeTask(tx, task, at, batch.picks);
+    if (fullAgent && tx.team()?.pools !== undefined) {
+      this.router.newTasks?.notePool(id, getPool(tx.agent(fullAgent)?.manifest));
+    }
+
+    if (picks.length > 0) {
+      batch.picks.push(...picks);
+      batch.bytes += estimateBytes(picks);
+      outages.noteStart(id);
+      return { kind: "placed" };
+    }
+    if (fullAgent !== undefined) {
+      return { kind: "full", agent: fullAgent, wants: getQueueGroupKey(task), party };
+    }
+
+    // A member that is due but was not tried is part of an entry that is not applied yet.
+    const isInFlight = listDueMembers(task, at).length > 0;
+    return isInFlight ? { kind: "blocked", by: "entryInFlight", party } : { kind: "asleep" };
+  }
+
+  private findBlocker(
+    task: TaskRecord,
+    space: string,
+    outages: OutageLines,
+    at: number,
+  ): Blocker | undefined {
+    if (waitsForBudget(this.state, task, at)) return { by: "budget", space };
+    if (this.router.newTasks?.holdsBack(task) === true) return { by: "busyLeader" };
+
+    const wouldProbe = outages.has(task.id) && isProbeDue(task, at);
+    if (!wouldProbe) return undefined;
+    const service = outages.holdBack(task.id, at);
+    return service === undefined ? undefined : { by: "outage", service };
   }
 
   /** Refuses a request that no agent can ever take, instead of letting it wait. */
@@ -295,16 +333,26 @@ export class Planner {
   }
 }
 
-/** Whether the task would start only to try a service again. Its last try is never held back. */
-function isProbeDue({ step }: TaskRecord, at: number): boolean {
-  const due =
-    step?.members.filter(({ state, retryAt }) => state === "waiting" && retryAt <= at) ?? [];
-  return due.length > 0 && due.every(({ outage }) => outage !== undefined && at < outage.until);
+/** Plans a command that would change nothing: a refusal, a duplicate or a stale result. */
+function planWithoutChange(tx: StateReader, command: Command, result: CommandResult): Plan {
+  const needsLogEntry =
+    result.outcome === "refused"
+      ? NEEDS_LOG.has(result.code ?? "")
+      : hasFenceFromLaterEntry(tx, command);
+  if (needsLogEntry) return { kind: "append", command: attachPicks(command, []), picks: [] };
+
+  return { kind: "answer", result };
 }
 
-/** The queue groups of tasks that wait for an entry to be applied, and for an overloaded leader. */
-const IN_FLIGHT = "in flight";
-const LEADER = "time of the leader";
+function listDueMembers({ step }: TaskRecord, at: number): readonly Member[] {
+  return step?.members.filter(({ state, retryAt }) => state === "waiting" && retryAt <= at) ?? [];
+}
+
+/** Whether the task would start only to try a service again. Its last try is never held back. */
+function isProbeDue(task: TaskRecord, at: number): boolean {
+  const due = listDueMembers(task, at);
+  return due.length > 0 && due.every(({ outage }) => outage !== undefined && at < outage.until);
+}
 
 /**
  * Tasks with the same key can go to the same agents, so the queue groups them. Tasks in the middle
@@ -328,11 +376,18 @@ function getQueueGroupKey(task: TaskRecord): string {
   ]);
 }
 
-function estimateBytes(pick: Assignment): number {
-  let bytes = PICK_BYTES;
-  // Up to 3 bytes for each character, and 12 for the weight and the framing.
-  for (const skill of Object.keys(pick.requires)) bytes += skill.length * 3 + 12;
+function estimateBytes(picks: readonly Assignment[]): number {
+  let bytes = picks.length * PICK_BYTES;
+  for (const { requires } of picks) {
+    // Up to 3 bytes for each character, and 12 for the weight and the framing.
+    for (const skill of Object.keys(requires)) bytes += skill.length * 3 + 12;
+  }
   return bytes;
+}
+
+function isBatchFull({ picks, bytes }: PickBatch): boolean {
+  const hasRoomForEnsemble = picks.length <= limits.ASSIGNMENTS_MAX - limits.ENSEMBLE_MAX;
+  return !hasRoomForEnsemble || bytes > limits.ENTRY_BYTES_MAX;
 }
 
 function attachPicks(command: Command, picks: readonly Assignment[]): Command {

@@ -186,41 +186,43 @@ export class ProposalQueue {
       for (const item of this.takeAll()) item.reject(new ProposalError("notLeader"));
       return;
     }
+
     const nowMs = this.ports.clock.wallMs();
     const planned: PlannedProposal[] = [];
     for (const item of this.takeBatch()) {
-      const plan = this.ports.plan(item.command, nowMs);
-      if (plan.kind === "answer") {
-        item.resolve({ ...plan.result, index: this.ports.appliedIndex() });
-        continue;
-      }
-      const isPlain = isPlainCommand(plan.command as unknown);
-      const schemaError = isPlain ? undefined : findSchemaError(plan.command);
-      if (schemaError !== undefined) {
-        item.resolve({
-          outcome: "refused",
-          code: "TRIAD_BAD_REQUEST",
-          ...schemaError,
-          index: this.ports.appliedIndex(),
-        });
-        continue;
-      }
-      // Counted now, so that the next command of this batch sees the load.
-      this.ports.load.add(plan.picks);
-      planned.push({
-        command: item.command,
-        resolve: item.resolve,
-        reject: item.reject,
-        planned: plan.command,
-        picks: plan.picks,
-        isPlain,
-      });
+      const proposal = this.planOrAnswer(item, nowMs);
+      if (proposal !== undefined) planned.push(proposal);
     }
+
     // Settings get the first entry for themselves, because log time may advance from the next entry
     // on.
     if (planned[0]?.planned.type === "SetConfig") this.append(planned.splice(0, 1), nowMs);
     this.append(planned, nowMs);
     this.schedule();
+  }
+
+  /** Returns nothing if the sender has got its answer without an entry. */
+  private planOrAnswer(
+    { command, resolve, reject }: Proposal,
+    nowMs: number,
+  ): PlannedProposal | undefined {
+    const plan = this.ports.plan(command, nowMs);
+    if (plan.kind === "answer") {
+      resolve({ ...plan.result, index: this.ports.appliedIndex() });
+      return undefined;
+    }
+
+    const isPlain = isPlainCommand(plan.command as unknown);
+    const schemaError = isPlain ? undefined : findSchemaError(plan.command);
+    if (schemaError !== undefined) {
+      const index = this.ports.appliedIndex();
+      resolve({ outcome: "refused", code: "TRIAD_BAD_REQUEST", ...schemaError, index });
+      return undefined;
+    }
+
+    // Counted now, so that the next command of this batch sees the load.
+    this.ports.load.add(plan.picks);
+    return { command, resolve, reject, planned: plan.command, picks: plan.picks, isPlain };
   }
 
   /** Appends one entry, or splits the items in halves if it would be too large. */
@@ -229,12 +231,15 @@ export class ProposalQueue {
     const at = this.logTime(nowMs);
     const commands = items.map((item) => item.planned);
     const data = encodeCommands(at, commands);
-    if (data.length > limits.ENTRY_BYTES_MAX && items.length > 1) {
+
+    const needsSplit = data.length > limits.ENTRY_BYTES_MAX && items.length > 1;
+    if (needsSplit) {
       const half = items.length >> 1;
       this.append(items.slice(0, half), nowMs);
       this.append(items.slice(half), nowMs);
       return;
     }
+
     if (data.length > PROPOSAL_BYTES_MAX) {
       const message = `the command needs ${data.length} bytes in the log; at most ${PROPOSAL_BYTES_MAX} are allowed`;
       for (const item of items) {
@@ -248,12 +253,14 @@ export class ProposalQueue {
       }
       return;
     }
+
     const outcome = this.ports.append(data);
     if (outcome.ok) {
       this.pending.set(outcome.index, { term: outcome.term, at, items });
       this.inFlight += items.length;
       return;
     }
+
     for (const item of items) {
       this.ports.load.remove(item.picks);
       item.reject(new ProposalError(outcome.reason));

@@ -179,6 +179,7 @@ export class Dispatcher {
       items = [];
       bytes = 0;
     };
+
     for (const fence of fences) {
       const entry = assigned.get(fence);
       if (entry === undefined) continue;
@@ -186,6 +187,7 @@ export class Dispatcher {
         this.enqueue(worker, fence);
         continue;
       }
+
       const no = (this.lastMessageNumbers.get(worker) ?? 0) + 1;
       const dispatch = this.buildItem(worker, entry, fence, no);
       if (dispatch === undefined) continue;
@@ -193,18 +195,22 @@ export class Dispatcher {
         this.ports.unsendable(dispatch.task, dispatch.body.length);
         continue;
       }
+
       this.lastMessageNumbers.set(worker, no);
       const atMs = this.ports.clock.monotonicMs();
       isOutOfTime = atMs >= endMs;
       this.sent.set(fence, { no, atMs });
+
       for (const item of splitDispatch(dispatch)) {
         const size = ITEM_BYTES + item.body.length;
-        if (bytes + size > limits.DISPATCH_BYTES_MAX || items.length >= limits.ASSIGNMENTS_MAX)
-          sendItems();
+        const isMessageFull =
+          bytes + size > limits.DISPATCH_BYTES_MAX || items.length >= limits.ASSIGNMENTS_MAX;
+        if (isMessageFull) sendItems();
         items.push(item);
         bytes += size;
       }
     }
+
     sendItems();
     this.pruneSent();
   }
@@ -259,41 +265,28 @@ export class Dispatcher {
     const actor = keys.context(id, assigned.agent);
     const bypassesCache = member.alone || assigned.step === CHECK_STEP;
     const isInRounds = tx.task(assigned.task)?.rounds !== undefined;
-    // The last event that the worker has, or 0 to send all. A mixed view, which follows an undo,
-    // has facts that don't follow from its events.
-    const since =
-      bypassesCache || view.isMixed || this.sent.has(fence)
-        ? 0
-        : this.transcripts.getLastSentEvent(
-            worker,
-            assigned.token,
-            actor,
-            isInRounds && member.start === 1,
-          );
-    const newEvents =
-      since > 0 && since <= lastEvent ? readEventsSince(tx, id, since, lastEvent) : undefined;
+
+    // A mixed view, which follows an undo, has facts that don't follow from its events.
+    const needsWhole = bypassesCache || view.isMixed || this.sent.has(fence);
+    const beginsRound = isInRounds && member.start === 1;
+    const since = needsWhole
+      ? 0
+      : this.transcripts.getLastSentEvent(worker, assigned.token, actor, beginsRound);
+
+    const hasEarlierEvents = since > 0 && since <= lastEvent;
+    const events = hasEarlierEvents ? readEventsSince(tx, id, since, lastEvent) : undefined;
     const sent =
-      newEvents === undefined
-        ? readWholeTranscript(tx, view)
-        : { since, facts: {}, events: newEvents };
-    if (!bypassesCache) {
-      const bytes =
-        ACTOR_BYTES +
-        factBytes +
-        Math.min(
-          limits.DISPATCH_TRANSCRIPT_BYTES_MAX,
-          limits.DISPATCH_EVENTS_MAX * estimateSize(sent.events),
-        );
-      // No later dispatch may build on facts that don't follow from the events.
-      this.transcripts.note(
-        worker,
-        assigned.token,
-        actor,
-        view.isMixed ? 0 : lastEvent,
-        bytes,
-        isInRounds,
-      );
-    }
+      events === undefined ? readWholeTranscript(tx, view) : { since, facts: {}, events };
+    if (bypassesCache) return sent;
+
+    const eventBytes = Math.min(
+      limits.DISPATCH_TRANSCRIPT_BYTES_MAX,
+      limits.DISPATCH_EVENTS_MAX * estimateSize(sent.events),
+    );
+    const bytes = ACTOR_BYTES + factBytes + eventBytes;
+    // No later dispatch may build on facts that don't follow from the events.
+    const cachedUpTo = view.isMixed ? 0 : lastEvent;
+    this.transcripts.note(worker, assigned.token, actor, cachedUpTo, bytes, isInRounds);
     return sent;
   }
 }
