@@ -78,7 +78,7 @@ const planner = defineAgent({
 
 const team: TeamDefinition = defineTeam({
   name: "journey",
-  defaults: "0.8",
+  defaults: "0.9",
   agents: [planner, seller("flights"), seller("hotels")],
 });
 export default team;

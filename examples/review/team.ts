@@ -23,6 +23,6 @@ const editor = defineAgent({
 
 export default defineTeam({
   name: "review",
-  defaults: "0.8",
+  defaults: "0.9",
   agents: [critic("logic", "reasoning"), critic("style", "wording"), editor],
 });

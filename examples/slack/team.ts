@@ -26,7 +26,7 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "desk",
-  defaults: "0.8",
+  defaults: "0.9",
   model: MODEL,
   agents: [
     defineAgent({

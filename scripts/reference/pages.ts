@@ -40,7 +40,8 @@ export async function referencePages(): Promise<readonly Page[]> {
   const blocks = {
     commands: commandReference(),
     settings: settingsReference(),
-    "newest-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
+    "newest-defaults": table(['with `"0.9"`', "before"], describeDefaults("0.9")),
+    "previous-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
     "earlier-defaults": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
     defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(

@@ -17,4 +17,4 @@ const seats = defineAgent({
   },
 });
 
-export default defineTeam({ name: "airline", defaults: "0.8", agents: [seats] });
+export default defineTeam({ name: "airline", defaults: "0.9", agents: [seats] });

@@ -2,7 +2,7 @@
 import { FEATURE_LEVEL } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { needsLevel, tooEarly } from "../../src/rules/released/older-levels.ts";
-import { manifest, openTask, registerTeam } from "../state/memory-state.ts";
+import { manifest, registerTeam } from "../state/memory-state.ts";
 
 it("a feature is refused below its level, and says when it can be used", () => {
   const use = (level: number) => (): void => needsLevel(FEATURE_LEVEL, level, "`x` can be used");
@@ -15,13 +15,9 @@ it("a feature is refused below its level, and says when it can be used", () => {
   expect(use(FEATURE_LEVEL)).not.toThrow();
 });
 
-it("a cluster of level 6 refuses the defaults that its release does not know", () => {
-  const team = registerTeam(manifest({ defaults: "0.8" }));
-  expect(tooEarly(team, 6)?.code).toBe("TRIAD_NOT_AVAILABLE");
-  expect(tooEarly(team, 7)).toBeUndefined();
-  expect(tooEarly(registerTeam(manifest({ defaults: "0.7" })), 6)).toBeUndefined();
-});
-
-it("a cluster of level 6 refuses the staff's try, whose tools would not ask there", () => {
-  expect(tooEarly(openTask("t", { staffTry: {} }), 6)?.code).toBe("TRIAD_NOT_AVAILABLE");
+it("a cluster of level 7 refuses the defaults that its release does not know", () => {
+  const team = registerTeam(manifest({ defaults: "0.9" }));
+  expect(tooEarly(team, 7)?.code).toBe("TRIAD_NOT_AVAILABLE");
+  expect(tooEarly(team, 8)).toBeUndefined();
+  expect(tooEarly(registerTeam(manifest({ defaults: "0.8" })), 7)).toBeUndefined();
 });

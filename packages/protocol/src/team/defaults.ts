@@ -4,11 +4,11 @@
  */
 
 /** The values that a team's `defaults` can have. Each includes the ones before it. */
-export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = ["0.6", "0.7", "0.8"];
-export type DefaultsVersion = "0.6" | "0.7" | "0.8";
+export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = ["0.6", "0.7", "0.8", "0.9"];
+export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9";
 
 /** What the manual describes, and what our own tests, examples and benchmarks use. */
-export const NEWEST_DEFAULTS = "0.8" satisfies DefaultsVersion;
+export const NEWEST_DEFAULTS = "0.9" satisfies DefaultsVersion;
 
 type Cell<Value> = readonly [value: Value, description: string];
 
@@ -411,6 +411,7 @@ const SETTINGS = {
   "0.6": readSettings("0.6"),
   "0.7": readSettings("0.7"),
   "0.8": readSettings("0.8"),
+  "0.9": readSettings("0.9"),
 };
 
 /** @param source a team's manifest, or the definition of a team or of one of its agents */

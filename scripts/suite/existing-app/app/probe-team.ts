@@ -11,4 +11,4 @@ const probe = defineAgent({
   },
 });
 
-export default defineTeam({ name: "probe", defaults: "0.8", agents: [probe] });
+export default defineTeam({ name: "probe", defaults: "0.9", agents: [probe] });
