@@ -77,11 +77,11 @@ test.each([{}, { defaults: "0.7" }, WITHOUT_DEFAULTS])(
   },
 );
 
-test("no repeat starts beside a call that still runs", async () => {
+test("a repeat waits for a call that still runs, for one more time limit", async () => {
   expect((await runBuilds([7, 1])).log).toBe("start abort end start end");
   expect((await runBuilds([7], { readOnly: true })).log).toBe("start abort end start end");
   const { log, result } = await runBuilds([20, 1]);
-  expect([log, result]).toEqual(["start abort", expect.stringContaining("was not repeated")]);
+  expect([log, result]).toEqual(["start abort start end", expect.stringContaining("built")]);
 });
 
 test("a step works as long as it gets results", async () => {

@@ -1,5 +1,6 @@
 /** The calls of a round start in order, and wait for one that has read the facts. */
 import { setTimeout as pause } from "node:timers/promises";
+import { inspect } from "node:util";
 import { defineAgent, defineTool, type ToolCallContext } from "triad";
 import { testConversation } from "triad/testing";
 import { expect, test } from "vitest";
@@ -25,9 +26,9 @@ async function playRound(tools: Record<string, readonly [Run, object?]>) {
   const calls = Object.keys(tools).map((name) => ({ name, input: {} }));
   const team = defineTestTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents });
   const chat = testConversation(team, { model: [{ calls }, "Done."] });
-  await chat.say("Go.");
+  const { status } = await chat.say("Go.");
   const isTold = (): boolean => JSON.stringify(chat.modelRequests).includes("could not be joined");
-  return { chat, isTold };
+  return { chat, status, isTold };
 }
 
 /** Reads the fact, does some work, and then appends the tool's name. */
@@ -79,6 +80,51 @@ test("`readOnly` calls run together, and again if their changes collide", async 
   const read = [appendAfter(createBarrier(3)), { readOnly: true }] as const;
   const { chat, isTold } = await playRound({ a: read, b: read, c: [read[0]] });
   expect([chat.facts, isTold()]).toEqual([{ log: "cab" }, false]);
+});
+
+test.each([false, true])(
+  "searches that note their sources run once each (beside a writer: %s)",
+  async (hasWriter) => {
+    const [started, ended] = [createBarrier(8), createBarrier(9)];
+    const searched: string[] = [];
+    const search: Run = async ({ facts }, name) => {
+      await started();
+      await pause(1);
+      searched.push(name);
+      facts["sources"] = [...((facts["sources"] ?? []) as string[]), name];
+      void ended();
+    };
+    const { chat, isTold } = await playRound({
+      ...(hasWriter && { writer: [appendAfter(ended)] }),
+      ...Object.fromEntries([..."abcdefgh"].map((name) => [name, [search, { readOnly: true }]])),
+    });
+    expect([searched.length, chat.facts["sources"], isTold()]).toEqual([8, searched, false]);
+  },
+);
+
+test("a tool can clone, print and delete its facts", async () => {
+  const seen: unknown[] = [];
+  const look: Run = ({ facts }) => void seen.push(structuredClone(facts), inspect(facts));
+  const { chat } = await playRound({
+    a: [append],
+    b: [look],
+    c: [({ facts }) => delete facts["log"]],
+  });
+  expect([chat.facts, ...seen]).toEqual([{}, { log: "a" }, "{ log: 'a' }"]);
+});
+
+test("a lookup that waits for a call in doubt does not keep the staff from being asked", async () => {
+  const meet = createBarrier(2);
+  const loseAnswer: Run = async () => {
+    await meet();
+    throw new DOMException("too slow", "TimeoutError");
+  };
+  const { chat, status } = await playRound({
+    a: [appendAfter(loseAnswer), { onDoubt: "ask" }],
+    b: [appendAfter(meet), { readOnly: true }],
+  });
+  await chat.answer("paid");
+  expect([status, chat.facts]).toEqual(["waiting", { log: "b" }]);
 });
 
 test("of two calls that read late, the last one wins, and a replay tells the model too", async () => {

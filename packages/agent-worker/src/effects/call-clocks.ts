@@ -5,10 +5,10 @@
  * - C1: With `defaults: "0.8"`, a call runs until its own `timeoutMs`, or else its agent's. The
  *   step's time stands still meanwhile, and counts from its last result (steps/step-runner.ts).
  * - C2: For an older team, the step's limit cuts off its running tools.
- * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit.
+ * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
+ *   most, and is then made.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { limits } from "@triad/protocol";
 
 export class CallTimeout extends Error {
   override readonly name = "TimeoutError";
@@ -90,14 +90,14 @@ export class CallClocks {
     const earlier =
       overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
     const runCode = (): Promise<unknown> =>
-      this.runTimed(call, "did not end", (clock) => {
+      this.runTimed(call, (clock) => {
         const running = (async () => code(clock.signal))();
         if (timesEachCall) clock.onAbort = () => this.keepOverdue(call, running);
         return running;
       });
     if (earlier.length === 0) return runCode();
-    const problem = "was not repeated, because its earlier try did not end";
-    return this.runTimed(call, problem, () => Promise.all(earlier)).then(() => {
+    // The wait has a clock, so that the step's time stands still. Its time-out only ends the wait.
+    return Promise.allSettled([this.runTimed(call, () => Promise.all(earlier))]).then(() => {
       call.signal.throwIfAborted();
       return runCode();
     });
@@ -105,13 +105,12 @@ export class CallClocks {
 
   private async runTimed(
     call: TimedCall,
-    problem: string,
     work: (clock: CallClock) => Promise<unknown>,
   ): Promise<unknown> {
     const { agentTimeoutMs, timesEachCall } = this.ports;
     const deadlines = timesEachCall ? this.ports.deadlines : undefined;
     const limitMs = call.timeoutMs ?? (timesEachCall ? agentTimeoutMs : undefined);
-    const clock = new CallClock(call, limitMs, problem);
+    const clock = new CallClock(call, limitMs);
     const stop = (): void => {
       clock.stop();
       deadlines?.end(clock);
@@ -132,7 +131,7 @@ export class CallClocks {
     }
   }
 
-  /** C3. Code that has not ended after another hour counts as dead. */
+  /** C3. Code that has not ended after another time limit counts as dead. */
   private keepOverdue(call: TimedCall, running: Promise<unknown>): void {
     const { overdue } = this.ports;
     const { promise: ended, resolve } = Promise.withResolvers<void>();
@@ -142,7 +141,7 @@ export class CallClocks {
       for (const id of identities) if (overdue.get(id) === ended) overdue.delete(id);
       resolve();
     };
-    const timer = setTimeout(release, limits.TIMEOUT_MS_MAX).unref();
+    const timer = setTimeout(release, call.timeoutMs ?? this.ports.agentTimeoutMs).unref();
     for (const id of identities) overdue.set(id, ended);
     // Its late result or error counts for nothing: the call has a recorded outcome.
     Promise.race([running, call.asked ?? running]).then(release, release);
@@ -170,17 +169,15 @@ export class CallClock {
   private readonly expiry = Promise.withResolvers<never>();
   private readonly startedAtMs = performance.now();
   private readonly limitMs: number | undefined;
-  private readonly problem: string;
   private dueAtMs = 0;
   private timer: NodeJS.Timeout | undefined;
   private pauses = 0;
   private leftAtPauseMs = 0;
   private wasBlocked = false;
 
-  constructor(call: TimedCall, limitMs: number | undefined, problem: string) {
+  constructor(call: TimedCall, limitMs: number | undefined) {
     this.call = call;
     this.limitMs = limitMs;
-    this.problem = problem;
     this.startTimer(limitMs ?? 0);
   }
 
@@ -240,8 +237,7 @@ export class CallClock {
       () => {
         // Its answer may have come while another call blocked the thread. It gets that time, once.
         const lateMs = -this.leftMs;
-        if (lateMs < BLOCKED_MS || this.wasBlocked)
-          this.cut(`${this.problem} within ${limitMs} ms`);
+        if (lateMs < BLOCKED_MS || this.wasBlocked) this.cut(`did not end within ${limitMs} ms`);
         else this.startTimer(Math.min(lateMs, limitMs));
         this.wasBlocked = true;
       },

@@ -85,9 +85,13 @@ export class CallMaker {
         `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
       );
     await queue.awaitDelivery(place.n, true);
-    return "error" in ended
-      ? results.recordFailure(place.n, ended, call)
-      : results.recordResult(place.n, ended, call);
+    const result =
+      "error" in ended
+        ? results.recordFailure(place.n, ended, call)
+        : results.recordResult(place.n, ended, call);
+    // The tool's call never ends now, and the start can't end while other calls wait for it.
+    if (phase.isOver) call.ordered?.stepAside();
+    return result;
   }
 
   /** J7 */

@@ -7,6 +7,7 @@
  * - O3: A call that waits for a person holds nobody back.
  * - O4: A `readOnly` call waits for nobody and holds nobody back, unless it has changed a fact.
  * - O5: A call waits before its intent is recorded. So a crash leaves no doubt about it.
+ * - O6: A call that has its place in a limit waits only for running calls, which have theirs.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 
@@ -47,9 +48,9 @@ export class CallOrder {
     }
     if (this.waits.size === 0) return;
     const holders = [...this.calls].filter(({ stage }) => stage !== "running" && stage !== "aside");
-    for (const call of this.calls) {
-      const wait = this.waits.get(call);
-      if (wait === undefined || holders.some((one) => one !== call && wait.isHeldBy(one))) continue;
+    // In the order of their waits, because a `readOnly` call may build on the one that ended before.
+    for (const [call, wait] of this.waits) {
+      if (holders.some((one) => one !== call && wait.isHeldBy(one))) continue;
       this.waits.delete(call);
       wait.release();
       holders.push(call);
@@ -87,9 +88,9 @@ export class OrderedCall {
     if (!this.tool.isReadOnly) await this.enterAfter("starting", isRecordedReader);
   }
 
-  /** O4: the call has changed a fact. Afterwards, no other call starts until it has ended. */
+  /** O4, O6: the call has changed a fact. Afterwards, no other call starts until it has ended. */
   awaitOthers(): Promise<void> {
-    return this.enterAfter("reading", (one) => one.stage === "starting" || isRecordedReader(one));
+    return this.enterAfter("reading", isRecordedReader);
   }
 
   /** It has a recorded result. If that changes facts, the calls that once waited for it wait again. */

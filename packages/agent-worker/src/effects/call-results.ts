@@ -92,7 +92,14 @@ export class CallResults {
       ...(outcome.kind === "threw" && { doubt: true as const }),
     };
     log.record(n, outcome, serviceMs, fields, call);
-    if (phase.isOver) return never();
+    if (phase.isOver) {
+      // Calls that still run must not overwrite what the next start will get from this record.
+      const isInOrder = outcome.kind === "returned" && outcome.overwritten !== undefined;
+      if (isInOrder && phase.is !== "returned") {
+        call.facts?.keep(outcome.facts ?? {}, outcome.overwritten);
+      }
+      return never();
+    }
 
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
     if (n <= lastRecordedNumber) matcher.isGiven(n);

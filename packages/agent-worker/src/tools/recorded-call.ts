@@ -67,6 +67,7 @@ async function runAndPublish(
   let result = await run();
   const hasEnded = (): boolean => findToolQuestion(result) === undefined;
   if (tool.readOnly === true && ordered !== undefined && hasEnded() && facts.hasChanges()) {
+    facts.propose();
     await ordered.awaitOthers();
     if (facts.findCollisions().length > 0) result = await run();
   }

@@ -70,6 +70,8 @@ async function checkAndCall(wanted: ToolUse, ports: ToolPorts): Promise<unknown>
   const facts = ports.toolFacts.next({
     name,
     input: wanted.input,
+    isReadOnly: tool.readOnly === true,
+    isRecorded: tool.effect !== false,
     onRead: () => wanted.ordered?.noteRead(),
     onLost: wanted.onFactsLost,
   });

@@ -1,21 +1,19 @@
 /**
- * The facts that a step's tools read and change. A call copies them at its first read, with the
+ * The facts that a step's tools read and change. A call copies each at its first use, with the
  * changes of all calls that have ended. Its own changes are recorded with its result.
  *
  * effects/call-order.ts keeps such calls from running together. If two have read before either has
  * ended, the one that ends last wins, and the model is told.
  */
 
-import { isDeepStrictEqual } from "node:util";
 import { type FactsDelta, type Json, limits } from "@triad/protocol";
-import { getField, isMergedElsewhere } from "@triad/protocol/internal";
+import { isMergedElsewhere } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
-import { markPrivate, runUnmarked, watchUserFacts } from "../effects/call-marks.ts";
+import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
 import { CallOrder } from "../effects/call-order.ts";
 import type { RecordedFacts } from "../effects/effect-call.ts";
 import { MergedFacts } from "./compat/merged-facts.ts";
-
-type Facts = Readonly<Record<string, Json>>;
+import { FactCopy, type Facts } from "./fact-copy.ts";
 
 /** The facts of one call. */
 export interface CallFacts extends RecordedFacts {
@@ -25,6 +23,11 @@ export interface CallFacts extends RecordedFacts {
   hasChanges(): boolean;
   /** The facts that both the latest try and, since its first read, another call have changed. */
   findCollisions(): readonly string[];
+  /**
+   * A `readOnly` tool has returned, and waits for the calls that may have read the same facts.
+   * Other `readOnly` calls build on its changes meanwhile, because they can run again too.
+   */
+  propose(): void;
   /** The tool has returned. Other calls see its changes from now on. */
   publish(): void;
 }
@@ -32,6 +35,8 @@ export interface CallFacts extends RecordedFacts {
 interface FactUser {
   readonly name: string;
   readonly input: unknown;
+  readonly isReadOnly: boolean;
+  readonly isRecorded: boolean;
   readonly onRead: () => void;
   readonly onLost?: ((names: readonly string[]) => void) | undefined;
 }
@@ -45,7 +50,7 @@ interface FactPorts {
 }
 
 interface Try {
-  read?: { readonly base: Facts; readonly copy: Record<string, Json> };
+  copy?: FactCopy;
   /** Set when it is published. */
   overwritten?: readonly string[];
 }
@@ -61,6 +66,9 @@ export class ToolFacts {
   private kept: FactsDelta = {};
   /** Of the tools that have returned, and whose results the step has not got yet. */
   private readonly published = new Map<FactUser, FactsDelta>();
+  private readonly proposed = new Map<FactUser, FactsDelta>();
+  /** For each running call: updates its copy. */
+  private readonly followers = new Map<FactUser, () => void>();
 
   constructor(ports: FactPorts) {
     this.ports = ports;
@@ -79,35 +87,49 @@ export class ToolFacts {
     const { changed: changedBefore } = this;
     const merge = this.merged.addCall(call, () => this.readWith(changedBefore));
     let latest: Try = {};
+    let readsProposals = call.isReadOnly && call.isRecorded;
+    const readNewest = (): Facts => this.readCurrent(readsProposals ? this.proposed.values() : []);
+    const readChanges = (): FactsDelta => latest.copy?.readChanges() ?? {};
     const findCollisions = (): readonly string[] => {
-      const { read } = latest;
-      if (read === undefined) return [];
-      const current = this.readCurrent();
-      return Object.keys(diffFacts(read)).filter(
-        (name) => !isMergedElsewhere(name) && differs(name, read.base, current),
+      const newest = readNewest();
+      return Object.keys(readChanges()).filter(
+        (name) => !isMergedElsewhere(name) && latest.copy?.differsFromBase(name, newest),
       );
     };
     return {
       begin: () => {
         const own: Try = {};
         latest = own;
+        if (this.proposed.delete(call)) this.updateCopies();
         return () => {
-          if (own.read === undefined) call.onRead();
-          own.read ??= copyFacts(ordersCalls ? this.readCurrent() : this.readWith(changedBefore));
-          return own.read.copy;
+          if (own.copy !== undefined) return own.copy.facts;
+          call.onRead();
+          own.copy = new FactCopy(ordersCalls ? readNewest() : this.readWith(changedBefore));
+          if (ordersCalls && own === latest) this.addFollower(call, own.copy, readNewest);
+          return own.copy.facts;
         };
       },
-      hasChanges: () => Object.keys(diffFacts(latest.read)).length > 0,
+      hasChanges: () => Object.keys(readChanges()).length > 0,
       findCollisions,
+      propose: () => {
+        this.followers.delete(call);
+        if (findCollisions().length === 0) this.proposed.set(call, readChanges());
+        readsProposals = false;
+        this.updateCopies();
+      },
       publish: () => {
-        if (!ordersCalls || latest.read === undefined) return;
+        if (!ordersCalls || latest.copy === undefined) return;
+        const changes = readChanges();
         latest.overwritten = findCollisions();
-        this.published.set(call, diffFacts(latest.read));
+        this.followers.delete(call);
+        this.proposed.delete(call);
+        this.published.set(call, changes);
+        if (Object.keys(changes).length > 0) this.updateCopies();
       },
       takeChanges: () => {
         this.published.delete(call);
-        const { read, overwritten } = latest;
-        const changes = diffFacts(read);
+        const { overwritten } = latest;
+        const changes = readChanges();
         // A tool that has only asked a person runs again from its beginning.
         const isUnfinished = ordersCalls && overwritten === undefined;
         if (isUnfinished || Object.keys(changes).length === 0) return {};
@@ -118,14 +140,23 @@ export class ToolFacts {
         // What was not recorded in order can be merged only with its like.
         const isInOrder = overwritten !== undefined || names.some((name) => name in this.kept);
         if (isInOrder) this.kept = { ...this.kept, ...changes };
+        this.updateCopies();
         this.reportLosses(call, isInOrder ? (overwritten ?? []) : merge(changes));
         if (names.some((name) => name.startsWith(limits.USER_FACT_PREFIX))) markPrivate();
       },
     };
   }
 
-  private readCurrent(): Facts {
-    return this.readWith(Object.assign(this.changed, ...this.published.values()));
+  private addFollower(call: FactUser, copy: FactCopy, readNewest: () => Facts): void {
+    if (call.isRecorded) this.followers.set(call, () => copy.follow(readNewest()));
+  }
+
+  private updateCopies(): void {
+    for (const update of this.followers.values()) update();
+  }
+
+  private readCurrent(proposals: Iterable<FactsDelta>): Facts {
+    return this.readWith(Object.assign(this.changed, ...this.published.values(), ...proposals));
   }
 
   private readWith(changes: FactsDelta): Facts {
@@ -140,20 +171,4 @@ export class ToolFacts {
     );
     if (this.ports.mergesFacts) onLost?.(lost);
   }
-}
-
-function copyFacts(base: Facts): NonNullable<Try["read"]> {
-  return { base, copy: watchUserFacts(Object.assign(Object.create(null), structuredClone(base))) };
-}
-
-const differs = (name: string, a: Facts, b: Facts): boolean =>
-  !isDeepStrictEqual(getField(a, name), getField(b, name));
-
-function diffFacts(read: Try["read"]): FactsDelta {
-  if (read === undefined) return {};
-  const { base, copy } = read;
-  return runUnmarked(() => {
-    const names = Object.keys({ ...base, ...copy }).filter((name) => differs(name, base, copy));
-    return Object.fromEntries(names.map((name) => [name, getField(copy, name)]));
-  });
 }

@@ -1016,7 +1016,7 @@ test("an effect that times out is named, with the setting for more time", async 
   );
   starts.timeoutMs = 50;
   const message =
-    'the effect "report" was not repeated, because its earlier try did not end within 50 ms; to allow more time, raise its `timeoutMs`';
+    'the effect "report" did not end within 50 ms; to allow more time, raise its `timeoutMs`';
   expect(await starts.start()).toMatchObject({
     kind: "failed",
     error: { code: "TRIAD_STEP_FAILED", message },

@@ -1,0 +1,89 @@
+/**
+ * One try's own copy of the facts. Each fact is copied at its own first use, and follows the
+ * changes of other calls until then. So a search that notes its source at its end collides with
+ * nobody, although it took `{ facts }` at its beginning.
+ *
+ * It has accessors, because `structuredClone` refuses a proxy. These can't see the read of a fact
+ * that does not exist. So a try that only sets such a fact counts as having read its absence.
+ */
+import { inspect, isDeepStrictEqual } from "node:util";
+import { type FactsDelta, type Json, limits } from "@triad/protocol";
+import { getField } from "@triad/protocol/internal";
+import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
+
+export type Facts = Readonly<Record<string, Json>>;
+
+export class FactCopy {
+  /** What the tool gets. */
+  readonly facts: Record<string, Json> = Object.create(null);
+  /** The values on which the try's changes are based. */
+  private readonly base: Record<string, Json> = Object.create(null);
+  private readonly unused = new Set<string>();
+
+  constructor(first: Facts) {
+    Object.assign(this.base, first);
+    for (const [name, value] of Object.entries(first)) this.offer(name, value);
+    Object.defineProperty(this.facts, inspect.custom, { value: () => ({ ...this.facts }) });
+  }
+
+  /** Takes the newest value of each fact that the try has not used. */
+  follow(newest: Facts): void {
+    const { facts, base } = this;
+    if (!Object.isExtensible(facts)) return;
+    for (const name of new Set([...Object.keys(newest), ...this.unused])) {
+      const isAbsent = !(name in facts) && !(name in base) && !this.unused.has(name);
+      if (!isAbsent && !this.isUnused(name)) continue;
+
+      if (Object.hasOwn(newest, name)) {
+        this.offer(name, newest[name] as Json);
+      } else {
+        this.unused.delete(name);
+        delete facts[name];
+        delete base[name];
+      }
+    }
+  }
+
+  readChanges(): FactsDelta {
+    const { facts, base } = this;
+    const names = new Set([...Object.keys(base), ...Object.keys(facts), ...this.unused]);
+    const isChanged = (name: string): boolean =>
+      this.unused.has(name) ? !this.isUnused(name) : this.differsFromBase(name, facts);
+    return runUnmarked(() =>
+      Object.fromEntries([...names].filter(isChanged).map((name) => [name, getField(facts, name)])),
+    );
+  }
+
+  differsFromBase(name: string, other: Facts): boolean {
+    return !isDeepStrictEqual(getField(this.base, name), getField(other, name));
+  }
+
+  /** `delete` removes the accessor without calling it. */
+  private isUnused(name: string): boolean {
+    const { get } = Object.getOwnPropertyDescriptor(this.facts, name) ?? {};
+    return get !== undefined && this.unused.has(name);
+  }
+
+  private offer(name: string, newest: Json): void {
+    const { facts, base, unused } = this;
+    let value = newest;
+    unused.add(name);
+    if (name in base) base[name] = newest;
+    Object.defineProperty(facts, name, {
+      enumerable: true,
+      configurable: true,
+      get(): Json {
+        if (name.startsWith(limits.USER_FACT_PREFIX)) markPrivate();
+        if (unused.delete(name)) {
+          base[name] = newest;
+          value = structuredClone(newest);
+        }
+        return value;
+      },
+      set(given: Json): void {
+        unused.delete(name);
+        value = given;
+      },
+    });
+  }
+}
