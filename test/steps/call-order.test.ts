@@ -10,7 +10,7 @@ import { defineTestTeam } from "../test-team.ts";
 type Run = (call: ToolCallContext, name: string) => unknown;
 
 /** One round calls each tool once. */
-async function playRound(tools: Record<string, readonly [Run, object?]>) {
+async function playRound(tools: Record<string, readonly [Run, object?]>, options: object = {}) {
   const defined = Object.entries(tools).map(([name, [run, options]]) => {
     const execute = async (_input: object, call: ToolCallContext) =>
       (await run(call, name)) ?? "ok";
@@ -24,7 +24,13 @@ async function playRound(tools: Record<string, readonly [Run, object?]>) {
     defineAgent({ name: "clerk", step: (turn) => turn.finish({ output: "ok" }) }),
   ];
   const calls = Object.keys(tools).map((name) => ({ name, input: {} }));
-  const team = defineTestTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents });
+  const team = defineTestTeam({
+    name: "shop",
+    model: "openai:simulated",
+    entry: "desk",
+    agents,
+    ...options,
+  });
   const chat = testConversation(team, { model: [{ calls }, "Done."] });
   const { status } = await chat.say("Go.");
   const isTold = (): boolean => JSON.stringify(chat.modelRequests).includes("could not be joined");
@@ -52,13 +58,29 @@ function createBarrier(count: number): () => Promise<void> {
 }
 
 test("each call sees the changes of those before it, whatever its options", async () => {
-  const { chat, isTold } = await playRound({
-    a: [append, { needsApproval: () => pause(20, false) }],
-    b: [append, { once: true }],
-    c: [appendAfter(({ turn }) => turn.call("clerk", { input: "Help." })), { effect: false }],
-    d: [append],
-  });
+  const { chat, isTold } = await playRound(
+    {
+      a: [append, { needsApproval: () => pause(20, false) }],
+      b: [append, { once: true }],
+      c: [appendAfter(({ turn }) => turn.call("clerk", { input: "Help." })), { effect: false }],
+      d: [append],
+    },
+    { defaults: "0.8" },
+  );
   expect([chat.facts, isTold()]).toEqual([{ log: "abcd" }, false]);
+});
+
+test.each<[string, Run]>([
+  ["a time", ({ turn }) => turn.sleep("2 days")],
+  ["a subagent", ({ turn }) => turn.call("clerk", { input: "Help." })],
+])("a call that has taken the facts and waits for %s holds nobody back", async (_what, wait) => {
+  const waitAndAppend: Run = async (call, name) => {
+    const { facts } = call;
+    await wait(call, name);
+    facts["log"] = `${facts["log"] ?? ""}${name}`;
+  };
+  const { chat, isTold } = await playRound({ a: [waitAndAppend, { effect: false }], b: [append] });
+  expect([chat.facts, isTold()]).toEqual([{ log: "ba" }, false]);
 });
 
 test("calls that read no facts run together", async () => {

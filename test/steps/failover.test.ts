@@ -9,6 +9,7 @@ import {
   type AnyTeamConfig,
   defineAgent,
   defineTool,
+  NonRetryableError,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
@@ -45,6 +46,12 @@ it("with 0.7, gives the step to the agent whose capabilities are most alike, and
     output: "spare",
   });
   expect(await run([usual(), { ...spare, step: fails }])).toMatchObject({ status: "failed" });
+});
+
+it("gives no other agent a step that has thrown a NonRetryableError", async () => {
+  const step = (): Promise<never> => Promise.reject(new NonRetryableError("not allowed"));
+  const chat = testConversation(teamOf([usual({ step }), spare], BY_SIMILARITY));
+  expect((await chat.say("Good day", TRANSLATE)).error?.message).toBe("not allowed");
 });
 
 it.each<[string, AnyTeamConfig["agents"], Partial<AnyTeamConfig>, object]>([

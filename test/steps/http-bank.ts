@@ -4,8 +4,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
-/** The first four take the money, and lose the answer. 402 and 500 take none, and are stored. */
-export type BankFault = "silence" | "reset" | "cut" | 504 | 402 | 500;
+/**
+ * The first four take the money, and lose the answer. 402 and 500 take none, and are stored. The
+ * last three only turn the request away.
+ */
+export type BankFault = "silence" | "reset" | "cut" | 504 | 402 | 500 | 409 | 429 | 503;
 
 export class HttpBank {
   /** The path of each request that has moved money. */
@@ -14,6 +17,9 @@ export class HttpBank {
   readonly keys: string[] = [];
   /** It holds for all requests until it is changed, because clients retry by themselves. */
   fault: BankFault | undefined;
+  /** Each of the next requests takes one of these in place of `fault`. */
+  readonly next: (BankFault | undefined)[] = [];
+  retryAfter: string | undefined;
   port = 0;
   private readonly stored = new Map<string, number>();
 
@@ -43,12 +49,18 @@ export class HttpBank {
   }
 
   private answer({ headers, url = "" }: IncomingMessage, response: ServerResponse): void {
-    const { fault } = this;
+    const fault = this.next.length > 0 ? this.next.shift() : this.fault;
     const key = String(headers["idempotency-key"]);
+    this.keys.push(key);
+    if (fault === 409 || fault === 429 || fault === 503) {
+      if (this.retryAfter !== undefined) response.setHeader("retry-after", this.retryAfter);
+      response.writeHead(fault).end(JSON.stringify({ error: { message: "busy" } }));
+      return;
+    }
+
     const status = this.stored.get(key) ?? (fault === 402 || fault === 500 ? fault : 200);
     if (status === 200 && !this.stored.has(key)) this.payments.push(url);
     this.stored.set(key, status);
-    this.keys.push(key);
 
     response.setHeader("content-type", "application/json");
     const body = status === 200 ? { id: "receipt" } : { error: { message: "declined" } };

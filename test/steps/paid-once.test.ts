@@ -1,15 +1,16 @@
 /** An order that is wanted once is paid once: with real clients, later messages and edits. */
+
+import { AsyncResource } from "node:async_hooks";
+import { randomUUID } from "node:crypto";
 import { freePorts } from "@triad/testkit";
-import axios from "axios";
-import got from "got";
-import ky from "ky";
-import Stripe from "stripe";
 import { defineAgent, defineTool, type EffectOptions, type ToolCallContext } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
+import { recorded } from "../../packages/agent-worker/test/support/replays.ts";
 import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import { HttpBank } from "./http-bank.ts";
+import { CLIENTS } from "./http-clients.ts";
 
 type Pay = (call: ToolCallContext, euros: number) => unknown;
 
@@ -44,30 +45,10 @@ function openShop(pay: Pay, tool: object = {}, team: object = {}) {
   };
 }
 
-type Client = (bank: HttpBank, key: string, timeout: number) => Promise<unknown>;
-const withKey = (key: string) => ({ headers: { "Idempotency-Key": key } });
-const CLIENTS: Readonly<Record<string, Client>> = {
-  async stripe({ port }, idempotencyKey, timeout) {
-    const settings = { host: "127.0.0.1", port, timeout, maxNetworkRetries: 0, telemetry: false };
-    const stripe = new Stripe("sk_test_simulated", { ...settings, protocol: "http" });
-    return (await stripe.refunds.create({ charge: "ch_7" }, { idempotencyKey })).id;
-  },
-  ky: ({ url }, key, timeout) => ky.post(url, { ...withKey(key), timeout }).json(),
-  got: ({ url }, key, response) => got.post(url, { ...withKey(key), timeout: { response } }).json(),
-  axios: async ({ url }, key, timeout) =>
-    (await axios.post(url, {}, { ...withKey(key), timeout, proxy: false })).data,
-  async fetch({ url }, key, timeout) {
-    const signal = AbortSignal.timeout(timeout);
-    const response = await fetch(url, { method: "POST", ...withKey(key), signal });
-    if (!response.ok) throw new Error(String(response.status));
-    return response.json();
-  },
-};
-
 describe.each(Object.entries(CLIENTS))("%s, with its errors wrapped,", (_name, client) => {
   const openWith = (bank: HttpBank): ReturnType<typeof openShop> =>
     openShop(({ key }) =>
-      client(bank, key, bank.fault === "silence" ? 200 : 60_000).catch(() => {
+      client(bank, { key }).catch(() => {
         throw new Error("The refund has failed.");
       }),
     );
@@ -142,6 +123,110 @@ describe("a key", () => {
     expect(bank.payments).toHaveLength(2);
   });
 });
+
+describe("a model", () => {
+  test.each([
+    ["sends its key", {}, /so the two count as one/],
+    ["has `effect: false`", { effect: false }, /so the two count as one/],
+    ["has its key in the address", {}, /If the service checks that key, the two count as one/],
+    ["uses no key", {}, /^(?!.*count as one)/],
+  ])("reads what its repeat has done, if the tool %s", async (how, tool, note) => {
+    const bank = await HttpBank.start();
+    bank.next.push(504);
+    const pay: Pay = (call) => {
+      if ("effect" in tool) return call.turn.effect("pay", {}, (key) => bank.pay(key));
+      if (how === "sends its key") return bank.pay(call.key);
+      return bank.pay("none", how === "uses no key" ? "/" : `/${call.key}`);
+    };
+    const { order, readResult } = openShop(pay, tool);
+    await order([650, 650]);
+    expect(readResult()).toMatch(note);
+    await order();
+    expect(readResult()).not.toContain("count as one");
+  });
+
+  test("reads no such note after a question, or after a try without a connection", async () => {
+    const bank = await HttpBank.start();
+    const { port } = bank;
+    const { chat, order, readResult } = openShop(({ key, turn }) =>
+      turn.ask("Sure?").then(() => bank.pay(key)),
+    );
+    for (const tried of [await freePorts(), port]) {
+      bank.port = tried;
+      await order();
+      await chat.answer("yes");
+    }
+    expect(readResult()).toMatch(/^(?!.*count as one).*receipt/);
+  });
+
+  test.each([{}, { effect: false }])(
+    "reads that a tool with %j has paid before its error",
+    async (tool) => {
+      const bank = await HttpBank.start();
+      const { chat, order, readResult } = openShop(async ({ key, turn }) => {
+        await ("effect" in tool ? turn.effect("pay", {}, (own) => bank.pay(own)) : bank.pay(key));
+        throw new Error("There is no mail address.");
+      }, tool);
+      const { task } = await order([650, 650]);
+      expect(readResult()).toMatch(/count as one.*has succeeded before the error.*no mail address/);
+      const { calls } = await recorded(chat, task);
+      expect(calls.flatMap(({ keyNotes = [] }) => keyNotes)).toEqual([
+        "written",
+        "written",
+        "shared",
+      ]);
+    },
+  );
+});
+
+describe("a request that is still open when its tool throws", () => {
+  test.each([{}, { onDoubt: "ask" }, { needsApproval: true }])(
+    "leaves a refusal plain, with %j",
+    async (tool) => {
+      const [bank, reports] = [await HttpBank.start(402), await HttpBank.start()];
+      const pay: Pay = ({ key }) =>
+        bank.pay(key).catch((error: unknown) => {
+          void reports.pay("none");
+          throw error;
+        });
+      const { chat, order, readResult } = openShop(pay, tool);
+      await order();
+      if ("needsApproval" in tool) await chat.answer("yes");
+      expect(readResult()).toContain('"the bank says 402"');
+    },
+  );
+
+  test.each([[[]], [[429]]] as const)(
+    'may be the payment, so "ask" asks (after %j)',
+    async (before) => {
+      const bank = await HttpBank.start();
+      bank.next.push(...before);
+      const pay: Pay = async () => {
+        await Promise.allSettled(before.map(() => bank.pay("none")));
+        return Promise.race([bank.pay("none"), Promise.reject(new Error("It takes too long."))]);
+      };
+      expect((await openShop(pay, { onDoubt: "ask" }).order()).status).toBe("waiting");
+    },
+  );
+});
+
+test.each([
+  [504, "waiting"],
+  [402, "completed"],
+] as const)(
+  'with "ask", a %i in the queue of a client leaves the task %s',
+  async (fault, status) => {
+    const bank = await HttpBank.start();
+    bank.next.push(undefined, fault);
+    // Like a queue, this sends each request in the async context of the first call.
+    let send: (() => Promise<unknown>) | undefined;
+    const pay: Pay = () => {
+      send ??= AsyncResource.bind(() => bank.pay(randomUUID()));
+      return send();
+    };
+    expect((await openShop(pay, { onDoubt: "ask" }).order([1, 2])).status).toBe(status);
+  },
+);
 
 describe("a doubt that only the requests show", () => {
   function openJob(bank: HttpBank, options: EffectOptions, attempts: number) {

@@ -13,6 +13,7 @@ import { defineTestTeam } from "../../../test/test-team.ts";
 import { defineAgent, type TeamDefinition } from "../src/index.ts";
 import { removeOwnWords } from "../src/testing/compat/own-words.ts";
 import { recordedAnswers, runStep, type StepRun, testConversation } from "../src/testing.ts";
+import { describeChanges } from "../src/tools/result-notes.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-answers-"));
 const file = join(folder, "answers", "finder.yaml");
@@ -131,3 +132,15 @@ test.each([
 ])("a request of 0.7.0 with %j is found although a cut is now marked", (before, now) => {
   expect(removeOwnWords(now)).toBe(removeOwnWords(before));
 });
+
+test.each(["shared", "mayBeShared", "written"] as const)(
+  "an answer that was recorded without the note on a %s key is still found",
+  (keyNote) => {
+    const note = describeChanges({ keyNotes: [keyNote] }, "threw") ?? "no note";
+    const noted = [
+      { type: "json", value: { note, result: "paid" } },
+      { error: `${note} No mail.` },
+    ];
+    expect(removeOwnWords(noted)).toEqual([{ type: "text", value: "paid" }, { error: "No mail." }]);
+  },
+);

@@ -16,7 +16,7 @@ export {
   omitHiddenEvents,
   readMarker,
 } from "./conversation/hidden-events.ts";
-export { findOmissions } from "./conversation/left-out.ts";
+export { findOmissions, hasThoughts } from "./conversation/left-out.ts";
 export {
   OMITTED_CALLS_LENGTH_MAX,
   OMITTED_RANGES_MAX,
@@ -42,7 +42,10 @@ export {
   addTry,
   type FailedTry,
   hasUnclearRequest,
+  isRefusal,
+  isUnclear,
   judgeTry,
+  type KeyNote,
   type KeyUse,
   WRITE_LENGTH_MAX,
   WRITES_KEPT,

@@ -32,6 +32,8 @@ export interface AgentDefinition
   };
   readonly timeoutMs: number;
   readonly retry: { readonly attempts: number; readonly backoffMs: number };
+  /** The part of `retry` that the author set. */
+  readonly retryAsked?: { readonly attempts?: number; readonly backoffMs?: number };
   readonly concurrency: number;
   readonly pool?: string;
   readonly view: { readonly textTokens: number; readonly factTokens: number };

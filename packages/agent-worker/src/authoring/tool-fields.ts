@@ -1,6 +1,7 @@
 /** Checks the fields of a tool. */
 
 import { limits } from "@triad/protocol";
+import { findRetryProblem } from "./retry-options.ts";
 import type { Tool } from "./turn.ts";
 
 /** Tool options that are passed on to the provider unchanged. */
@@ -23,6 +24,7 @@ const USED = [
   "onError",
   "id",
   "certain",
+  "retry",
   "limits",
   "effect",
   "undo",
@@ -55,9 +57,9 @@ export const isPageTool = (tool: Tool): boolean =>
 export function findToolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
   if (isLoop && isProviderTool(tool)) return undefined;
   if (isLoop && isPageTool(tool)) {
-    const option = (["needsApproval", "undo", "limits", "once", "timeoutMs"] as const).find(
-      (field) => tool[field] !== undefined && tool[field] !== false,
-    );
+    const option = (
+      ["needsApproval", "undo", "limits", "once", "timeoutMs", "retry"] as const
+    ).find((field) => tool[field] !== undefined && tool[field] !== false);
     if (option !== undefined)
       return `the tool "${name}" has no \`execute\`, so it runs in the page, and can't have \`${option}\``;
   } else if (typeof tool.execute !== "function") {
@@ -73,7 +75,7 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
   return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here`;
 }
 
-/** Returns what is wrong with `answeredBy`, `userMayEdit`, `once` or `timeoutMs`. */
+/** Returns what is wrong with `answeredBy`, `userMayEdit`, `once`, `timeoutMs` or `retry`. */
 export function checkToolOptions(name: string, tool: Tool): string | undefined {
   const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
   const has = `the tool "${name}" has`;
@@ -85,6 +87,10 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
     if (tool[flag] !== undefined && typeof tool[flag] !== "boolean")
       return `${has} a \`${flag}\` that is neither true nor false`;
   if (!isTimeLimit(timeoutMs)) return `${has} ${BAD_TIME_LIMIT}`;
+  const retryProblem = findRetryProblem(tool.retry);
+  if (retryProblem !== undefined) return `${has} ${retryProblem}`;
+  if (effect === false && tool.retry !== undefined)
+    return `${has} \`retry\`, but with \`effect: false\` its calls are not recorded; give \`retry\` to the effects inside it`;
   if (effect === false && (once === true || timeoutMs !== undefined))
     return `${has} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
   return undefined;

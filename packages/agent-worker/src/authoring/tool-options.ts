@@ -2,6 +2,7 @@
 import type { DeclaredContext, DeclaredFacts, OnDoubt } from "@triad/protocol";
 import type { FlexibleSchema, ModelMessage } from "ai";
 import type { Situation } from "./instructed-agent.ts";
+import type { RetryOptions } from "./retry-options.ts";
 import type { OfSdk, Settled } from "./sdk-agent/sdk-types.ts";
 import type { CallLimits, ToolCallOptions, Turn } from "./turn.ts";
 
@@ -95,6 +96,11 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    * a 5xx to a POST, for example, the service may have acted.
    */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
+  /**
+   * Tries the call again after any error but a `NonRetryableError`, with the same key. The model
+   * reads only the last error. `onDoubt` and approvals hold. Default: it reads the first one.
+   */
+  readonly retry?: RetryOptions | undefined;
   /**
    * What happens if nobody knows whether a call has acted. `"sameKey"` calls again with the same
    * key, `"repeat"` with a new one, and `"ask"` asks the staff. Default: after a crash, a call

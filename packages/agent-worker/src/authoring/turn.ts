@@ -25,6 +25,7 @@ import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
 import type { McpServer } from "./mcp-server.ts";
 import type { AnyModel, PickOptions } from "./model-pick.ts";
+import type { RetryOptions } from "./retry-options.ts";
 import type { PageWriter, ShowOptions } from "./show-options.ts";
 
 export type { AnyModel, Recalled };
@@ -120,6 +121,8 @@ export interface Tool {
   readonly id?: string | ((input: never) => string) | undefined;
   /** See {@link EffectOptions.certain}. */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
+  /** See {@link EffectOptions.retry}. A tool has no default tries. */
+  readonly retry?: RetryOptions | undefined;
   /** See {@link EffectOptions.undo}. */
   readonly undo?: ((result: never, key: string) => unknown) | undefined;
   /** See {@link EffectOptions.readOnly}. */
@@ -319,6 +322,12 @@ export interface EffectOptions {
    * if a writing HTTP request got no whole answer or a 5xx.
    */
   readonly certain?: (error: unknown) => boolean | undefined;
+  /**
+   * Tries the call again after any error but a `NonRetryableError`, with the same key. The step gets
+   * only the last error, and no further attempt for it. `onDoubt` holds. Default, with
+   * `defaults: "0.9"`: nine tries in about a minute, if the error may pass and a repeat is safe.
+   */
+  readonly retry?: RetryOptions | undefined;
   /**
    * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
    * result and an idempotency key. Calls are undone newest first, those of subagents too.

@@ -4,7 +4,8 @@
  * - A1: A failure ended the attempt if the step threw it, directly, as a `cause` or in an
  *   AggregateError, and if the step called nothing after it.
  * - A2: If no failure did, a model's answer after which nothing was called ended it: the answer was
- *   unusable.
+ *   unusable. But a NonRetryableError is the step's own decision. With `defaults: "0.9"`, so is a
+ *   plain Error without a cause, unlike that of a parser.
  * - A3: A failure is not repeated if the step has compensated for it. Example: a step books a room,
  *   the payment fails, and the step gives the room back. The next attempt must not pay for it.
  * - A4: A call is a compensation if something had been done before, the failure was the last result
@@ -12,6 +13,7 @@
  *   call of any other agent counts too, until what had failed is called again, as in a loop.
  */
 
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind } from "./effect-call.ts";
 import { describeCaughtFailure, KEPT_ANSWER_NOTE } from "./journal-messages.ts";
 
@@ -106,10 +108,11 @@ export class AttemptEnd {
   }
 
   /** A1 to A3 */
-  listCallsToRepeat(thrown: unknown): readonly number[] {
+  listCallsToRepeat(thrown: unknown, keepsRejectedAnswer = false): readonly number[] {
     const uncompensated = this.findFailuresIn(thrown).filter((n) => !this.compensations.has(n));
     const failures = [...uncompensated, ...this.failuresSinceLastCall];
-    const causes = failures.length > 0 ? failures : this.answersSinceLastCall;
+    const isDecision = isNonRetryable(thrown) || (keepsRejectedAnswer && isPlainError(thrown));
+    const causes = failures.length > 0 || isDecision ? failures : this.answersSinceLastCall;
     return [...new Set([...causes, ...this.lateFailures])].sort((a, b) => a - b);
   }
 
@@ -142,6 +145,9 @@ export class AttemptEnd {
     return [...own, ...nested.flatMap((error) => this.findFailuresIn(error, depth - 1))];
   }
 }
+
+const isPlainError = (thrown: unknown): boolean =>
+  thrown instanceof Error && thrown.name === "Error" && thrown.cause === undefined;
 
 function identifyAction(call: EffectCall): Action | undefined {
   const { order, name } = call;

@@ -1,5 +1,5 @@
 /** Records that a call is about to be made. The labels are those of effect-journal.ts. */
-import { type CommandResult, TriadError } from "@triad/protocol";
+import { type CommandResult, type EffectIntended, TriadError } from "@triad/protocol";
 import type { EffectCall } from "./effect-call.ts";
 import { checkCount } from "./effect-count.ts";
 import type { ReadInput } from "./effect-input.ts";
@@ -7,18 +7,20 @@ import type { Place } from "./effect-log.ts";
 import { toRefusalError } from "./effect-outcome.ts";
 import type { StepStart } from "./step-start.ts";
 
-interface Intent {
+export interface Intent {
   readonly place: Place;
   readonly call: EffectCall;
   readonly input: ReadInput;
   /** For a question or a sleep: the step's other branches go on, so it is not parked. */
   readonly keepsRunning?: boolean;
+  /** What ties it to an earlier try or call. */
+  readonly earlier?: Pick<EffectIntended, "failedTries" | "repeats"> | undefined;
 }
 
 /** J1. Returns the cluster's reply, or undefined if the step now waits for a person. */
 export async function recordIntent(
   start: StepStart,
-  { place, call, input, keepsRunning }: Intent,
+  { place, call, input, keepsRunning, earlier }: Intent,
 ): Promise<CommandResult | undefined> {
   const { dispatch, phase, log, agentCalls, delivered, waits } = start;
   phase.throwIfAborted();
@@ -33,6 +35,7 @@ export async function recordIntent(
     // The lookup of `once` has an undo only if the cluster passes one on to it.
     ...(call.undo !== undefined && call.kind !== "note" && { undo: true }),
     ...(keepsRunning && { more: true }),
+    ...earlier,
   });
   const [reply] = await phase.unlessAborted(Promise.all([proposal, log.allRecorded]));
   if (log.broken !== undefined) throw log.broken;

@@ -3,11 +3,14 @@
  * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
  */
 import type { CommandResult } from "@triad/protocol";
+import type { KeyNote } from "@triad/protocol/internal";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { CallTimeout } from "./call-clocks.ts";
-import { recordIntent, recordIntentAlone } from "./call-intent.ts";
+import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
 import { orderedCall } from "./call-order.ts";
 import type { CallResults } from "./call-results.ts";
+import { CallRetries } from "./call-retries.ts";
 import { decideRepeat } from "./decide-call.ts";
 import {
   ALREADY_BEGUN,
@@ -18,7 +21,9 @@ import {
   type StepJournal,
 } from "./effect-call.ts";
 import type { ReadInput } from "./effect-input.ts";
-import { type Ended, invokeCall } from "./invocation.ts";
+import type { Place } from "./effect-log.ts";
+import { type Ended, invokeCall, type Threw } from "./invocation.ts";
+import { pauseStep } from "./pause-step.ts";
 import { awaitEndOfSleep } from "./sleep-end.ts";
 import type { StepStart } from "./step-start.ts";
 import { OutcomeUnknown } from "./uncertain-outcome.ts";
@@ -27,11 +32,32 @@ export interface PendingCall {
   readonly call: EffectCall;
   readonly input: ReadInput;
   readonly invoke: (key: string) => unknown;
+  /** The number of the failed effect that the step repeats with this one. */
+  readonly repeats?: number | undefined;
+}
+
+/** What a call carries from one try to the next. */
+interface CallProgress {
+  /** Undefined until a new call's first try begins. */
+  place: Place | undefined;
+  earlier: Intent["earlier"];
+  /** The cluster may answer its intent with a question to a person. */
+  mayAsk: boolean;
+  failedTries: number;
+  /** One of those may have happened. */
+  isInDoubt: boolean;
+  /** `once` has prevented it. */
+  isDuplicate: boolean;
+  /** Undefined if no model reads them. */
+  readonly keyNotes: Set<KeyNote> | undefined;
 }
 
 export class CallMaker {
   /** The calls whose code runs, the oldest first. */
   readonly running: Set<EffectCall> = new Set();
+  /** Why failed effects got no default tries, by their numbers. */
+  readonly missingTries: Map<number, string> = new Map();
+  private readonly retries: CallRetries;
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly journal: StepJournal;
@@ -40,13 +66,14 @@ export class CallMaker {
     this.start = start;
     this.results = results;
     this.journal = journal;
+    this.retries = new CallRetries(start.ports.defaultRetry);
   }
 
   /** @param record what an earlier start has recorded about the call */
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
     const { start, results } = this;
-    const { phase, activity, log, queue, ports } = start;
-    const { call, input } = pending;
+    const { phase, activity, queue, ports } = start;
+    const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
     // The cluster answers the second intent of such a call with a question to a person.
@@ -58,27 +85,11 @@ export class CallMaker {
     } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
     if (phase.isOver) return never();
 
-    // Before the intent, so that a crash leaves no doubt about a call that only waited.
-    const releaseLimit =
-      call.place === undefined
-        ? () => undefined
-        : await activity.during(phase.waitForLimit(call.place));
-    if (releaseLimit === undefined) return never();
-
-    const place = record ?? start.createPlace(input.sought);
-    log.noteRecord({ n: place.n }, call);
-    let ended: Ended | undefined;
-    activity.beginCall();
-    try {
-      const intent = { place, call, input };
-      const reply = await (mayAsk ? recordIntentAlone(start, intent) : recordIntent(start, intent));
-      if (record !== undefined) call.onRepeat?.();
-      if (reply !== undefined) ended = await this.runCode(pending, place.n, reply);
-    } finally {
-      releaseLimit();
-      activity.endCall();
-    }
-    if (ended === undefined) return never();
+    const progress = this.createProgress(pending, record, mayAsk);
+    const last = await this.makeTries(pending, progress, record?.retryAt);
+    const { place } = progress;
+    if (last === undefined || place === undefined) return never();
+    const ended = attachKeyNotes(call, last, progress);
 
     if (phase.is === "returned")
       ports.warn(
@@ -92,6 +103,113 @@ export class CallMaker {
     // The tool's call never ends now, and the start can't end while other calls wait for it.
     if (phase.isOver) call.ordered?.stepAside();
     return result;
+  }
+
+  private createProgress(
+    { call, repeats }: PendingCall,
+    record: RecordedEffect | undefined,
+    mayAsk: boolean,
+  ): CallProgress {
+    const isLevel8 = (this.start.dispatch.level ?? 0) >= 8;
+    const mayHaveHappened = record !== undefined && (record.doubt ?? record.outcome === undefined);
+    return {
+      place: record,
+      earlier: repeats !== undefined && isLevel8 ? { repeats } : undefined,
+      mayAsk,
+      failedTries: record?.failedTries ?? 0,
+      isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
+      isDuplicate: false,
+      keyNotes: call.onKeyNotes !== undefined && isLevel8 ? new Set() : undefined,
+    };
+  }
+
+  /**
+   * J8. Returns how the last try has ended, or undefined if the start has ended before it.
+   * @param retryAt the end of a pause that an earlier start has begun
+   */
+  private async makeTries(
+    pending: PendingCall,
+    progress: CallProgress,
+    retryAt: number | undefined,
+  ): Promise<Ended | undefined> {
+    const { call } = pending;
+    let pauseMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
+    for (;;) {
+      if (pauseMs !== undefined && !(await this.pause(pauseMs))) return undefined;
+      const ended = await this.makeTry(pending, progress);
+      if (ended === undefined) return undefined;
+      if (!("error" in ended)) {
+        this.retries.noteSuccess(call);
+        return ended;
+      }
+      if (progress.isDuplicate || this.results.findOutage(call, ended) !== undefined) return ended;
+
+      const { n } = progress.place as Place;
+      const failedTries = ++progress.failedTries;
+      const decision = this.retries.decide(call, ended, failedTries);
+      if (decision === "spent") return { ...ended, isSpent: true };
+      if (decision === "none") return this.endWithoutRetry(n, call, ended);
+
+      pauseMs = decision;
+      this.results.recordTry(n, ended, { failedTries, pauseMs });
+      call.ordered?.notePause();
+      progress.isInDoubt ||= ended.isInDoubt;
+      progress.earlier = { ...progress.earlier, failedTries };
+      progress.mayAsk = false;
+    }
+  }
+
+  private async makeTry(pending: PendingCall, progress: CallProgress): Promise<Ended | undefined> {
+    const { start } = this;
+    const { phase, activity, log } = start;
+    const { call, input } = pending;
+
+    // Before the intent, so that a crash leaves no doubt about a call that only waited.
+    const releaseLimit =
+      call.place === undefined
+        ? () => undefined
+        : await activity.during(phase.waitForLimit(call.place));
+    if (releaseLimit === undefined) return undefined;
+
+    const isRepeat = progress.place !== undefined;
+    progress.place ??= start.createPlace(input.sought);
+    const { place, earlier, mayAsk } = progress;
+    log.noteRecord({ n: place.n }, call);
+    activity.beginCall();
+    try {
+      const intent = { place, call, input, earlier };
+      const reply = await (mayAsk ? recordIntentAlone(start, intent) : recordIntent(start, intent));
+      if (isRepeat) call.onRepeat?.();
+      return reply && (await this.runCode(pending, place.n, reply, progress));
+    } finally {
+      releaseLimit();
+      activity.endCall();
+    }
+  }
+
+  /** Returns false if the start has ended. The next one then goes on with the call. */
+  private async pause(ms: number): Promise<boolean> {
+    const { phase, activity, log, ports } = this.start;
+    if (phase.isOver) return false;
+    const wait = async (over: AbortSignal): Promise<() => void> => {
+      const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), over]);
+      await Promise.all([pauseStep(ms, { ...ports.pauses, signal }), log.allRecorded]);
+      return () => undefined;
+    };
+    return (await activity.during(phase.waitForLimit(wait))) !== undefined;
+  }
+
+  private endWithoutRetry(n: number, call: EffectCall, failure: Threw): Threw {
+    const { dispatch, ports } = this.start;
+    // The step may throw an error of its own in its place.
+    if (isNonRetryable(failure.error)) return { ...failure, isSpent: (dispatch.level ?? 0) >= 8 };
+
+    const reason = this.retries.explainMissingTries(call, failure);
+    if (reason !== undefined) {
+      if (this.missingTries.size === 0) ports.warn(reason);
+      this.missingTries.set(n, reason);
+    }
+    return failure;
   }
 
   /** J7 */
@@ -112,6 +230,7 @@ export class CallMaker {
     { call, invoke }: PendingCall,
     n: number,
     { effect, equalCall, hasTimedOut }: CommandResult,
+    progress: CallProgress,
   ): Promise<Ended> {
     const { dispatch, attemptEnd, ports, phase, queue } = this.start;
     if (call.ordered !== undefined) {
@@ -121,16 +240,28 @@ export class CallMaker {
     }
     const isDuplicate = equalCall?.isDuplicate === true;
     const key = equalCall?.key ?? createEffectKey(dispatch, n, effect?.round ?? 0);
-    // Level 6 can't store what the watch finds.
-    const watches = isWatched(call) && !isDuplicate && (dispatch.level ?? 0) >= 7;
+    const hasRetries = this.retries.appliesTo(call);
+    // The error of an MCP server says itself whether the call was taken.
+    const isAuthorsCode = (call.kind === "tool" || call.kind === "effect") && !call.isServerCall;
+    const judgesRequests = isAuthorsCode && !call.readOnly && !call.isUnwatched && !isDuplicate;
+    const hasOwnDoubt = progress.isInDoubt && call.readOnly !== true;
+    const { callKey } = call.defaultTries ?? {};
+    const keys = callKey === undefined ? [key] : [key, callKey];
+    progress.isDuplicate = isDuplicate;
     const code = hasTimedOut && call.endsAtTimeout ? throwTimedOut : () => invoke(key);
     this.running.add(call);
     attemptEnd.hasCalled = true;
     try {
       return await invokeCall(call, isDuplicate ? throwDuplicate : code, {
         journal: this.journal,
-        hasEarlierDoubt: watches && equalCall?.isInDoubt === true,
-        watchedKey: watches ? key : undefined,
+        watchedKeys: isAuthorsCode || hasRetries ? keys : undefined,
+        judgesRequests,
+        hasRetries,
+        hasEarlierDoubt: hasOwnDoubt || (judgesRequests && equalCall?.isInDoubt === true),
+        sharesKey: equalCall?.sharesKey === true,
+        keyNotes: progress.keyNotes,
+        isRetriedLater: (failure) => this.retries.replacesRepeat(call, failure),
+        pauseClock: ports.pauses.pause,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
       });
@@ -171,9 +302,12 @@ export class CallMaker {
   }
 }
 
-/** The error of an MCP server says itself whether the call was taken. */
-function isWatched({ kind, readOnly, isServerCall, isUnwatched }: EffectCall): boolean {
-  return (kind === "tool" || kind === "effect") && !readOnly && !isServerCall && !isUnwatched;
+function attachKeyNotes(call: EffectCall, ended: Ended, { keyNotes: seen }: CallProgress): Ended {
+  if (seen === undefined) return ended;
+  // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
+  if (call.kind === "tool" && !("error" in ended)) seen.delete("written");
+  const keyNotes = call.readKeyNotes?.() ?? [...seen];
+  return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
 }
 
 /** The call's failure if `once` forbids it. */

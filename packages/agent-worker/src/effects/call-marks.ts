@@ -18,6 +18,8 @@ export interface CallMarks {
   isPrivate: boolean;
   /** The facts that name the workspace, if it has changed that. */
   facts?: FactsDelta | undefined;
+  /** Its code has taken its idempotency key. */
+  hasReadKey?: true;
   /** The service that has answered it. */
   reached?: string;
   failedModels?: EffectDone["failedModels"];
@@ -38,6 +40,11 @@ export const createMarks = (): CallMarks => ({ files: [], isPrivate: false });
 export function markPrivate(): void {
   const marks = callMarks.getStore();
   if (marks !== undefined) marks.isPrivate = true;
+}
+
+export function markKeyRead(): void {
+  const marks = callMarks.getStore();
+  if (marks !== undefined) marks.hasReadKey = true;
 }
 
 /** For code that reads all facts on behalf of a call. */

@@ -4,7 +4,8 @@
  *
  * - O1: A call starts when the calls before it have started.
  * - O2: Once a running call has read the facts, the calls that have not started wait for its end.
- * - O3: A call that waits for a person holds nobody back.
+ * - O3: A call that waits for a person holds nobody back. With `defaults: "0.9"`, neither does one
+ *   that waits for a time or a subagent.
  * - O4: A `readOnly` call waits for nobody and holds nobody back, unless it has changed a fact.
  * - O5: A call waits before its intent is recorded. So a crash leaves no doubt about it.
  * - O6: A call that has its place in a limit waits only for running calls, which have theirs.
@@ -105,6 +106,11 @@ export class OrderedCall {
 
   noteRead(): void {
     if (!this.tool.isReadOnly) this.enter("reading");
+  }
+
+  /** O6: it has given up its place for a pause, and its next try reads the facts anew. */
+  notePause(): void {
+    if (this.stage === "reading") this.enter(this.tool.isReadOnly ? "aside" : "starting");
   }
 
   /** O3 */

@@ -5,6 +5,7 @@
  */
 
 import {
+  type EffectDone,
   type EffectOutcome,
   hasOnlyAsked,
   listOutcomeBodies,
@@ -23,6 +24,7 @@ import { type EffectCall, getCallKind, never } from "./effect-call.ts";
 import { createOutcome, readUsage, wasMade } from "./effect-outcome.ts";
 import { noteDoubtInTool } from "./enclosing-tool.ts";
 import type { Returned, Threw } from "./invocation.ts";
+import { RepeatedEffects } from "./repeated-effects.ts";
 import type { StepStart } from "./step-start.ts";
 import { errorToRecord, rebuildError, recordToError } from "./thrown-error.ts";
 
@@ -30,8 +32,9 @@ type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
 
 export class CallResults {
   readonly files: AttachedFiles = new AttachedFiles();
-  /** Numbers of the calls of agents whose tasks have failed. */
-  readonly failedAgentCalls: Set<number> = new Set();
+  readonly repeats: RepeatedEffects = new RepeatedEffects();
+  /** Numbers of the calls that have had their own tries, like the failed tasks of agents. */
+  readonly spentCalls: Set<number> = new Set();
   /** Numbers of the recorded failures that the code has not got yet. */
   readonly undeliveredFailures: Set<number> = new Set();
   private readonly start: StepStart;
@@ -61,8 +64,10 @@ export class CallResults {
       const error = recordToError(outcome.error);
       if (record.doubt) noteDoubtInTool(call);
       if (isFailure) attemptEnd.noteFailure(n, error, call);
-      if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED")
-        this.failedAgentCalls.add(n);
+      if (isFailure) this.repeats.noteFailure(n, call);
+      const hasAgentFailed = call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED";
+      if (hasAgentFailed || record.isSpent) this.spentCalls.add(n);
+      if (outcome.keyNotes !== undefined) call.onKeyNotes?.(outcome.keyNotes);
       return this.deliverError(error);
     }
     const whole = (await loading) ?? outcome;
@@ -73,11 +78,12 @@ export class CallResults {
   /** Records the result of a call that has just ended, and returns it. */
   recordResult(
     n: number,
-    { value, marks, serviceMs, keyReport }: Returned,
+    { value, marks, serviceMs, keyReport, keyNotes }: Returned,
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
-    const outcome = createOutcome(call, value, marks, ports.allowsLargeValues);
+    const plain = createOutcome(call, value, marks, ports.allowsLargeValues);
+    const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
     const delivery = this.numberDelivery(call);
     const { reached, failedModels, invalidCalls } = marks ?? {};
     const fields = {
@@ -108,11 +114,9 @@ export class CallResults {
 
   /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
   recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
-    const { log, phase, ports, delivered, heldFailures } = this.start;
-    const { error, lastError, serviceMs, isInDoubt, isWatchDoubt, keyReport } = failure;
-    const outage = canWaitForService(call, failure)
-      ? ports.outages?.findOutage(lastError ?? error)
-      : undefined;
+    const { log, phase, delivered, heldFailures } = this.start;
+    const { error, serviceMs, keyReport, keyNotes, isSpent } = failure;
+    const outage = this.findOutage(call, failure);
     if (outage !== undefined) return this.waitForService(n, failure, call, outage);
 
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
@@ -136,14 +140,28 @@ export class CallResults {
         const fields = {
           ...this.numberDelivery(call),
           ...pickedModelErrors.get(error as object),
-          ...(isInDoubt && { doubt: true as const }),
-          ...(isWatchDoubt && { isWatchDoubt }),
-          ...keyReport,
+          ...describeDoubt(failure),
+          ...(isSpent && { isSpent }),
         };
-        const recorded = log.record(n, outcome, serviceMs, fields, call);
+        const noted = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
+        const recorded = log.record(n, noted, serviceMs, fields, call);
         return this.deliverFailure(n, failure, call, recorded);
       }
     }
+  }
+
+  /** Records a failure that nobody gets, because the call is tried again. */
+  recordTry(n: number, failure: Threw, retry: NonNullable<EffectDone["retry"]>): void {
+    const { log, delivered } = this.start;
+    const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
+    const fields = { ...describeDoubt(failure), seq: delivered.newestSeq, retry };
+    log.record(n, outcome, failure.serviceMs, { ...fields, again: true });
+  }
+
+  /** Set if the step is to wait for the call's service (J6). */
+  findOutage(call: EffectCall, failure: Threw): Outage | undefined {
+    if (!canWaitForService(call, failure)) return undefined;
+    return this.start.ports.outages?.findOutage(failure.lastError ?? failure.error);
   }
 
   /** J6 */
@@ -180,12 +198,13 @@ export class CallResults {
     n: number,
     seq: number,
     call: EffectCall,
-    { value, facts, overwritten, files, isPrivate, modelOutput }: ReturnedOutcome,
+    { value, facts, overwritten, files, isPrivate, modelOutput, keyNotes }: ReturnedOutcome,
   ): unknown {
     this.start.attemptEnd.noteDeliveredResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts, overwritten);
     if (files !== undefined) this.files.add(files, call.kind === "note");
     if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
+    if (keyNotes !== undefined) call.onKeyNotes?.(keyNotes);
     if (isPrivate === true) markPrivate();
     const result =
       call.order === undefined
@@ -197,7 +216,7 @@ export class CallResults {
 
   private deliverFailure(
     n: number,
-    { error, isInDoubt, followsDoubt }: Threw,
+    { error, isInDoubt, followsDoubt, isSpent }: Threw,
     call: EffectCall,
     recorded: EffectOutcome,
   ): Promise<never> {
@@ -207,6 +226,9 @@ export class CallResults {
       return never();
     }
     if (isInDoubt || followsDoubt) noteDoubtInTool(call);
+    if (isSpent) this.spentCalls.add(n);
+    if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
+    this.repeats.noteFailure(n, call);
     const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
     const thrown =
       isRebuilt && recorded.kind === "threw" ? rebuildError(recorded.error, error) : error;
@@ -235,4 +257,8 @@ export class CallResults {
       );
     }
   }
+}
+
+function describeDoubt({ isInDoubt, isWatchDoubt, keyReport }: Threw): Partial<EffectDone> {
+  return { ...(isInDoubt && { doubt: true }), ...(isWatchDoubt && { isWatchDoubt }), ...keyReport };
 }

@@ -44,7 +44,8 @@ export function decideCall(
   }
 
   const { outcome } = match;
-  if (outcome === undefined) return { kind: "callAgain", record: match };
+  const isBetweenTries = match.retryAt !== undefined;
+  if (outcome === undefined || isBetweenTries) return { kind: "callAgain", record: match };
   if (isUndoing) return { kind: "replay", record: match, outcome };
   if (hasEndedAttempt(match, attempt)) return { kind: "callAgain", record: match };
   const hasLostResult = wasMade(outcome) && match.attempt < attempt;

@@ -52,6 +52,11 @@ export class DeliveredResults {
     if (endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
   }
 
+  /** For an outcome that the code never gets. A start has numbers only for one result per call. */
+  get newestSeq(): number {
+    return this.seq;
+  }
+
   /** The place and the time of a new result. */
   next(): Required<Delivery> {
     this.seq = advanceSeq(this.seq);

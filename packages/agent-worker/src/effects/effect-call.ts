@@ -21,12 +21,15 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
+import type { KeyNote } from "@triad/protocol/internal";
+import type { RetryOptions } from "../authoring/retry-options.ts";
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
 import type { EffectRecorder, QuestionSharing } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import type { OrderedCall } from "./call-order.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
 import type { OutageWaits } from "./outages.ts";
+import type { PausePorts } from "./pause-step.ts";
 import { within } from "./within.ts";
 
 /**
@@ -53,6 +56,16 @@ export interface RecordedFacts {
   takeChanges(): { readonly facts?: FactsDelta; readonly overwritten?: readonly string[] };
   /** These changes count. They may be recorded ones. */
   keep(changes: FactsDelta, overwritten: readonly string[] | undefined): void;
+}
+
+/** What a call that gets the default tries is (call-retries.ts). */
+interface DefaultTries {
+  readonly of: "effect" | "undo" | "remoteCall";
+  /** For an undo: the key with which it may first repeat its call, to get the result. */
+  readonly callKey?: string;
+  /** For a remote call: where it goes, and the time after which no try begins. */
+  readonly address?: string;
+  readonly until?: number;
 }
 
 export interface EffectCall {
@@ -92,6 +105,13 @@ export interface EffectCall {
   readonly isSingleTry?: boolean;
   /** The same if it is cut off by a time limit. */
   readonly endsAtTimeout?: boolean;
+  /** See EffectOptions. */
+  readonly retry?: RetryOptions | undefined;
+  readonly defaultTries?: DefaultTries | undefined;
+  /** Set if a person has approved it. The yes covers repeats only if the author has said so. */
+  readonly approval?: "oneTry" | "allTries" | undefined;
+  /** For a tool, and the effects inside one: gets the notes of its outcome, recorded or new. */
+  readonly onKeyNotes?: ((notes: readonly KeyNote[]) => void) | undefined;
   /** Its own limit. Its undo gets as much. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -114,6 +134,8 @@ export interface EffectCall {
   readonly addDoubt?: (error: unknown) => unknown;
   /** For `triad replay`, which sends no requests: whether the recorded outcome was unknown. */
   readonly wasInDoubt?: () => boolean;
+  /** For `triad replay` too: the notes of the recorded outcome. */
+  readonly readKeyNotes?: () => readonly KeyNote[];
   /** Its HTTP requests don't decide about its outcome. */
   readonly isUnwatched?: boolean;
   /**
@@ -188,6 +210,11 @@ export interface JournalPorts {
   /** The team's default. */
   readonly throwsRecordedErrors?: boolean;
   readonly allowsLargeValues?: boolean;
+  readonly keepsRejectedAnswer?: boolean;
+  readonly overtakesWaitingCalls?: boolean;
+  /** The numbers of the default tries. Undefined if the team has none. */
+  readonly defaultRetry?: RetryOptions | undefined;
+  readonly pauses: PausePorts;
   readonly modelCallsMax?: number | undefined;
   /** Called whenever the step's code gets a result. */
   onResult?(): void;

@@ -19,6 +19,8 @@
  *   in J4, and the replay makes the call again.
  * - J7: One approval allows one try. An approved call that was cut off fails with an unknown outcome.
  *   Before it is made again, a person must approve again.
+ * - J8: A call may be tried again in place (call-retries.ts). Each try has its intent and its
+ *   outcome in the log, under one number. The code gets only the last outcome.
  */
 
 import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
@@ -47,6 +49,7 @@ import {
   describeUnreachedCalls,
   writeDoubtQuestion,
 } from "./journal-messages.ts";
+import { OpenCalls } from "./open-calls.ts";
 import { StepStart } from "./step-start.ts";
 import type { UndoWork } from "./undo-work.ts";
 
@@ -62,6 +65,7 @@ export class EffectJournal implements StepJournal {
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly maker: CallMaker;
+  private readonly openCalls = new OpenCalls();
   /** Replayed ones too. */
   private modelCalls = 0;
 
@@ -75,14 +79,30 @@ export class EffectJournal implements StepJournal {
   }
 
   /** @param undoing null for the effects of the undo itself */
-  async run(
+  run(
     call: EffectCall,
     invoke: PendingCall["invoke"],
     undoing: UndoWork | null = this.start.undoing ?? null,
   ): Promise<unknown> {
+    const { openCalls } = this;
+    return openCalls.track(openCalls.isReleased ? never() : this.runCall(call, invoke, undoing));
+  }
+
+  /** This start will never go on. Once no call runs, its other branches free what they hold. */
+  async release(): Promise<void> {
+    await this.start.activity.untilNoCalls();
+    this.openCalls.release();
+  }
+
+  private async runCall(
+    call: EffectCall,
+    invoke: PendingCall["invoke"],
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
     const { dispatch, ports, phase, matcher, activity, queue } = this.start;
     this.noteMove();
     checkCall(this, call);
+    if (call.retry !== undefined) this.checkRetryLevel(call);
     if (getCallKind(call).operation === "chat") this.countModelCall();
     if (call.order === undefined) this.otherEffects++;
     const input = readInput(call, ports.begin);
@@ -115,14 +135,23 @@ export class EffectJournal implements StepJournal {
     });
     if (typeof match !== "string") queue.noteReached(match.n);
     if ("record" in decision && decision.record !== match) queue.noteReached(decision.record.n);
-    return this.carryOut(decision, { call, input, invoke });
+    return this.carryOut(decision, {
+      call,
+      input,
+      invoke,
+      repeats: this.results.repeats.take(call),
+    });
   }
 
   private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
     const { call, input } = pending;
     // Also in a replay, so that the round's other calls start as they did before the answer.
-    const isForPerson = getCallKind(call).endedBy === "person" || decision.kind === "askPerson";
-    if (isForPerson || call.signal !== undefined) orderedCall.getStore()?.stepAside();
+    const { endedBy } = getCallKind(call);
+    const isForPerson = endedBy === "person" || decision.kind === "askPerson";
+    const isOvertaken = endedBy !== "worker" && this.start.ports.overtakesWaitingCalls === true;
+    if (isForPerson || isOvertaken || call.signal !== undefined) {
+      orderedCall.getStore()?.stepAside();
+    }
     switch (decision.kind) {
       case "replay":
         return this.results.replay(decision.record, decision.outcome, call);
@@ -136,6 +165,13 @@ export class EffectJournal implements StepJournal {
       case "askPerson":
         return this.askWhetherDone(pending, decision.candidates);
     }
+  }
+
+  /** Level 7 can't record a second try in one start. */
+  private checkRetryLevel({ name }: EffectCall): void {
+    if ((this.start.dispatch.level ?? 0) >= 8) return;
+    const message = `"${name}" can have \`retry\` once every coordinator of the cluster runs this version (see \`triad level\`).`;
+    throw new TriadError("TRIAD_NOT_AVAILABLE", message);
   }
 
   /** The journal breaks, so that a loop which catches each error ends too. */
@@ -301,17 +337,23 @@ export class EffectJournal implements StepJournal {
     const { attemptEnd, heldFailures, ports } = this.start;
     for (const [n, compensation] of attemptEnd.listCompensatedFailures(thrown))
       ports.warn(describeCompensatedFailure(n, compensation));
-    const toRepeat = attemptEnd.listCallsToRepeat(thrown);
+    const toRepeat = attemptEnd.listCallsToRepeat(thrown, ports.keepsRejectedAnswer);
     heldFailures.record(toRepeat);
-    return toRepeat.filter((n) => !heldFailures.has(n));
+    return toRepeat;
   }
 
   /**
    * A called agent had its own attempts. Another attempt of this step would open a new task, which
-   * repeats what the failed one had done.
+   * repeats what the failed one had done. A call that was tried again in place had its own too.
    */
-  includesFailedAgent(effects: readonly number[]): boolean {
-    return effects.some((n) => this.results.failedAgentCalls.has(n));
+  includesSpentCall(effects: readonly number[]): boolean {
+    return effects.some((n) => this.results.spentCalls.has(n));
+  }
+
+  /** Explains why one of these failed effects got no default tries, if a request was the reason. */
+  explainMissingTries(effects: readonly number[]): string | undefined {
+    const [reason] = effects.flatMap((n) => this.maker.missingTries.get(n) ?? []);
+    return reason && ` (${reason})`;
   }
 
   /** Explains why another attempt could only repeat this one, if that is so. */

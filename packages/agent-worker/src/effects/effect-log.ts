@@ -38,7 +38,10 @@ export interface Place {
 
 type ToolRecord = Pick<RecordedEffect, "n" | "hasToolEnd">;
 
-type IntentOrder = Pick<EffectIntended, "more" | "after" | "asks" | "undo">;
+type IntentOrder = Pick<
+  EffectIntended,
+  "more" | "after" | "asks" | "undo" | "failedTries" | "repeats"
+>;
 
 export class EffectLog {
   /** Why nothing more can be recorded. */
@@ -135,10 +138,10 @@ export class EffectLog {
   ): EffectOutcome {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
-    const { kept, bytes, isApart } = this.room.take(
-      this.room.addModelOutput(outcome, modelOutput),
-      call?.kind === "listing",
-    );
+    const { kept, bytes, isApart } =
+      more.retry === undefined
+        ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
+        : this.room.borrow(outcome);
     const sent = prepareRequestRecord(this.dispatch, this.recorder, call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();

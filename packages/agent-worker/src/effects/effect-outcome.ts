@@ -160,10 +160,19 @@ export class JournalRoom {
     );
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
     return {
-      kept: { kind: "threw", error: shortenError(outcome.error) },
+      kept: { ...outcome, error: shortenError(outcome.error) },
       bytes: countReferenceBytes(0),
       isApart: false,
     };
+  }
+
+  /** The same for a failed try, whose outcome the next try replaces. */
+  borrow(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
+    const { bytes, count } = this;
+    const taken = this.take(outcome);
+    this.bytes = bytes;
+    this.count = count;
+    return taken;
   }
 
   private findRoom({ kind }: EffectOutcome, isRepeated: boolean): number {

@@ -26,10 +26,6 @@ export class HeldFailures {
     this.held.push(failure);
   }
 
-  has(n: number): boolean {
-    return this.held.some((failure) => failure.n === n);
-  }
-
   /** Records all but those that ended the attempt. */
   record(ended: readonly number[] = []): void {
     const caught = this.held.filter(({ n }) => !ended.includes(n));

@@ -4,12 +4,16 @@ import {
   type FailedTry,
   hasUnclearRequest,
   judgeTry,
+  type KeyNote,
   type KeyUse,
 } from "@triad/protocol/internal";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { CallTimeout } from "./call-clocks.ts";
 import { type CallMarks, callMarks, createMarks } from "./call-marks.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "./effect-call.ts";
-import { RequestWatch } from "./request-watch.ts";
+import { nextMoment } from "./http-exchanges.ts";
+import { judgeOutlook, type RetryOutlook } from "./passing-errors.ts";
+import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
 import { within } from "./within.ts";
 
@@ -27,6 +31,7 @@ export interface Returned {
   readonly marks?: CallMarks;
   readonly serviceMs: number;
   readonly keyReport?: KeyReport;
+  readonly keyNotes?: readonly KeyNote[];
 }
 
 export interface Threw {
@@ -41,13 +46,28 @@ export interface Threw {
   /** An earlier try with its key may have happened. */
   readonly followsDoubt?: boolean;
   readonly keyReport: KeyReport;
+  readonly keyNotes?: readonly KeyNote[];
+  /** Set if the call may be tried again in place. */
+  readonly outlook?: RetryOutlook | undefined;
+  /** It has had all those tries. */
+  readonly isSpent?: boolean;
 }
 
 interface InvocationPorts {
   readonly journal: StepJournal;
-  /** The idempotency key, if the call's requests are to be watched. */
-  readonly watchedKey: string | undefined;
+  /** The idempotency keys, if the call's requests are to be watched. */
+  readonly watchedKeys: readonly string[] | undefined;
+  /** Its requests decide whether it may have happened. */
+  readonly judgesRequests: boolean;
+  readonly hasRetries: boolean;
+  /** Its key is that of an earlier call, which may have happened. */
+  readonly sharesKey: boolean;
+  /** Collects the notes of all its tries. */
+  readonly keyNotes: Set<KeyNote> | undefined;
   readonly hasEarlierDoubt: boolean;
+  isRetriedLater(failure: Threw): boolean;
+  /** Stops the step's clock until the returned function is called. */
+  pauseClock(): () => void;
   nowMs(): number;
   /** The step was ended from outside, so the call stays in doubt. */
   isAborted(): boolean;
@@ -57,35 +77,82 @@ interface InvocationPorts {
 export async function invokeCall(
   call: EffectCall,
   invoke: () => unknown,
-  { journal, watchedKey, hasEarlierDoubt, nowMs, isAborted }: InvocationPorts,
+  ports: InvocationPorts,
 ): Promise<Ended> {
+  const first = await tryOnce(call, invoke, ports, ports.hasEarlierDoubt);
+  if (!("error" in first) || !isRepeatedAtOnce(call, first) || ports.isRetriedLater(first)) {
+    return first;
+  }
+  const second = await tryOnce(call, invoke, ports, ports.judgesRequests);
+  const serviceMs = first.serviceMs + second.serviceMs;
+  return { ...("error" in second ? joinFailures(first, second) : second), serviceMs };
+}
+
+async function tryOnce(
+  call: EffectCall,
+  invoke: () => unknown,
+  ports: InvocationPorts,
+  followsDoubt: boolean,
+): Promise<Ended> {
+  const { journal, watchedKeys, judgesRequests, nowMs, isAborted } = ports;
   const startedAtMs = nowMs();
-  const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
-  const tryOnce = async (followsDoubt: boolean): Promise<Ended> => {
-    const requestWatch = watchedKey === undefined ? undefined : new RequestWatch(watchedKey);
-    const marks = createMarks();
-    const run = requestWatch === undefined ? invoke : () => requestWatch.run(invoke);
-    try {
-      const value = await within.run(journal, () => callMarks.run(marks, run));
-      const { requests = [], successes = [] } = requestWatch?.close() ?? {};
-      const keyReport = requests.length === 0 ? {} : createKeyReport("used", successes);
-      return { value, marks, serviceMs: serviceMs(), keyReport };
-    } catch (error) {
-      const seen = requestWatch?.close();
-      if (isAborted()) throw error;
-      return { ...judgeFailure(call, error, seen, followsDoubt), serviceMs: serviceMs() };
+  const measureMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
+  const watch = watchedKeys && new RequestWatch(...watchedKeys);
+  const marks = createMarks();
+  const run = watch === undefined ? invoke : () => watch.run(invoke);
+
+  try {
+    const value = await within.run(journal, () => callMarks.run(marks, run));
+    const seen = watch?.close();
+    addKeyNotes(ports, seen, marks);
+    const hasWritten = judgesRequests && seen !== undefined && seen.requests.length > 0;
+    const keyReport = hasWritten ? createKeyReport("used", seen.successes) : {};
+    return { value, marks, serviceMs: measureMs(), keyReport };
+  } catch (error) {
+    const [threwAt, serviceMs] = [nextMoment(), measureMs()];
+    if (watch !== undefined && judgesRequests && !isAborted()) {
+      if (waitsForReports(call, error, watch)) {
+        await watch.awaitReports().finally(ports.pauseClock());
+      }
+      if (call.onDoubt === "ask") watch.adoptStrays();
     }
-  };
-  const first = await tryOnce(hasEarlierDoubt);
-  if (!("error" in first) || !isRepeatedAtOnce(call, first)) return first;
-  const second = await tryOnce(watchedKey !== undefined);
-  return "error" in second ? joinFailures(first, second) : second;
+    const seen = watch?.close();
+    if (isAborted()) throw error;
+
+    addKeyNotes(ports, seen, marks);
+    const failure = judgeFailure(call, error, judgesRequests ? seen : undefined, followsDoubt);
+    if (!ports.hasRetries) return { ...failure, serviceMs };
+    const isReadOnly = call.readOnly === true || call.kind === "poll";
+    const exchanges = seen?.exchanges ?? [];
+    const outlook = judgeOutlook({ error, exchanges, threwAt, isReadOnly, followsDoubt });
+    return { ...failure, serviceMs, outlook };
+  }
+}
+
+/** No answer could help if the error itself leaves a doubt. */
+function waitsForReports(call: EffectCall, error: unknown, watch: RequestWatch): boolean {
+  if (error instanceof OutcomeUnknown || classifyError(error) === "unanswered") return false;
+  return watch.hasOnlyOpenReports(call.onDoubt === "ask" || call.approval !== undefined);
+}
+
+function addKeyNotes(
+  { keyNotes, sharesKey, judgesRequests }: InvocationPorts,
+  seen: SeenRequests | undefined,
+  { hasReadKey }: CallMarks,
+): void {
+  if (keyNotes === undefined || seen === undefined || !judgesRequests) return;
+  const withKey = seen.requests.filter(({ hasKey }) => hasKey);
+  if (withKey.some(({ answer }) => typeof answer === "number" && answer < 300)) {
+    keyNotes.add("written");
+  }
+  if (sharesKey && withKey.length > 0) keyNotes.add("shared");
+  else if (sharesKey && hasReadKey) keyNotes.add("mayBeShared");
 }
 
 function judgeFailure(
   call: EffectCall,
   error: unknown,
-  seen: ReturnType<RequestWatch["close"]> | undefined,
+  seen: SeenRequests | undefined,
   followsDoubt: boolean,
 ): Omit<Threw, "serviceMs"> {
   const failed: FailedTry = {
@@ -114,6 +181,7 @@ const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =
 
 /** With `sameKey`, a call that has ended without an answer is made once more. */
 function isRepeatedAtOnce(call: EffectCall, { error, isInDoubt, isWatchDoubt }: Threw): boolean {
+  if (isNonRetryable(error)) return false;
   if (call.endsAtTimeout && error instanceof OutcomeUnknown) return false;
   const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
   return isInDoubt && !isWatchDoubt && mayRepeat && getCallKind(call).work !== "model";
@@ -125,6 +193,7 @@ function joinFailures(first: Threw, second: Threw): Threw {
     error: neverArrived(second.error) ? first.error : second.error,
     lastError: second.error,
     serviceMs: second.serviceMs,
+    outlook: first.outlook,
     isInDoubt: true,
     isWatchDoubt: false,
     keyReport: {

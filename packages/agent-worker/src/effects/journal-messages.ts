@@ -63,7 +63,7 @@ export function describeCaughtFailure(failure: unknown): string {
 
 /** The same, if the attempt had the same answers of models. */
 export const KEPT_ANSWER_NOTE =
-  " (all attempts had the same answer of the model, because the step called something after it; to have a bad answer replaced, pass `check` or `schema` to turn.generate)";
+  " (all attempts had the same answer of the model, because the step called something after it or threw its own error; to have a bad answer replaced, pass `check` or `schema` to turn.generate)";
 
 function describeOutcome({ outcome }: RecordedEffect): string {
   if (outcome === undefined) return "was started, and its outcome is unknown";

@@ -1,192 +1,137 @@
 /**
- * Watches the HTTP requests of one try of a call, through Node's diagnostics channels. Clients wrap
- * their errors in many ways, so only the requests show whether a payment may have gone through.
- * It sees `fetch`, undici, `node:http` and `node:http2`, and the clients that are built on them.
+ * Watches the HTTP requests of one try of a call. Clients wrap their errors in many ways, so only
+ * the requests show whether a payment may have gone through, and whether an error may pass.
+ *
+ * - W1: A write without the key that is still open when the call throws is mostly a report of that
+ *   error. It gets two seconds for its answer.
+ * - W2: It may also be a payment that the tool has raced against a timer. If a person decides about
+ *   repeats, W1 holds only for what follows a refusal.
+ * - W3: A client's queue sends a request in the async context of an earlier call, or of none. Such
+ *   a stray request may belong to any call that was running.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { subscribe } from "node:diagnostics_channel";
-import type { ClientRequest, IncomingMessage } from "node:http";
-import type { ClientHttp2Stream } from "node:http2";
-import { WRITE_LENGTH_MAX, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
+import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
+import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
+import { within } from "./within.ts";
 
-const READING_METHODS: ReadonlySet<string> = new Set([
-  "GET",
-  "HEAD",
-  "OPTIONS",
-  "TRACE",
-  "CONNECT",
-]);
-/** A long part of a path may be a secret, as in the address of a webhook. */
-const LONG_SEGMENT = /[^/]{20,}/g;
+const REPORT_MS = 2_000;
+const POLL_MS = 20;
+const READS_KEPT = 64;
+const STRAYS_KEPT = 1_024;
 
-interface Exchange {
-  /** Such as `POST api.bank.example/refunds`. */
-  readonly label: string;
-  readonly key: string;
-  hasKey: boolean;
-  hasLeft: boolean;
-  status?: number;
-  end?: "whole" | "broken";
-  /** Reads what no channel reports. It is removed when the request has closed. */
-  refresh?: (() => void) | undefined;
+export interface SeenRequests {
+  readonly requests: readonly WritingRequest[];
+  /** The labels of the successful ones. */
+  readonly successes: readonly string[];
+  /** All writes, and the latest reads. */
+  readonly exchanges: readonly Exchange[];
 }
 
-/** By the client's own object for the request. */
-const exchanges = new WeakMap<object, Exchange>();
 const watches = new AsyncLocalStorage<RequestWatch>();
-let isSubscribed = false;
+/** W3: the latest ones of this thread. */
+const strays: Exchange[] = [];
+let isFollowing = false;
 
 export class RequestWatch {
-  private readonly key: string;
+  private readonly begunAt = nextMoment();
+  private readonly keys: readonly string[];
   private readonly writes: Exchange[] = [];
+  private readonly reads: Exchange[] = [];
+  /** The writes that have followed a refused read in this iteration of the event loop. */
+  private readonly justBegun: Exchange[] = [];
   private isOpen = true;
 
-  /** @param key the call's idempotency key */
-  constructor(key: string) {
-    this.key = key;
-    if (isSubscribed) return;
-    isSubscribed = true;
-    watchUndici();
-    watchHttp();
-    watchHttp2();
+  /** @param keys the call's idempotency keys */
+  constructor(...keys: readonly string[]) {
+    this.keys = keys;
+    if (isFollowing) return;
+    isFollowing = true;
+    followRequests(RequestWatch.begin);
+  }
+
+  private static begin(target: Target): Exchange | undefined {
+    const watch = watches.getStore();
+    if (watch?.isOpen) return watch.add(target);
+    // Triad's own calls, such as those of models, have no watch.
+    if (watch === undefined && within.getStore() !== undefined) return undefined;
+    const stray = new Exchange(target, []);
+    return stray.isWrite ? keepLatest(strays, stray, STRAYS_KEPT) : undefined;
   }
 
   run<T>(call: () => T): T {
     return watches.run(this, call);
   }
 
-  /** Undefined if the request does not count. */
-  add(request: object, method: string, host: string, path: string): Exchange | undefined {
-    if (!this.isOpen || READING_METHODS.has(method)) return undefined;
-    const shownPath = path.replace(/\?.*/s, "").replace(LONG_SEGMENT, "…");
-    const label = `${method} ${host}${shownPath}`.slice(0, WRITE_LENGTH_MAX).toWellFormed();
-    const exchange = { label, key: this.key, hasKey: false, hasLeft: false };
+  private add(target: Target): Exchange {
+    const exchange = new Exchange(target, this.keys);
+    if (!exchange.isWrite) return keepLatest(this.reads, exchange, READS_KEPT);
     this.writes.push(exchange);
-    exchanges.set(request, exchange);
+    if (this.reads.slice(-1).some(isRefusal)) {
+      this.justBegun.push(exchange);
+      setImmediate(() => this.justBegun.shift());
+    }
     return exchange;
   }
 
-  /** A timer that the call has started keeps its context, and may send requests for ever. */
-  close(): { readonly requests: WritingRequest[]; readonly successes: string[] } {
-    this.isOpen = false;
+  /** W1, W2: whether the call has open writes, and all of them may be reports. */
+  hasOnlyOpenReports(doesPersonDecide: boolean): boolean {
+    const open = this.writes.filter(({ isOpen }) => isOpen);
+    const mayBeReport = (write: Exchange): boolean =>
+      !write.hasKey && (!doesPersonDecide || this.followsRefusal(write));
+    return open.length > 0 && open.every(mayBeReport);
+  }
+
+  /**
+   * A request to the refused address is another try. A refused read may only have shown that the
+   * payment is still due, so it counts only if no timer can have fired since.
+   */
+  private followsRefusal(write: Exchange): boolean {
+    const refused = this.writes.filter(
+      (earlier) => isRefusal(earlier) && (earlier.answeredAt ?? 0) < write.begunAt,
+    );
+    if (refused.length === 0) return this.justBegun.includes(write);
+    return refused.every(({ label }) => label !== write.label);
+  }
+
+  /** W1 */
+  async awaitReports(): Promise<void> {
+    this.stopAdding();
+    for (let waitedMs = 0; waitedMs < REPORT_MS; waitedMs += POLL_MS) {
+      if (!this.writes.some(({ isOpen }) => isOpen)) return;
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+  }
+
+  /** W3: unless a refusal explains the call's error, the strays with an unclear end count for it. */
+  adoptStrays(): void {
+    if (this.writes.some(isRefusal)) return;
+    const mayBeOwn = (stray: Exchange): boolean =>
+      stray.begunAt > this.begunAt && !this.writes.includes(stray);
+    this.writes.push(...strays.filter((one) => mayBeOwn(one) && !one.isOpen && isUnclear(one)));
+  }
+
+  close(): SeenRequests {
+    this.stopAdding();
     const writes = this.writes.splice(0);
-    for (const write of writes) write.refresh?.();
     const successes = writes.filter(({ status }) => status !== undefined && status < 400);
     return {
-      requests: writes.map((write) => ({ answer: readAnswer(write), hasKey: write.hasKey })),
+      requests: writes.map(({ answer, hasKey }) => ({ answer, hasKey })),
       successes: [...new Set(successes.map(({ label }) => label))].slice(0, WRITES_KEPT),
+      exchanges: [...writes, ...this.reads.splice(0)],
     };
+  }
+
+  /** A timer that the call has started keeps its context, and may send requests for ever. */
+  private stopAdding(): void {
+    if (!this.isOpen) return;
+    this.isOpen = false;
+    for (const write of this.writes) {
+      if (write.isOpen && !write.hasKey) keepLatest(strays, write, STRAYS_KEPT);
+    }
   }
 }
 
-function readAnswer({ hasLeft, status, end }: Exchange): WritingRequest["answer"] {
-  // A request that still waits for its connection may leave after the error.
-  if (status === undefined) return !hasLeft && end === "broken" ? "unsent" : "unanswered";
-  // Most code throws at an error's status, and never reads its body.
-  return end === "whole" || (end === undefined && status >= 400) ? status : "unanswered";
-}
-
-function noteHeaders(exchange: Exchange, headers: readonly unknown[]): void {
-  exchange.hasKey ||= headers.some((value) => String(value).includes(exchange.key));
-}
-
-const findWatch = (): RequestWatch | undefined => watches.getStore();
-
-interface UndiciMessage {
-  readonly request: { method: string; origin: unknown; path: string; headers: unknown };
-  readonly response: { readonly statusCode: number };
-}
-
-function watchUndici(): void {
-  subscribe("undici:request:create", (message) => {
-    const { request } = message as UndiciMessage;
-    const watch = findWatch();
-    if (watch === undefined) return;
-    const host = URL.parse(String(request.origin))?.host ?? "";
-    const exchange = watch.add(request, request.method, host, request.path);
-    if (exchange !== undefined) noteHeaders(exchange, [request.headers]);
-  });
-  const update = (channel: string, read: (message: UndiciMessage) => Partial<Exchange>): void =>
-    subscribe(channel, (message) => {
-      const exchange = exchanges.get((message as UndiciMessage).request);
-      if (exchange !== undefined && exchange.end === undefined)
-        Object.assign(exchange, read(message as UndiciMessage));
-    });
-  update("undici:client:sendHeaders", () => ({ hasLeft: true }));
-  update("undici:request:bodySent", () => ({ hasLeft: true }));
-  update("undici:request:headers", ({ response }) => ({ status: response.statusCode }));
-  update("undici:request:trailers", () => ({ end: "whole" }));
-  update("undici:request:error", () => ({ end: "broken" }));
-}
-
-interface HttpMessage {
-  readonly request: ClientRequest;
-  readonly response: IncomingMessage;
-}
-
-function watchHttp(): void {
-  const responses = new WeakMap<ClientRequest, IncomingMessage>();
-  const failed = new WeakSet<ClientRequest>();
-  subscribe("http.client.request.created", (message) => {
-    const { request } = message as HttpMessage;
-    const exchange = findWatch()?.add(request, request.method, request.host, request.path);
-    if (exchange === undefined) return;
-    const leave = (): void => {
-      exchange.hasLeft = true;
-    };
-    request.once("socket", (socket) => {
-      if (socket.connecting)
-        socket.once("encrypted" in socket ? "secureConnect" : "connect", leave);
-      else if (!socket.destroyed) leave();
-    });
-    refreshUntilClose(exchange, request, () => {
-      noteHeaders(exchange, Object.values(request.getHeaders()));
-      const response = responses.get(request);
-      if (response?.statusCode !== undefined) exchange.status = response.statusCode;
-      if (response?.complete) exchange.end = "whole";
-      else if (request.destroyed || failed.has(request)) exchange.end = "broken";
-    });
-  });
-  // A listener for `response` or `error` would change what Node does with them.
-  subscribe("http.client.response.finish", (message) => {
-    const { request, response } = message as HttpMessage;
-    if (exchanges.has(request)) responses.set(request, response);
-  });
-  subscribe("http.client.request.error", (message) => failed.add((message as HttpMessage).request));
-}
-
-interface Http2Message {
-  readonly stream: ClientHttp2Stream;
-  readonly headers: Readonly<Record<string, unknown>>;
-}
-
-function watchHttp2(): void {
-  subscribe("http2.client.stream.created", (message) => {
-    const { stream, headers } = message as Http2Message;
-    const { ":method": method = "GET", ":authority": host = "", ":path": path = "" } = headers;
-    const exchange = findWatch()?.add(stream, String(method), String(host), String(path));
-    if (exchange === undefined) return;
-    noteHeaders(exchange, Object.values(headers));
-    stream.once("response", (answer) => {
-      exchange.status = Number(answer[":status"]);
-    });
-    refreshUntilClose(exchange, stream, () => {
-      exchange.hasLeft = stream.id !== undefined;
-      const hasEnded = stream.closed || stream.readableEnded || stream.endAfterHeaders;
-      if (hasEnded || stream.destroyed) exchange.end = stream.rstCode ? "broken" : "whole";
-    });
-  });
-}
-
-/** A long call must not keep all its requests in memory. */
-function refreshUntilClose(
-  exchange: Exchange,
-  request: Pick<NodeJS.EventEmitter, "once">,
-  refresh: () => void,
-): void {
-  exchange.refresh = refresh;
-  request.once("close", () => {
-    refresh();
-    exchange.refresh = undefined;
-  });
+function keepLatest(list: Exchange[], exchange: Exchange, countMax: number): Exchange {
+  if (list.push(exchange) > countMax) list.shift();
+  return exchange;
 }

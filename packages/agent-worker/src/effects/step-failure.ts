@@ -10,6 +10,7 @@ import {
   type Json,
   type TaskError,
 } from "@triad/protocol";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { isOwnFrame } from "../own-files.ts";
 
 export interface StepFailure {
@@ -79,12 +80,13 @@ function readFailure(thrown: unknown): StepFailure {
   const code = readErrorCode(thrown);
   const message = readErrorMessage(thrown);
   if (code === undefined) {
+    const terminal = isNonRetryable(thrown);
     const error = {
       code: "TRIAD_STEP_FAILED",
       message: appendCauses(message, thrown),
-      details: { message },
+      details: terminal ? { message, isNonRetryable: true } : { message },
     };
-    return { cause: "threw", terminal: false, error };
+    return { cause: "threw", terminal, error };
   }
   const details = readErrorDetails(thrown);
   const terminal =
@@ -124,6 +126,9 @@ function keepAuthorFrames(stack: string): string {
     .join("\n");
 }
 
+const SHARED_LOCK_NOTE =
+  ". No call was running. A limiter or a lock that steps share stays taken while a step waits, so make it inside the step, or use `limits`";
+
 /** Why the watchdog has ended a thread. */
 export const BLOCKED_TOO_LONG = "it was blocked for longer than the step's timeout";
 
@@ -131,15 +136,18 @@ export const BLOCKED_TOO_LONG = "it was blocked for longer than the step's timeo
  * @param awaited the model that the step was waiting for. If that took nearly the whole time,
  *   another attempt would only pay for the same wait.
  * @param call the effect that had not ended
+ * @param mayLackLock a waiting step of this thread may hold a lock
  */
 export function createTimeoutFailure(
   timeoutMs: number,
   awaited?: { readonly label: string; readonly isHopeless: boolean },
   call?: string,
+  mayLackLock = false,
 ): StepFailure {
   const of = awaited === undefined ? call && `"${call}"` : `the model ${awaited.label}`;
   const why = of === undefined ? "" : `: it was waiting for ${of}`;
-  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\``;
+  const note = mayLackLock && of === undefined ? SHARED_LOCK_NOTE : "";
+  const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\`${note}`;
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
   return {
     cause: "timeout",

@@ -2,7 +2,7 @@
  * The state of one start of a step, which the parts of the journal share. It also ends the start
  * when the step must wait.
  */
-import type { Dispatch, Outage } from "@triad/protocol";
+import type { Dispatch, JournalEntry, Outage } from "@triad/protocol";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
 import { AttemptEnd } from "./attempt-end.ts";
 import { DeliveredResults } from "./delivered-results.ts";
@@ -44,7 +44,7 @@ export class StepStart {
     this.dispatch = dispatch;
     this.ports = ports;
     this.delivered = new DeliveredResults(dispatch);
-    this.undoing = dispatch.undoes === true ? new UndoWork(dispatch) : undefined;
+    this.undoing = dispatch.undoes === true ? new UndoWork(dispatch, ports) : undefined;
     this.matcher = new EffectMatcher(records);
     this.queue = new ResultQueue(records, () => {
       this.activity.noteMove();
@@ -93,7 +93,12 @@ export class StepStart {
 }
 
 function listRecords({ effects = [], openEffects = [], undoes }: Dispatch): RecordedEffect[] {
-  // An undo makes no failed call again.
-  const ended = effects.map(undoes === true ? ({ again: _, ...entry }) => entry : classifyRecord);
+  const ended = effects.map(undoes === true ? settleFailure : classifyRecord);
   return [...ended, ...openEffects];
+}
+
+/** An undo makes no failed call again. But the code has never got the error of a mere try. */
+function settleFailure(entry: JournalEntry): RecordedEffect {
+  const { again: _, ...settled } = entry;
+  return entry.retryAt === undefined ? settled : entry;
 }

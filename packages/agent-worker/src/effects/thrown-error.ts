@@ -11,6 +11,7 @@ import {
   messageOf,
   type TaskError,
 } from "@triad/protocol";
+import { isNonRetryable, NonRetryableError } from "../authoring/non-retryable-error.ts";
 import { toStepFailure } from "./step-failure.ts";
 
 /** For the error's own fields as JSON. Further fields are left out. */
@@ -24,6 +25,7 @@ const OWN_KINDS = {
   ReferenceError,
   EvalError,
   URIError,
+  NonRetryableError,
 } as const;
 
 interface KeptError {
@@ -88,7 +90,8 @@ function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
       ? { value: thrown }
       : {};
-  const fields: Record<string, Json> = {};
+  // Of its causes, only the words are recorded.
+  const fields: Record<string, Json> = isNonRetryable(thrown) ? { isNonRetryable: true } : {};
   let length = 0;
   // The code of a DOMException is inherited, not an own field.
   const own = thrown instanceof DOMException ? { code: thrown.code } : thrown;

@@ -12,8 +12,15 @@
  */
 import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
 import { isQuestionOutcome } from "@triad/protocol/internal";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../core/index.ts";
-import { createEffectKey, type EffectCall, type StepJournal } from "./effect-call.ts";
+import { UNDO_PAUSE_MS, UNDO_TRIES } from "./call-retries.ts";
+import {
+  createEffectKey,
+  type EffectCall,
+  type JournalPorts,
+  type StepJournal,
+} from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
 import { toStepFailure } from "./step-failure.ts";
 import { recordToError } from "./thrown-error.ts";
@@ -26,8 +33,6 @@ interface Reached {
   delivered?: { readonly seq: number; readonly result: unknown };
 }
 
-const TRIES = 3;
-const PAUSE_MS = 500;
 /**
  * How long other branches of the code may take to reach their calls, once one has stopped at a call
  * without a record.
@@ -45,8 +50,11 @@ export class UndoWork {
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   private hasBegun = false;
+  /** With default tries, the journal makes and records them all (call-retries.ts). */
+  private readonly unrecordedTries: number;
 
-  constructor(dispatch: Dispatch) {
+  constructor(dispatch: Dispatch, { defaultRetry }: JournalPorts) {
+    this.unrecordedTries = defaultRetry === undefined ? UNDO_TRIES : 1;
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
@@ -64,11 +72,10 @@ export class UndoWork {
       this.reached.set(found.n, { call, invoke });
       if (this.missing.delete(found.n) && this.missing.size === 0) this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
-      if (
-        found.outcome !== undefined ||
-        (call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined))
-      )
-        return false;
+      const asksPerson =
+        call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined);
+      const isBetweenTries = found.retryAt !== undefined;
+      if (!isBetweenTries && (found.outcome !== undefined || asksPerson)) return false;
     }
     this.stopped.resolve();
     return true;
@@ -148,17 +155,19 @@ export class UndoWork {
       (call.isSingleTry === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
-    const obtainResult = (): unknown =>
-      delivered === undefined
-        ? invoke(record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0))
-        : delivered.result;
+    const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
+    const tries = this.unrecordedTries;
+    let known: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
-      const result = await runWithRetries(obtainResult, limitMs);
-      await runWithRetries(() => undo(result as never, key), limitMs);
+      known ??= { result: await runWithRetries(() => invoke(callKey), limitMs, tries) };
+      const { result } = known;
+      await runWithRetries(() => undo(result as never, key), limitMs, tries);
       return null;
     };
-    const problem = await awaitProblem(run({ ...effect, place: call.place }, undoOnce), false);
+    const defaultTries = { of: "undo", callKey } as const;
+    const undone = run({ ...effect, place: call.place, defaultTries }, undoOnce);
+    const problem = await awaitProblem(undone, false);
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
@@ -237,8 +246,12 @@ async function awaitProblem(
 }
 
 /** U3 */
-async function runWithRetries(call: () => unknown, timeoutMs: number): Promise<unknown> {
-  for (let left = TRIES; ; ) {
+async function runWithRetries(
+  call: () => unknown,
+  timeoutMs: number,
+  tries: number,
+): Promise<unknown> {
+  for (let left = tries; ; ) {
     try {
       using limit = startTimer(timeoutMs);
       const late = limit.over.then(() =>
@@ -248,8 +261,8 @@ async function runWithRetries(call: () => unknown, timeoutMs: number): Promise<u
       );
       return await Promise.race([call(), late]);
     } catch (error) {
-      if (--left === 0) throw error;
-      await startTimer(PAUSE_MS).over;
+      if (--left === 0 || isNonRetryable(error)) throw error;
+      await startTimer(UNDO_PAUSE_MS).over;
     }
   }
 }

@@ -91,7 +91,8 @@ export async function callRoundModel(
     },
   };
   const record = (await generation.effects.run(call, async (key) => {
-    const isLastChance = dispatch.attempt >= agent.retry.attempts || generation.outages.hasExpired;
+    const countedAttempts = dispatch.attempt - (dispatch.forgiven ?? 0);
+    const isLastChance = countedAttempts >= agent.retry.attempts || generation.outages.hasExpired;
     const requests = new SmallerRequests(
       await (preparing ?? prepareRequest()),
       await loadHistory(),

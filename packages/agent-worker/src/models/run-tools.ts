@@ -123,7 +123,7 @@ async function runTool(
     const { message } = toStepFailure(error).error;
     // A model that takes the call for failed would make it again.
     const words = hasRun ? `the tool has run, but its result can't be shown: ${message}` : message;
-    const note = describeChanges(changes);
+    const note = describeChanges(changes, hasRun ? "returned" : "threw");
     return createErrorResult(
       { ...call, input: changes.changedInput ?? input },
       note === undefined ? words : `${note} ${words}`,

@@ -74,6 +74,10 @@ export class ReplayJournal extends EffectJournal {
       wasInDoubt: () => found?.doubt === true && call.onDoubt !== "ask",
       // The recorded error says it already.
       addDoubt: (error: unknown) => error,
+      readKeyNotes: () => found?.keyNotes ?? [],
+      // The record has only the last try.
+      retry: call.retry && { attempts: 1 },
+      defaultTries: undefined,
     };
     return super.run(
       { ...call, ...facts, ...doubt, place: undefined, undo: undo && (() => undefined) },

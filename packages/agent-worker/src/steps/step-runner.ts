@@ -8,6 +8,8 @@
  *   without it, and what it returns later is dropped.
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt
  *   knows their results. The time limit still applies.
+ * - S4: In a worker, the open calls of a start reject once it has thrown or is undone
+ *   (effects/open-calls.ts). With `defaults: "0.9"`, also once it has returned or met an outage.
  */
 
 import { type Dispatch, limits, type Outage, quantiseScaled, TriadError } from "@triad/protocol";
@@ -69,6 +71,8 @@ export class StepRunner {
   /** Without it, each start is a replay. */
   private readonly kept: KeptSteps | undefined;
   private readonly running = new Map<number, Running>();
+  /** A step of this thread has waited, and may have left a lock taken. */
+  private hasHalted = false;
   private timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
   constructor(
@@ -236,6 +240,7 @@ export class StepRunner {
     const held = this.running.get(fence);
     if (held === undefined || held.ending !== undefined) return;
     const serviceMs = this.serviceMs(held);
+    this.hasHalted = true;
     if (how === "waits")
       this.close(fence, {
         kind: how,
@@ -258,9 +263,13 @@ export class StepRunner {
   }
 
   private close(fence: number, outcome: StepOutcome): void {
-    this.running.get(fence)?.turn.endServers();
+    const held = this.running.get(fence);
+    held?.turn.endServers();
     this.running.delete(fence);
     this.events.ended(fence, outcome);
+    if (held !== undefined && this.surroundings.releasesCalls && isOverForGood(held, outcome)) {
+      void held.turn.effectsSoFar?.release();
+    }
   }
 
   private forcedOutcome(held: Running): StepOutcome {
@@ -280,8 +289,11 @@ export class StepRunner {
     const outcome = { kind: "failed", ...failure, serviceMs: this.serviceMs(held) } as const;
     const journal = held.turn.effectsSoFar;
     const again = journal?.endAttempt(thrown) ?? [];
-    const terminal = failure.terminal || journal?.includesFailedAgent(again) === true;
-    const hint = again.length > 0 || terminal ? undefined : journal?.explainLackOfProgress(thrown);
+    const terminal = failure.terminal || journal?.includesSpentCall(again) === true;
+    const hint =
+      again.length > 0 || terminal
+        ? journal?.explainMissingTries(again)
+        : journal?.explainLackOfProgress(thrown);
     return {
       ...outcome,
       terminal,
@@ -367,12 +379,32 @@ export class StepRunner {
       } else if (nowMs >= deadline.atMs && !deadline.tryToGoOn()) {
         const { timeoutMs } = deadline;
         const awaited = turn.modelsSoFar?.clock.awaited(timeoutMs);
-        const failure = createTimeoutFailure(timeoutMs, awaited, turn.effectsSoFar?.runningCall);
+        const call = turn.effectsSoFar?.runningCall;
+        const failure = createTimeoutFailure(timeoutMs, awaited, call, this.hasHalted);
         this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));
       }
     }
     for (const { ending, deadline } of this.running.values())
       this.tickBy(ending?.giveUpAtMs ?? deadline.atMs);
+  }
+}
+
+/** S4 */
+function isOverForGood({ dispatch, turn, ending }: Running, outcome: StepOutcome): boolean {
+  if (turn.effectsSoFar?.isAsking === true) return false;
+  const { releasesEndedStarts } = turn.defaults;
+  switch (outcome.kind) {
+    case "failed":
+      return true;
+    case "aborted":
+      return ending !== undefined;
+    case "finished":
+      return dispatch.undoes === true || releasesEndedStarts;
+    case "waits":
+      if (outcome.outage !== undefined) return releasesEndedStarts;
+      return dispatch.undoes === true && outcome.isKept !== true;
+    case "again":
+      return false;
   }
 }
 

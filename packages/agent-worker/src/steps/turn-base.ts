@@ -14,10 +14,12 @@ import {
 import { omitHiddenEvents } from "@triad/protocol/internal";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
+import { findRetryProblem } from "../authoring/retry-options.ts";
 import { BAD_TIME_LIMIT, isTimeLimit } from "../authoring/tool-fields.ts";
 import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { CallClocks } from "../effects/call-clocks.ts";
+import { markKeyRead } from "../effects/call-marks.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
 import type { EffectCall, JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
@@ -264,15 +266,24 @@ export abstract class TurnBase {
     const { dispatch, surroundings, halt, begin } = this;
     const Journal = dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
     const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = surroundings;
+    const defaults = getDefaults(this.definition);
     return journalOf({
       recorder: surroundings.effects,
       begin,
       halt,
       outages: this.outages,
-      modelCallsMax: this.definition.modelCallsMax ?? getDefaults(this.definition).modelCallsMax,
+      modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
       onResult: () => this.callClocks.noteProgress(),
-      throwsRecordedErrors: getDefaults(this.definition).throwsRecordedErrors,
-      allowsLargeValues: getDefaults(this.definition).allowsLargeValues,
+      throwsRecordedErrors: defaults.throwsRecordedErrors,
+      allowsLargeValues: defaults.allowsLargeValues,
+      keepsRejectedAnswer: defaults.keepsRejectedAnswer,
+      overtakesWaitingCalls: defaults.overtakesWaitingCalls,
+      defaultRetry: defaults.retriesInPlace ? (this.definition.retryAsked ?? {}) : undefined,
+      pauses: {
+        signal: () => this.stepSignal,
+        pause: () => this.linePorts.pause(),
+        sleep: surroundings.sleep,
+      },
       nowMs: () => surroundings.nowMs(),
       readBody: (body) => surroundings.memory.readBody(body),
       warn: (message) => this.log.warn(message),
@@ -319,9 +330,10 @@ export abstract class TurnBase {
     options: EffectOptions = {},
   ): Promise<T> {
     this.randomness.beginBranch(name);
-    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs } = options;
-    if (!isTimeLimit(timeoutMs))
-      throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${BAD_TIME_LIMIT}`);
+    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs, retry } = options;
+    const problem = isTimeLimit(timeoutMs) ? findRetryProblem(retry) : BAD_TIME_LIMIT;
+    if (problem !== undefined)
+      throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${problem}`);
     const place =
       limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
     const call: EffectCall = {
@@ -334,6 +346,9 @@ export abstract class TurnBase {
       place,
       readOnly,
       timeoutMs,
+      retry,
+      // A model reads the error of its tool at once.
+      defaultTries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
       ...(id === undefined ? {} : { id }),
     };
     const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
@@ -342,6 +357,7 @@ export abstract class TurnBase {
         key,
         `${this.task} ${name} ${id ?? hashJson(serializeInput(name, input).value)}`,
       ];
+      if (run.length > 0) markKeyRead();
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
       return this.callClocks.run({ kind: "effect", ...timed }, () => run(key));
     };

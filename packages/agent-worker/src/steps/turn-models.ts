@@ -129,6 +129,7 @@ export class TurnModels {
       readFacts: () => ports.stepTurn.facts,
       mergesFacts: getDefaults(ports.definition).mergesFacts,
       ordersCalls: getDefaults(ports.definition).ordersCalls,
+      overtakesWaitingCalls: getDefaults(ports.definition).overtakesWaitingCalls,
       warn: (message) => ports.log().warn(message),
     });
   }
@@ -269,7 +270,7 @@ export class TurnModels {
       calls.set(toolCallId, call); // Some models use an id again.
       const use = { name, tool, input, toolCallId, options, ...collectChanges(call), ...call };
       return this.use(use).catch((error: unknown) => {
-        const note = describeChanges(call);
+        const note = describeChanges(call, "threw");
         throw note === undefined ? error : prefixError(`${note} `, error);
       });
     };

@@ -43,6 +43,8 @@ export interface TurnSurroundings {
   readonly sleep?: Sleep;
   /** False for a single step of a test, and for a replay. They end with the failure instead. */
   readonly waitsForServices?: boolean;
+  /** The open calls of an ended start reject. A test would fail for an unhandled rejection. */
+  readonly releasesCalls?: boolean;
   /** Makes the journal of a step. Tests set it, for their stand-ins. */
   readonly journalOf?: (ports: JournalPorts) => EffectJournal;
   /** Version of the team's code. */

@@ -11,6 +11,7 @@ import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from ".
 import { explainUnknownOutcome } from "./tool-timeout.ts";
 import {
   createSecondApproval,
+  describeApproval,
   digestUse,
   endsStep,
   type ToolPorts,
@@ -98,6 +99,9 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     addDoubt: (error) =>
       tool.onError === "fail" || endsStep(error, ports) ? error : addDoubt(error),
     isSingleTry,
+    retry: tool.retry,
+    approval: describeApproval(use),
+    onKeyNotes: use.onKeyNotes,
     endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,
     timeoutMs: tool.timeoutMs,
     approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,

@@ -197,7 +197,10 @@ export class RemoteCall {
     call: Omit<EffectCall, "onDoubt">,
     run: (agent: RemoteAgent, key: string) => Promise<T>,
   ): Promise<T> {
-    return this.ports.journal.run({ ...call, onDoubt: "sameKey" }, async (key) =>
+    const { address, deadlineMs = Number.POSITIVE_INFINITY } = this.order;
+    const until = Math.min(this.endAt, Date.now() + deadlineMs);
+    const defaultTries = { of: "remoteCall", address: address.href, until } as const;
+    return this.ports.journal.run({ ...call, onDoubt: "sameKey", defaultTries }, async (key) =>
       run(await this.agent(), key),
     ) as Promise<T>;
   }

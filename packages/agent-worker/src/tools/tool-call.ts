@@ -12,7 +12,7 @@ import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { RuledTool } from "../authoring/sdk-agent/sdk-tools.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { ToolCallOptions } from "../authoring/turn.ts";
-import { callMarks, createMarks } from "../effects/call-marks.ts";
+import { callMarks, createMarks, markKeyRead } from "../effects/call-marks.ts";
 import { orderedCall } from "../effects/call-order.ts";
 import { ALREADY_BEGUN } from "../effects/effect-call.ts";
 import { errorToRecord } from "../effects/thrown-error.ts";
@@ -148,6 +148,7 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   const runExecute = async (key: string, abortSignal: AbortSignal): Promise<unknown> => {
     const { stepTurn: turn } = ports;
     const given = createToolOptions(use, { abortSignal, key, user: turn.user });
+    watchKey(given);
     // Not enumerable, so that a tool can still log or copy its options.
     Object.defineProperties(given, {
       facts: { get: facts.begin() },
@@ -180,6 +181,20 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
       ports.effects.endTool?.(toolCallId, () => ({ kind: "threw", error: errorToRecord(error) }));
     throw error;
   }
+}
+
+/** A tool may pass its key on in a way that no watch sees, such as in SQL. */
+function watchKey(options: { key: string }): void {
+  let { key } = options;
+  Object.defineProperty(options, "key", {
+    get(): string {
+      markKeyRead();
+      return key;
+    },
+    set(given: string): void {
+      key = given;
+    },
+  });
 }
 
 /** The second argument of `execute` and `needsApproval`. */

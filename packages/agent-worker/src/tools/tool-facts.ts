@@ -46,6 +46,7 @@ interface FactPorts {
   /** The team's defaults. */
   readonly mergesFacts: boolean;
   readonly ordersCalls: boolean;
+  readonly overtakesWaitingCalls: boolean;
   warn(message: string): void;
 }
 
@@ -148,7 +149,12 @@ export class ToolFacts {
   }
 
   private addFollower(call: FactUser, copy: FactCopy, readNewest: () => Facts): void {
-    if (call.isRecorded) this.followers.set(call, () => copy.follow(readNewest()));
+    if (call.isRecorded) {
+      this.followers.set(call, () => copy.follow(readNewest()));
+    } else if (this.ports.overtakesWaitingCalls) {
+      // A replay runs this tool again. Only delivered results come at the same moment then.
+      this.followers.set(call, () => copy.follow(this.readWith(this.changed)));
+    }
   }
 
   private updateCopies(): void {

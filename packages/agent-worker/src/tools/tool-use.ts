@@ -39,6 +39,7 @@ export interface ToolUse extends WantedCall {
   readonly modelOutput?: ModelOutput | undefined;
   /** Called if the result is that of an earlier call, to tell the model. */
   readonly onReused?: () => void;
+  readonly onKeyNotes?: EffectCall["onKeyNotes"];
   /** Called if a parallel call has changed these facts too, and one change is lost. */
   readonly onFactsLost?: (names: readonly string[]) => void;
   /** A person has approved this call. */
@@ -54,9 +55,15 @@ export const addToOrder = (order: CallOrder, { readOnly, effect }: Tool): Ordere
 
 /** One yes allows one try, unless the author has said that a repeat is safe. */
 export function createSecondApproval(use: ToolUse, ports: ToolPorts): EffectCall["approveAgain"] {
+  const asksAgain = describeApproval(use) === "oneTry" && !ports.repeatsApprovedCall;
+  return asksAgain ? (id) => requestAnotherTry(use, id, ports) : undefined;
+}
+
+/** @param hasPolicy an effect inside the tool has its own `onDoubt` */
+export function describeApproval(use: ToolUse, hasPolicy = false): EffectCall["approval"] {
   const { tool, onDoubt = tool.onDoubt, isApproved } = use;
-  const mayRepeat = ports.repeatsApprovedCall || onDoubt !== undefined || tool.readOnly === true;
-  return isApproved && !mayRepeat ? (id) => requestAnotherTry(use, id, ports) : undefined;
+  if (!isApproved) return undefined;
+  return hasPolicy || onDoubt !== undefined || tool.readOnly === true ? "allTries" : "oneTry";
 }
 
 export const digestUse = ({ name, input, known = input }: ToolUse): string =>

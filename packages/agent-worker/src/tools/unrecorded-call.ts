@@ -12,7 +12,7 @@ import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
 import { ToolRefused } from "./approval.ts";
 import { digestCall } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
-import type { ToolUse } from "./tool-use.ts";
+import { describeApproval, type ToolUse } from "./tool-use.ts";
 
 interface InnerRules extends Pick<EffectCall, "approveAgain"> {
   /** A call without an answer is told as unknown. */
@@ -24,10 +24,11 @@ interface InnerRules extends Pick<EffectCall, "approveAgain"> {
 const RESULT_LENGTH_MAX = 16_000;
 
 export async function runUnrecorded(
-  { name, tool, input, known = input, toolCallId, edit }: ToolUse,
+  use: ToolUse,
   execute: () => Promise<unknown>,
   { reportsDoubt, approveAgain, endsStep }: InnerRules,
 ): Promise<unknown> {
+  const { name, tool, input, known = input, toolCallId, edit, onKeyNotes } = use;
   // The effects of a nested tool count for the outermost one.
   if (enclosingTool.getStore() !== undefined) return execute();
   const digestEffect = (call: EffectCall): string =>
@@ -40,7 +41,9 @@ export async function runUnrecorded(
     callsSkill: skillTools.has(tool),
     isReadOnly: tool.readOnly === true,
     isInDoubt: false,
-    applyRules(call, hasPolicy) {
+    applyRules(own, hasPolicy) {
+      const approval = describeApproval(use, hasPolicy || own.readOnly === true);
+      const call = { ...own, approval, onKeyNotes };
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
         return { ...call, edit, isUnwatched: tool.readOnly === true };
       const consent = approveAgain && !hasPolicy ? { approveAgain, isSingleTry: true } : {};

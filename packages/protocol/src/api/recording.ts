@@ -6,6 +6,7 @@ import { z } from "zod";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
 import { omittedCallsSchema } from "../conversation/omitted-calls.ts";
 import { ALL_EVENT_TYPES, REFUSALS } from "../tasks/enums.ts";
+import { keyNotesSchema } from "../tasks/key-rule.ts";
 import {
   observationSchema,
   pickSchema,
@@ -50,6 +51,8 @@ const call = z.object({
   facts: optional(factsDeltaSchema),
   /** See the outcome of an effect. */
   overwritten: optional(z.array(z.string()).readonly()),
+  /** What the model was told of the call's idempotency key. */
+  keyNotes: optional(keyNotesSchema),
   /** What `toModelOutput` returned, if `value` is not enough to make it again. */
   modelOutput: optional(z.string()),
   /** What a model was told of the calls that its history left out. */

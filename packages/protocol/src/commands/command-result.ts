@@ -33,6 +33,8 @@ export const resultSchema = z.object({
       isDuplicate: optional(z.literal(true)),
       /** An earlier try with this key may have happened. From feature level 7. */
       isInDoubt: optional(z.literal(true)),
+      /** The key is that of another call, which may have happened. From feature level 8. */
+      sharesKey: optional(z.literal(true)),
     }),
   ),
   /** For an intent: a time limit has ended the attempt during this call. From feature level 7. */

@@ -340,6 +340,10 @@ const effectIntended = z.object({
    * 2, like `undo` and `asks`.
    */
   after: optional(seqSchema),
+  /** This start tries the call again, after so many tries. From feature level 8, like `repeats`. */
+  failedTries: optional(whole.min(1)),
+  /** The number of a failed effect of this step with the same name, `id` and input. */
+  repeats: optional(place),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /**
@@ -418,6 +422,10 @@ const effectDone = z.object({
    * again. From feature level 5.
    */
   again: optional(z.literal(true)),
+  /** With `again`: only a try has ended, and the next follows a pause. From feature level 8. */
+  retry: optional(z.object({ failedTries: whole.min(1), pauseMs: whole })),
+  /** The call has had all its tries, so its error gets no further attempt. From feature level 8. */
+  isSpent: optional(z.literal(true)),
 });
 /** The outcome of a call. It is not made again. */
 export interface EffectDone extends Shape<typeof effectDone> {}

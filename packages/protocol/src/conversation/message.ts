@@ -89,7 +89,7 @@ export interface LeftOut {
   readonly from: number;
   readonly to: number;
   /** `contents`: only calls stay, without their results. */
-  readonly what: "files" | "contents" | "all";
+  readonly what: "thoughts" | "files" | "contents" | "all";
 }
 
 export interface SummaryPart {

@@ -40,6 +40,7 @@ function getKey(
 ): string {
   if (kind === "task") return task;
   const place = `${task}/${inCheck ? 0 : step}/${member}`;
+  if (effect !== undefined && kind === "attempt") return `${place}/${effect}/${name}`;
   if (effect !== undefined) return `${place}/${effect}`;
   return kind === "agent" ? place : `${place}/${name}@${startMs - (root?.startMs ?? 0)}`;
 }

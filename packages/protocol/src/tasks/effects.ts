@@ -14,6 +14,7 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import { EFFECT_KINDS } from "./effect-kinds.ts";
+import { keyNotesSchema } from "./key-rule.ts";
 import { seqSchema } from "./result-order.ts";
 import { taskErrorSchema } from "./task.ts";
 
@@ -117,8 +118,14 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     isPrivate: optional(z.literal(true)),
     /** From feature level 5. */
     modelOutput: optional(modelOutputSchema),
+    /** From feature level 8. */
+    keyNotes: optional(keyNotesSchema),
   }),
-  z.object({ kind: z.literal("threw"), error: taskErrorSchema }),
+  z.object({
+    kind: z.literal("threw"),
+    error: taskErrorSchema,
+    keyNotes: optional(keyNotesSchema),
+  }),
 ]);
 /** The recorded result of a call. */
 export type EffectOutcome = Shape<typeof outcomeSchema>;
@@ -143,6 +150,12 @@ const found = {
   doubt: optional(z.literal(true)),
   /** See EffectDone. */
   isWatchDoubt: optional(z.literal(true)),
+  /** So many tries in place have failed, and the call has not ended. From feature level 8. */
+  failedTries: optional(whole),
+  /** It pauses until this time. Its outcome is that of its last try, which the code has not got. */
+  retryAt: optional(whole),
+  /** See EffectDone. */
+  isSpent: optional(z.literal(true)),
   /** How often the call has got a new key. Absent if never. */
   round: optional(whole),
   /** The idempotency key, if it is that of an earlier call. From feature level 5. */

@@ -16,6 +16,17 @@ export const keyUseSchema = z.enum(["unsent", "refused", "used"]);
 /** What tries have done with a key. `used`: something may have happened under it. */
 export type KeyUse = z.infer<typeof keyUseSchema>;
 
+export const keyNotesSchema = z
+  .array(z.enum(["shared", "mayBeShared", "written"]))
+  .max(3)
+  .readonly();
+/**
+ * What a model must know of a call's key. `shared`: a request had the key of an earlier call that
+ * may have happened. `mayBeShared`: the code has taken that key, but no header had it. `written`: a
+ * request with the key has succeeded.
+ */
+export type KeyNote = z.infer<typeof keyNotesSchema>[number];
+
 /** An HTTP request that can change something, such as a POST. */
 export interface WritingRequest {
   /** A status only if the whole answer has come. */
@@ -34,10 +45,10 @@ export interface FailedTry {
 }
 
 /** 408 is a time-out, and 409 may mean that an earlier request with this key still runs. */
-const isRefusal = ({ answer }: WritingRequest): boolean =>
+export const isRefusal = ({ answer }: WritingRequest): boolean =>
   typeof answer === "number" && answer >= 400 && answer < 500 && answer !== 408 && answer !== 409;
 
-const isUnclear = ({ answer }: WritingRequest): boolean =>
+export const isUnclear = ({ answer }: WritingRequest): boolean =>
   answer === "unanswered" || (answer !== "unsent" && answer >= 500);
 
 const wasSent = ({ answer }: WritingRequest): boolean => answer !== "unsent";

@@ -4,7 +4,12 @@
  */
 
 /** The values that a team's `defaults` can have. Each includes the ones before it. */
-export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = ["0.6", "0.7", "0.8", "0.9"];
+export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = [
+  "0.6",
+  "0.7",
+  "0.8",
+  "0.9",
+];
 export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9";
 
 /** What the manual describes, and what our own tests, examples and benchmarks use. */
@@ -380,6 +385,28 @@ const ROWS = {
       false,
       "it does so only if a call without a result may have happened. `recentCalls` always has them",
     ],
+  }),
+  retriesInPlace: defineRow({
+    "0.9": [
+      true,
+      "after a passing error, a step's effect, an undo or a remote call is tried again for about a minute. A `catch` runs only then, and SQL or SMTP in the same effect repeats too",
+    ],
+    without: [false, "the step gets the first error, and an undo has three tries"],
+  }),
+  keepsRejectedAnswer: defineRow({
+    "0.9": [true, "a step's plain `Error` leaves a model's answer recorded"],
+    without: [false, "the next attempt asks the model again"],
+  }),
+  releasesEndedStarts: defineRow({
+    "0.9": [
+      true,
+      "a step's open calls also reject when it has returned or waits out an outage, so `catch` and `finally` run",
+    ],
+    without: [false, "they stay pending, and a shared limiter around them stays taken"],
+  }),
+  overtakesWaitingCalls: defineRow({
+    "0.9": [true, "a tool that waits for a time or a subagent holds no other call back"],
+    without: [false, "it does if it has read the facts"],
   }),
   repeatsApprovedCall: defineRow({
     "0.7": [

@@ -222,6 +222,8 @@ export const dispatchBodySchema = z.object({
   /** The step starts only to undo what it did. From feature level 2. */
   undoes: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
+  /** So many of the step's earlier attempts don't count towards its limit. */
+  forgiven: optional(whole),
   /**
    * Set if the agent may transfer the message. `nearest` are the router's best candidates for it.
    * From feature level 6.

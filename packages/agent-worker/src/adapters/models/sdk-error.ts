@@ -6,6 +6,7 @@
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, UnsupportedFunctionalityError } from "ai";
 import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
+import { readRetryAfter } from "../../effects/retry-after.ts";
 import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
 import type { CutShort } from "../../model.ts";
 import { adapterTry } from "../../models/reductions.ts";
@@ -155,26 +156,6 @@ function readRootCause(error: Error): string {
   for (let i = 0; i < CAUSES_MAX && deepest instanceof Error && deepest.cause instanceof Error; i++)
     deepest = deepest.cause;
   return describeError(deepest);
-}
-
-/** Google's APIs name the pause in the error itself. */
-const RETRY_DELAY = /"retryDelay"\s*:\s*"([\d.]+)s"/;
-
-/**
- * Reads `retry-after-ms` (OpenAI), or `Retry-After` in seconds or as a date, or the body. Undefined
- * if none can be read.
- */
-export function readRetryAfter(
-  headers: Readonly<Record<string, string>>,
-  nowMs: number,
-  body = "",
-): number | undefined {
-  const exact = headers["retry-after-ms"];
-  const said = headers["retry-after"] ?? RETRY_DELAY.exec(body)?.[1];
-  const ms =
-    exact !== undefined ? Number(exact) : said === undefined ? Number.NaN : Number(said) * 1_000;
-  const waitMs = Number.isNaN(ms) && said !== undefined ? Date.parse(said) - nowMs : ms;
-  return Number.isFinite(waitMs) && waitMs >= 0 ? Math.ceil(waitMs) : undefined;
 }
 
 /** The AI SDK's message for a stream that ended early. */

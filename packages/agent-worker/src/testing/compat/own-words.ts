@@ -15,6 +15,9 @@ const IN_RESULTS = [
   /The outcome is unknown\. The call [^:]*: /g,
   /This call has run\. A parallel call has changed the same facts.*/g,
   /The same call has already been made in this task.*/g,
+  /This was sent as a retry of the earlier equal call, .*? no additional one\./g,
+  /This call had the idempotency key of the earlier equal call\. .*? count as one\./g,
+  /A writing request of this call has succeeded before the error, [^.]*\./g,
   /^\[Earlier rounds \(\d+\) are no longer shown\..*\]$/gm,
   /^\[triad\]: .*(?:\n- .*)*/gm,
   // Up to 0.7.0, a subagent and a judge were not told of every cut.
@@ -47,7 +50,13 @@ export function removeOwnWords(value: Json): Json {
   }
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(removeOwnWords).filter((item) => !isEmptied(item));
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, removeOwnWords(field)]),
-  );
+  const fields = Object.entries(value).map(([name, field]) => [name, removeOwnWords(field)]);
+  return unwrapResult(Object.fromEntries(fields));
+}
+
+/** A note turns a result into `{ note, result }`, and with that a text into JSON. */
+function unwrapResult(fields: Readonly<Record<string, Json>>): Json {
+  const { note, result, type, value } = fields;
+  if (note === "" && result !== undefined && Object.keys(fields).length === 2) return result;
+  return type === "json" && typeof value === "string" ? { ...fields, type: "text" } : fields;
 }

@@ -244,6 +244,7 @@ export class Metrics {
   readonly stepRejected: ReasonCounter;
   readonly framesDropped: ReasonCounter;
   readonly effects: OutcomeCounter;
+  readonly callRetries: Counter<"agent">;
 
   readonly #agents = new BoundedLabel();
   readonly #agentSeries: readonly { remove: (agent: string) => void }[];
@@ -332,6 +333,11 @@ export class Metrics {
       "outcome",
     );
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
+    this.callRetries = this.#labelled(
+      "triad_call_retries_total",
+      `Failed tries of effects, tools and undos that are tried again in place, by agent. ${FROM_LOG}`,
+      "agent",
+    );
 
     this.#stopMeasuring = measureProcess(this.registry, clock);
   }

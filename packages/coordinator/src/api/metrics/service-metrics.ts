@@ -16,6 +16,7 @@ export function serviceMetrics(metrics: Metrics): ServiceMetrics {
     refused: (refusal) => metrics.refusals.inc({ refusal }),
     scored: (name, score, hasFailed) => metrics.scores.scored(name, score, hasFailed),
     effect: (outcome) => metrics.effects.inc(outcome),
+    callRetried: (agent) => metrics.callRetries.inc({ agent }),
     taskEnded: (status) => metrics.taskEnded(status as EndStatus),
     tasksRunning: (count) => metrics.tasksRunning.set(count),
     applied: (index) => metrics.raftAppliedIndex.set(index),

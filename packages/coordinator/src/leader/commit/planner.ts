@@ -27,6 +27,7 @@ import { rules as newestRules, type Rehearsal, type Rules } from "../../rules/st
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
+import { listCountedAttempts } from "../../rules/state/tasks/counted-attempts.ts";
 import { isSuspect } from "../../rules/state/tasks/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
@@ -315,16 +316,16 @@ export class Planner {
   }
 
   /**
-   * The leader's clock plus backoffMs · 2^(attempt − 1), at most 30 s, or the pause that the
-   * endpoint asked for if longer. Adds up to 25 % jitter.
+   * The leader's clock plus backoffMs, doubled for each earlier attempt that counts, at most 30 s.
+   * Or the pause that the endpoint asked for if longer. Adds up to 25 % jitter.
    */
   private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
     const tx = this.state;
     const member = tx.task(command.task)?.step?.members[command.member];
     const retry = member?.agent == null ? undefined : tx.agent(member.agent)?.manifest.retry;
+    const counted = member === undefined ? [] : listCountedAttempts(tx, command, member);
     const backoffMs =
-      (retry?.backoffMs ?? limits.RETRY_BACKOFF_MS_DEFAULT) *
-      2 ** Math.min(30, (member?.attempt ?? 1) - 1);
+      (retry?.backoffMs ?? limits.RETRY_BACKOFF_MS_DEFAULT) * 2 ** Math.min(30, counted.length);
     const waitMs = Math.max(
       Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs),
       readRetryAfterMs(command.error.details),

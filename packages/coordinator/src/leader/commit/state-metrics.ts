@@ -97,6 +97,9 @@ export class StateMetrics {
           facts: event.names.join(", "),
         });
         break;
+      case "callRetried":
+        metrics.callRetried(event.agent);
+        break;
       case "journal":
         if (event.outcome === "toolEnded") break;
         metrics.effect(event.outcome);

@@ -117,6 +117,7 @@ export function buildDispatch(
     ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),
     ...buildOutageFields(member),
+    ...(member.forgiven !== undefined && { forgiven: member.forgiven }),
 
     // For special steps: joining answers, routing, trying a variant, and scoring.
     ...buildJoinFields(tx, task),

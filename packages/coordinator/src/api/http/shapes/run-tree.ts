@@ -8,7 +8,7 @@ export const treeRow = z.object({
   kind: z
     .enum(["task", "agent", "model", "tool", "question", "wait", "undo", "attempt", "crash"])
     .describe(
-      "`agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one.",
+      "`agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one of a step, or a failed try under its call.",
     ),
   name: z.string().describe("Such as that of the agent, the model or the tool."),
   text: z.string().describe("The beginning of its input, its answer or its error, as one line."),

@@ -11,6 +11,7 @@ import {
   withoutServer,
 } from "@triad/protocol";
 import { answererWords, PICKED_MODEL } from "@triad/protocol/internal";
+import { iso } from "../../../iso-time.ts";
 import type { EffectRecord } from "../../../rules/state/records/records.ts";
 import {
   getEffectState,
@@ -29,11 +30,43 @@ type Description = Pick<TreeNode, "kind" | "name" | "text" | "note" | "usage">;
 /** Values that a step notes for itself, and Triad's own requests, show only if they fail. */
 export function isShown(effect: EffectRecord): boolean {
   const { work, isOwn } = effectKind(effect);
-  return effect.state === "failed" || (work !== "note" && isOwn !== true);
+  const hasFailed = effect.state === "failed" || effect.tries !== undefined;
+  return hasFailed || (work !== "note" && isOwn !== true);
 }
 
 /** @param result the recorded result, as far as it is loaded */
 export function createCallNode(
+  effect: EffectRecord,
+  result: string | undefined,
+  part: StepPart,
+  step: StepState,
+): TreeNode {
+  const { tries, retryAt, undoes } = effect;
+  if (tries === undefined) return createPlainNode(effect, result, part, step);
+
+  // During a pause, the record has the outcome of the last try, but the call goes on.
+  const goesOn = undoes === undefined ? step.unfinished !== "unknown" : step.work === "undoing";
+  const shown = retryAt !== undefined && goesOn ? { ...effect, outcome: null } : effect;
+  const node = createPlainNode(shown, result, part, step);
+  const children = tries.map(
+    ({ startedAt, endedAt, error, retryAt: nextAt }, i): TreeNode => ({
+      kind: "attempt",
+      name: `try ${i + 1}`,
+      text: beginning(error),
+      state: "failed",
+      place: part.place,
+      effect: effect.n,
+      startedAt,
+      endedAt,
+      failures: 1,
+      note: nextAt === retryAt && !goesOn ? undefined : `next try at ${iso(nextAt)}`,
+    }),
+  );
+  const failures = children.length + (retryAt === undefined ? node.failures : 0);
+  return { ...node, startedAt: tries[0]?.startedAt ?? node.startedAt, failures, children };
+}
+
+function createPlainNode(
   effect: EffectRecord,
   result: string | undefined,
   part: StepPart,

@@ -97,7 +97,7 @@ function addFailure(
 }
 
 /** Keeps both ends, because the cause often follows a long query. */
-function shortenError(error: string): string {
+export function shortenError(error: string): string {
   if (error.length <= limits.CALL_ERROR_LENGTH_MAX) return error;
   const half = limits.CALL_ERROR_LENGTH_MAX / 2;
   return `${error.slice(0, half - 1)}…${error.slice(-half)}`.toWellFormed();

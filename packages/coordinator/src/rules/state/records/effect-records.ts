@@ -132,6 +132,25 @@ export interface EffectRecord {
   readonly recent?: { readonly calls: readonly RecentCall[]; readonly isInQuestion: boolean };
   /** For an approval: the idempotency keys of earlier calls that it has said its call will have. */
   readonly promisedKeys?: readonly string[];
+  /** Its `key` is that of a call that may have happened. From level 8 on, like the fields below. */
+  readonly sharesKey?: true;
+  /** The effect of this step that has taken over its key (repeated-effects.ts). */
+  readonly keyHeir?: number;
+  /** So many tries in place have failed, and the call has not ended (call-tries.ts). */
+  readonly failedTries?: number;
+  /** It pauses until this time. `outcome` is that of its last try, which nobody gets. */
+  readonly retryAt?: number;
+  /** It has had all its tries. */
+  readonly isSpent?: true;
+  /** For people: its latest failed tries after which it was tried again, the oldest first. */
+  readonly tries?: readonly TryRecord[];
+}
+
+interface TryRecord {
+  readonly startedAt: number;
+  readonly endedAt: number;
+  readonly error: string;
+  readonly retryAt: number;
 }
 
 export type EffectAddress = readonly [task: string, step: number, member: number, n: number];

@@ -88,6 +88,8 @@ export type StateEvent =
     }
   /** A record refers to these chunks now. Coordinators that lack one fetch it from the others. */
   | { readonly kind: "referred"; readonly chunks: readonly string[] }
+  /** A try of a call has failed, and another follows. From level 8 on. */
+  | { readonly kind: "callRetried"; readonly agent: string }
   | { readonly kind: "team" }
   /** A space has other limits. From level 3 on. */
   | { readonly kind: "limits" }

@@ -28,6 +28,7 @@ import { openCall } from "./calls.ts";
 import { compareWithEqualCalls } from "./equal-calls.ts";
 import { readKeyHistory } from "./idempotency-keys.ts";
 import { parkStep } from "./park-step.ts";
+import { inheritStepKey } from "./repeated-effects.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import type { OwnedStep } from "./step-owner.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
@@ -40,11 +41,22 @@ import { addressRepairQuestion } from "./undo-by-hand.ts";
  * - `undoes`: it is a part of an undo, of one "call" or of a whole "step".
  * - `equality`: the digest of its tool and input, by which equal calls are found.
  * - `key`: the idempotency key that it has taken over from an equal call.
- * - `keyUse`, `writes` and `isWatchDoubt`: what its tries have done with that key.
+ * - `keyUse`, `writes`, `isWatchDoubt` and `sharesKey`: what was done with that key.
+ * - `failedTries` and `tries`: its tries in place.
  */
 type LastingFields = Pick<
   EffectRecord,
-  "round" | "doubt" | "undoes" | "key" | "equality" | "keyUse" | "writes" | "isWatchDoubt"
+  | "round"
+  | "doubt"
+  | "undoes"
+  | "key"
+  | "equality"
+  | "keyUse"
+  | "writes"
+  | "isWatchDoubt"
+  | "sharesKey"
+  | "failedTries"
+  | "tries"
 >;
 
 /** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
@@ -92,9 +104,10 @@ export function beginEffect(
   if (mayActOutside) noteActingTask(app, task);
   // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
   // approval.
-  const record = compareWithEqualCalls(app, task, command, fresh);
-
+  const compared = compareWithEqualCalls(app, task, command, fresh);
   const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
+  const record = inheritStepKey(app, command, compared, replaced);
+
   app.retain(record.questionBody, record.argumentsBody);
   app.release(replaced?.questionBody, replaced?.argumentsBody);
 
@@ -199,6 +212,8 @@ function createEffectRecord(
     ...(command.inTool && { inTool: command.inTool }),
     ...(command.edit && { edit: command.edit }),
     ...readKeyHistory(lasting),
+    ...(lasting.failedTries !== undefined && { failedTries: lasting.failedTries }),
+    ...(lasting.tries && { tries: lasting.tries }),
     // A key that was taken over from an equal call holds only for the same tool and input.
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };

@@ -36,6 +36,7 @@ import { retainRequest } from "../store/sent-texts.ts";
 import { NO_USAGE, sumUsage } from "../store/usage.ts";
 import { updateOpenApprovals } from "./approval-warnings.ts";
 import { replaceMember } from "./assignment.ts";
+import { isKnownTry, noteEndOfTry } from "./call-tries.ts";
 import { checkEqualCalls } from "./equal-calls.ts";
 import { addToKeyHistory } from "./idempotency-keys.ts";
 import { noteCallEnded } from "./outages.ts";
@@ -63,7 +64,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     return { ...ok, task: command.task };
   }
   const isOpen = before.state === "intended" || (isAsleep && before.state === "asked");
-  if (!isOpen) return { outcome: "duplicate", task: command.task };
+  if (!isOpen || isKnownTry(before, command)) return { outcome: "duplicate", task: command.task };
 
   // 2. Store the outcome.
   const {
@@ -74,7 +75,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     ...withoutDoubt
   } = before;
   const refusal = recordOutcome(app, command, {
-    ...withoutDoubt,
+    ...noteEndOfTry(withoutDoubt, command, app.at),
     seq: command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(owner.member.start)),
     ...(at === undefined ? {} : { at }),
     ...(isInDoubt(before, command) ? { doubt: true } : {}),
@@ -157,6 +158,10 @@ function updateCallStatistics(
   const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
   if (isProgress) noteCallEnded(app, noteProgress(app, owner), command);
   addUsageOfCall(app, owner.member, effect, command);
+  if (command.retry !== undefined) {
+    app.emit({ kind: "callRetried", agent: owner.member.agent ?? "" });
+    return;
+  }
   // A call that the tool's option `once` has prevented has not failed.
   const isPrevented =
     command.outcome.kind === "threw" &&

@@ -35,6 +35,7 @@ import { releaseRequest } from "../store/sent-texts.ts";
 import { setWaiter } from "../store/signal-store.ts";
 import { markUndoable } from "../store/undo-index.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
+import { isNextTry } from "./call-tries.ts";
 import { continueCall, openCall } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls } from "./equal-calls.ts";
@@ -50,7 +51,7 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   if (!isAccepted) return reply;
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
-  const equalCall = command.equality && checkEqualCalls(app.tx, owner.task, command, command.n);
+  const equalCall = checkEqualCalls(app.tx, owner.task, command, command.n);
   const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
   const isBudgetSpent = findExhaustedBudget(app.tx, owner.task) !== undefined;
   return isBudgetSpent ? { ...withEqualCall, isBudgetSpent } : withEqualCall;
@@ -78,6 +79,10 @@ function recordIntent(app: Application, owner: OwnedStep, command: EffectIntende
   // A failed effect is known not to have happened, so a later start may do something else instead.
   const mayDiffer = before.state === "failed" && !isSameStart;
   if (!isSameCall && !mayDiffer) return refuseMismatch(before, command);
+  if (isSameStart && isNextTry(before, command)) {
+    // For a replay, the code has made the call at its first try.
+    return handleEarlierRecord(app, owner, before, { ...command, after: before.after ?? 0 });
+  }
   if (isSameStart)
     return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
   return handleEarlierRecord(app, owner, before, command);
@@ -103,7 +108,14 @@ function handleEarlierRecord(
     case "failed":
       subtractOutcome(app, command, before);
       if (before.isWatchDoubt && before.onDoubt === "ask") {
-        const { again: _again, seq: _seq, at: _at, endedAt: _ended, ...open } = before;
+        const {
+          again: _again,
+          seq: _seq,
+          at: _at,
+          endedAt: _ended,
+          retryAt: _pause,
+          ...open
+        } = before;
         return waitForAnswer(app, owner, { ...open, outcome: null }, command);
       }
       return beginEffect(app, owner, command, before);

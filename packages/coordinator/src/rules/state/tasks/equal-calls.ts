@@ -94,7 +94,8 @@ export function lookUpEqualCall(
   const [oldest] = calls;
   if (oldest === undefined || isSameStep(oldest.place, place) || hasUnknownOutcome(oldest))
     return { isFree: true };
-  const isCalling = oldest.state === "running" && oldest.effect.state === "intended";
+  const isWithWorker = oldest.effect.state === "intended" || oldest.effect.retryAt !== undefined;
+  const isCalling = oldest.state === "running" && isWithWorker;
   const isUndoing = oldest.task.undoing !== undefined && !waitsForPeople(tx, oldest.task);
   return isCalling || isUndoing ? { isRunning: true } : {};
 }
@@ -160,16 +161,16 @@ export function checkEqualCalls(
   n: number,
 ): CommandResult["equalCall"] {
   const effect = tx.effect(place.task, place.step, place.member, n);
-  if (effect?.equality === undefined) return undefined;
-  const { digest, rule } = effect.equality;
-  if (rule === "once") {
-    const [oldest] = readCallsOfTask(tx, task, digest);
+  if (effect === undefined || (effect.equality ?? effect.key) === undefined) return undefined;
+  if (effect.equality?.rule === "once") {
+    const [oldest] = readCallsOfTask(tx, task, effect.equality.digest);
     // An intent of level 5 was not marked as superseded.
     const isSecond =
       oldest !== undefined && !isSameStep(oldest.place, place) && !hasUnknownOutcome(oldest);
     if (effect.isSuperseded || isSecond) return { isDuplicate: true };
   }
   const key = getInheritedKey(effect);
-  if (effect.doubt) return { ...(key !== undefined && { key }), isInDoubt: true };
-  return key === undefined ? undefined : { key };
+  if (key === undefined) return effect.doubt && { isInDoubt: true };
+  const { doubt, sharesKey } = effect;
+  return { key, ...(doubt && { isInDoubt: true }), ...(sharesKey && { sharesKey }) };
 }

@@ -86,6 +86,7 @@ export function failOverTask(
   const { tx } = app;
   const { step } = task;
   if (step === null || error.code === "TRIAD_BUDGET_EXCEEDED") return undefined;
+  if (Object(error.details).isNonRetryable === true) return undefined;
   const replacement = findReplacement(tx, task, failed);
   if (replacement === undefined) return undefined;
   countReplaced(app, task, failed.agent ?? "");

@@ -64,7 +64,8 @@ export function chooseKey(
   const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
   const user = fitting.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
   if (user === undefined) return effect;
-  return shareKey(app, { ...begun, effect: { ...effect, key: getKey(app, user) } }, user); // K4
+  const sharing: EffectRecord = { ...effect, key: getKey(app, user), sharesKey: true };
+  return shareKey(app, { ...begun, effect: sharing }, user); // K4
 }
 
 /** False if the provider would replay an error, or a payment that was taken back. */
@@ -160,21 +161,28 @@ function takeOverKey(app: Application, repeat: EffectRecord, holder: ListedCall)
     key: getKey(app, holder),
     keyUse,
     ...(state !== "failed" && { doubt: true }),
+    ...((state !== "failed" || effect.writes !== undefined) && { sharesKey: true }),
   };
 }
 
-type KeyHistory = Pick<EffectRecord, "keyUse" | "writes" | "isWatchDoubt">;
+type KeyHistory = Pick<EffectRecord, "keyUse" | "writes" | "isWatchDoubt" | "sharesKey">;
 
 /** What the earlier tries with a key have done. It goes with that key. */
-export function readKeyHistory({ keyUse, writes, isWatchDoubt }: KeyHistory): KeyHistory {
+export function readKeyHistory({
+  keyUse,
+  writes,
+  isWatchDoubt,
+  sharesKey,
+}: KeyHistory): KeyHistory {
   return {
     ...(keyUse && { keyUse }),
     ...(writes && { writes }),
     ...(isWatchDoubt && { isWatchDoubt }),
+    ...(sharesKey && { sharesKey }),
   };
 }
 
-const getKey = (app: Application, { place, effect }: PlacedEffect): string =>
+export const getKey = (app: Application, { place, effect }: Omit<PlacedEffect, "task">): string =>
   getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
 
 /** `round` counts the repeats that asked for a new key. The first of them ends the inheritance. */

@@ -37,6 +37,7 @@ import {
   releaseLost,
   replaceMember,
 } from "./assignment.ts";
+import { keepCountedAttempts, listCauses, listCountedAttempts } from "./counted-attempts.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
 import { recordFailedAttempt } from "./failed-attempts.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
@@ -83,11 +84,12 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   // An undo retries each of its calls itself. It also replays the step to find them, and code that
   // reads `turn.attempt` could take another path in a new attempt.
   const mayRetry = !command.terminal && task.undoing === undefined;
-  const hasAttemptsLeft = member.attempt - (member.forgiven ?? 0) < attemptsMax;
+  const earlier = listCountedAttempts(app.tx, command, member);
+  const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
+  const hasAttemptsLeft = counted.length < attemptsMax;
   if (retriesOnOldVersion || (mayRetry && hasAttemptsLeft)) {
     const waiting: Member = {
-      ...clearOutage(repeating ?? member),
-      ...(retriesOnOldVersion ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
+      ...keepCountedAttempts(clearOutage(repeating ?? member), counted),
       state: "waiting",
       fence: 0,
       workerToken: 0,

@@ -1,0 +1,19 @@
+const CAUSES_MAX = 8;
+
+/**
+ * Ends all tries: those of the call that throws it, and those of the step. No other agent takes
+ * over. A step may catch it, and a model reads it like any other error of a tool.
+ * @example throw new NonRetryableError("The card is blocked.");
+ */
+export class NonRetryableError extends Error {
+  override name = "NonRetryableError";
+  /** A recorded error keeps this field, also if a subclass has another name. */
+  readonly isNonRetryable = true;
+}
+
+/** Also if it is a `cause`. The class does not count, because a team may have its own copy of it. */
+export function isNonRetryable(thrown: unknown, depth: number = CAUSES_MAX): boolean {
+  if (!(thrown instanceof Error) || depth === 0) return false;
+  const isMarked = "isNonRetryable" in thrown && thrown.isNonRetryable === true;
+  return isMarked || thrown.name === "NonRetryableError" || isNonRetryable(thrown.cause, depth - 1);
+}

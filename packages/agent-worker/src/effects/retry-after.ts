@@ -1,0 +1,19 @@
+/** Google's APIs name the pause in the error itself. */
+const RETRY_DELAY = /"retryDelay"\s*:\s*"([\d.]+)s"/;
+
+/**
+ * Reads `retry-after-ms` (OpenAI), or `Retry-After` in seconds or as a date, or the body. Undefined
+ * if none can be read.
+ */
+export function readRetryAfter(
+  headers: Readonly<Record<string, string>>,
+  nowMs: number,
+  body = "",
+): number | undefined {
+  const exact = headers["retry-after-ms"];
+  const said = headers["retry-after"] ?? RETRY_DELAY.exec(body)?.[1];
+  const ms =
+    exact !== undefined ? Number(exact) : said === undefined ? Number.NaN : Number(said) * 1_000;
+  const waitMs = Number.isNaN(ms) && said !== undefined ? Date.parse(said) - nowMs : ms;
+  return Number.isFinite(waitMs) && waitMs >= 0 ? Math.ceil(waitMs) : undefined;
+}
