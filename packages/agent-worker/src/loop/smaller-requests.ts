@@ -4,6 +4,7 @@
  * with its round, because the request of every later message would be refused too.
  */
 import type { LeftOut, Selection } from "@triad/protocol";
+import { hasThoughts } from "@triad/protocol/internal";
 import type { HistoryCutter } from "../models/request-forms.ts";
 import type { BuildRequest, BuiltRequest } from "./build-request.ts";
 import type { Omissions } from "./fit.ts";
@@ -83,8 +84,14 @@ export class SmallerRequests {
   ): Promise<readonly BuiltRequest[]> {
     const seen = new Set([refused.plan.request]);
     const requests: BuiltRequest[] = [];
-    const all = listOmissions(this.history, refused);
     const taskBegin = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
+    const all = [
+      ...listThoughts(this.history, taskBegin).map((one) => ({
+        ...refused.plan.less,
+        events: [one],
+      })),
+      ...listOmissions(this.history, refused),
+    ];
     const omissions = keepsTask ? all.map((one) => endBefore(one, taskBegin)) : all;
     for (const omitted of omissions) {
       const request = await this.build(model, omitted);
@@ -106,6 +113,16 @@ function endBefore({ tokens: _, events, ...rest }: Omissions, seq: number): Omis
 
 function countCuts({ sent }: BuiltRequest): number {
   return Object.keys((JSON.parse(sent.selection) as Selection).cuts ?? {}).length;
+}
+
+/**
+ * Thoughts are the smallest loss, first those of earlier tasks. A provider may bind them to an
+ * account, and refuse them in any words.
+ */
+function listThoughts({ entries }: History, taskBegin: number): readonly LeftOut[] {
+  const seqs = entries.filter(hasThoughts).map(({ seq }) => seq);
+  const ends = new Set([seqs.findLast((seq) => seq < taskBegin), seqs.at(-1)]);
+  return [...ends].flatMap((to) => (to === undefined ? [] : { from: 1, to, what: "thoughts" }));
 }
 
 /** The smallest loss comes first. */

@@ -52,6 +52,46 @@ test.each(["chat", "responses"] as const)(
   },
 );
 
+test("a chat whose thoughts a new account refuses loses only those, and remembers that", async () => {
+  let isNewAccount = false;
+  let refusals = 0;
+  const oldThoughts = new Set<string>();
+  const refuseOldThoughts: typeof fetch = async (url, init) => {
+    const { input } = JSON.parse(String(init?.body)) as { input: { type?: string }[] };
+    const thoughts = input
+      .filter(({ type }) => type === "reasoning")
+      .map((one) => JSON.stringify(one));
+    if (!isNewAccount) for (const thought of thoughts) oldThoughts.add(thought);
+    if (!isNewAccount || !thoughts.some((one) => oldThoughts.has(one))) return fetch(url, init);
+    refusals++;
+    return Response.json({ error: { message: "This is not yours." } }, { status: 400 });
+  };
+  await using server = await scripted([calling("findTrip")]);
+  const { team } = airline({ model: openAi(server, refuseOldThoughts).responses("gpt-5") });
+  const chat = testConversation(team);
+  await chat.say("Find my trip.");
+
+  isNewAccount = true;
+  await chat.say("When is it?");
+  expect(chat.warnings.join()).toMatch(/Left out: the thoughts of events 1 to \d+\. The reason/);
+  refusals = 0;
+  await chat.say("And back?");
+  expect(refusals).toBe(0);
+  expect(JSON.stringify(server.requests.at(-1))).toMatch(/Find my trip.*LH400.*When is it/);
+});
+
+test("half an emoji reaches no provider", async () => {
+  await using server = await scripted([calling("read")]);
+  const half = "It leaks 😞".slice(0, -1);
+  const read = { description: half, inputSchema: z.object({}), execute: () => half };
+  const agents = [defineAgent({ name: "a", instructions: () => half, tools: { read } })];
+  const team = defineTestTeam({ name: "desk", model: openAi(server).chat("gpt-5"), agents });
+  await testConversation(team).say("Read it.");
+  expect(JSON.stringify(server.requests[1]).match(/It leaks ./g)).toEqual(
+    Array(3).fill("It leaks \ufffd"),
+  );
+});
+
 test("a tool does not run with an input that its schema refuses", async () => {
   await using server = await scripted([{ calls: [{ name: "holdSeat", input: { row: 3 } }] }]);
   const { team, world } = airline({ model: openAi(server).chat("gpt-5") });

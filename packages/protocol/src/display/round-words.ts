@@ -66,7 +66,12 @@ export function describeRound(messages: readonly ConversationMessage[]): RoundWo
   };
 }
 
-const LEFT_OUT = { files: "the files of ", contents: "all but the calls of ", all: "" };
+const LEFT_OUT = {
+  thoughts: "the thoughts of ",
+  files: "the files of ",
+  contents: "all but the calls of ",
+  all: "",
+};
 
 /** Such as "Left out: the files of event 4. The reason: …". */
 export function leftOutWords({
