@@ -6,6 +6,7 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { WITHOUT_DEFAULTS } from "../../../test/test-team.ts";
+import { checkCount } from "../src/effects/effect-count.ts";
 import { countTokens } from "../src/index.ts";
 import type { ModelRequest } from "../src/model.ts";
 import { toSdkMessages } from "../src/models/compat/round-messages.ts";
@@ -179,16 +180,6 @@ describe.each(FORMS)("%s", (form) => {
     expect([(await starts.start()).kind, starts.requests.length]).toEqual(["finished", 9]);
   });
 
-  test("names `instructions` when it has too many effects for level 6", async () => {
-    const message = expect.stringMatching(
-      /^more than 256 effects.*`instructions`.*docs\/agents\/agents\.md\)$/,
-    );
-    const starts = new ToolLoop({ form, rounds: 200, result: () => "ok" }, 1_000);
-    expect(await starts.start({ level: 6 })).toMatchObject({
-      error: { code: "TRIAD_EFFECTS_TOO_MANY", message },
-    });
-  });
-
   test.each([0, 2])("names the model at its time limit, after %i rounds", async (rounds) => {
     const loop = { form, rounds: 5 };
     const starts = new ToolLoop(loop, CONTEXT);
@@ -281,3 +272,10 @@ test.each([true, false])(
     ]);
   },
 );
+
+test("a tool loop with too many effects is told of `instructions`", () => {
+  const delivered = { answers: 5_000, toolResults: 5_000, timeReads: 0 };
+  expect(() => checkCount(10_001, {}, delivered)).toThrow(
+    /^more than 10000 effects.*`instructions`.*docs\/agents\/agents\.md\)$/,
+  );
+});

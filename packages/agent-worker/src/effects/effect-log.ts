@@ -78,7 +78,7 @@ export class EffectLog {
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
-    const { signal } = call;
+    const { signal, equality, edit } = call;
     const inTool = describeEnclosingTool(call);
     const details = {
       // For a question, the input would only repeat it.
@@ -86,7 +86,8 @@ export class EffectLog {
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
-      ...describeEquality(call, this.dispatch),
+      ...(equality && { equality }),
+      ...(edit && { edit }),
       ...(signal && { signal }),
       ...(inTool && { inTool }),
       ...more,
@@ -193,15 +194,4 @@ export class EffectLog {
       });
     this.allRecorded = this.allRecorded.then(() => recorded);
   }
-}
-
-/** A coordinator of level 6 would drop the newer fields, and so store another record. */
-function describeEquality(
-  { equality, edit }: EffectCall,
-  { level = 0 }: Dispatch,
-): Pick<EffectIntended, "equality" | "edit"> {
-  if (level >= 7) return { ...(equality && { equality }), ...(edit && { edit }) };
-  if (equality === undefined) return {};
-  const { mayNeedApproval: _, ...released } = equality;
-  return { equality: released };
 }

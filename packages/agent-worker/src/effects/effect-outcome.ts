@@ -4,7 +4,6 @@ import {
   type EffectOutcome,
   errorFromBody,
   FACTS_ADVICE,
-  FEATURE_LEVEL,
   type JournalEntry,
   limits,
   type RecordedModelOutput,
@@ -126,10 +125,8 @@ export function toRefusalError(result: CommandResult): TriadError {
 export class JournalRoom {
   private bytes = 0;
   private count = 0;
-  private readonly level: number;
 
-  constructor(entries: readonly JournalEntry[], level: number = FEATURE_LEVEL) {
-    this.level = level;
+  constructor(entries: readonly JournalEntry[]) {
     for (const { outcome, call } of entries) {
       // A call of an agent leaves the step as many other effects as before.
       if (call === undefined) this.add(countOutcomeBytes(outcome));
@@ -179,7 +176,7 @@ export class JournalRoom {
     if (kind === "returned")
       return isRepeated ? Math.min(REPEATED_BYTES_MAX, this.available) : this.available;
     // An error can't be stored in chunks, and the step's code may depend on its details.
-    const hasRoom = this.level >= 7 && this.bytes < limits.EFFECTS_BYTES_MAX / 2;
+    const hasRoom = this.bytes < limits.EFFECTS_BYTES_MAX / 2;
     return hasRoom ? limits.INLINE_BODY_BYTES_MAX : this.available;
   }
 
@@ -197,9 +194,8 @@ export class JournalRoom {
   /**
    * The bytes that the next outcome may have. */
   private get available(): number {
-    // Each effect adds room for a small result. Level 6 has this room only for 256 references.
-    const perEffect = this.level >= 7 ? limits.SMALL_RESULT_BYTES : countReferenceBytes(0);
-    const bytes = limits.INLINE_RESULTS_BYTES + this.count * perEffect - this.bytes;
+    // Each effect adds room for a small result.
+    const bytes = limits.INLINE_RESULTS_BYTES + this.count * limits.SMALL_RESULT_BYTES - this.bytes;
     return Math.min(limits.INLINE_BODY_BYTES_MAX, bytes);
   }
 

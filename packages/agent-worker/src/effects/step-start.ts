@@ -56,11 +56,7 @@ export class StepStart {
     this.lastRecordedNumber = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
-    this.log = new EffectLog(
-      dispatch,
-      ports.recorder,
-      new JournalRoom(dispatch.effects ?? [], dispatch.level),
-    );
+    this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
     this.heldFailures = new HeldFailures(this.log);
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
   }

@@ -48,7 +48,6 @@ import type {
   Turn,
   Typed,
 } from "../authoring/turn.ts";
-import { getCountLimits } from "../effects/effect-count.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
@@ -532,7 +531,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const showsCalls = definition.show?.calls && definition.instructed !== "rounds";
     if (showsCalls && this.callCount === undefined && !holdsText(definition, dispatch))
       this.effects.note(SHOW_CALLS_NOTE, () => true);
-    this.callCount ??= { planned: 0, ...getCountLimits(this.dispatch) };
+    this.callCount ??= { planned: 0 };
     return {
       callCount: this.callCount,
       defaults: this.defaults,

@@ -239,18 +239,18 @@ function reserveCalls(
   calls: readonly CheckedCall[],
   { callCount, countOtherEffects }: CallPorts,
 ): void {
-  const { planned, callsMax: max, effectsMax, isShared } = callCount;
+  const max = limits.EFFECTS_MAX;
   const inTeam = countTeamCalls(calls);
   const elsewhere = calls.length - inTeam;
-  if (elsewhere > effectsMax)
+  if (elsewhere > max)
     throw invalid(
       "turn.fanOut",
-      `at most ${effectsMax} calls of agents elsewhere are allowed, not ${elsewhere}`,
+      `at most ${max} calls of agents elsewhere are allowed, not ${elsewhere}`,
     );
   if (inTeam > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${inTeam}`);
-  const made = planned + (isShared ? countOtherEffects() : 0);
+  const made = callCount.planned + countOtherEffects();
   if (made + inTeam > max) {
-    const message = `turn.fanOut: a step may make ${max} ${isShared ? "effects and calls" : "calls of agents"}. This one has made ${made}, so hand off before it calls ${inTeam} more`;
+    const message = `turn.fanOut: a step may make ${max} effects and calls. This one has made ${made}, so hand off before it calls ${inTeam} more`;
     throw new TriadError("TRIAD_EFFECTS_TOO_MANY", message);
   }
   callCount.planned += inTeam;

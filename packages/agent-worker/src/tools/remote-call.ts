@@ -14,7 +14,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { approvalIn, type Defaults, type FactsDelta, TriadError, textOf } from "@triad/protocol";
 import type { Called } from "../authoring/turn.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import type { CountLimits } from "../effects/effect-count.ts";
 import type { RemoteAgent, RemoteTask } from "../ports.ts";
 import { askPerson, fitQuestion } from "./ask-person.ts";
 import { sleep } from "./sleep.ts";
@@ -26,8 +25,8 @@ export interface CallPorts {
    */
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
-  /** The calls of the team's agents that this start has made or planned, and their limit. */
-  readonly callCount: CountLimits & { planned: number };
+  /** The calls of the team's agents that this start has made or planned. */
+  readonly callCount: { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
   readonly defaults: Defaults;
