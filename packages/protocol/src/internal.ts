@@ -38,6 +38,7 @@ export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purp
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
+export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
 export {
   addTry,
   type FailedTry,

@@ -10,6 +10,7 @@ import {
   type Json,
   type TaskError,
 } from "@triad/protocol";
+import { blamesCustomer } from "@triad/protocol/internal";
 import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { isOwnFrame } from "../own-files.ts";
 
@@ -84,7 +85,11 @@ function readFailure(thrown: unknown): StepFailure {
     const error = {
       code: "TRIAD_STEP_FAILED",
       message: appendCauses(message, thrown),
-      details: terminal ? { message, isNonRetryable: true } : { message },
+      details: {
+        message,
+        ...(terminal && { isNonRetryable: true }),
+        ...(isCausedByCustomer(thrown, CAUSES_MAX) && { isCustomersFault: true }),
+      },
     };
     return { cause: "threw", terminal, error };
   }
@@ -93,6 +98,14 @@ function readFailure(thrown: unknown): StepFailure {
     TERMINAL.has(code) || (code === "TRIAD_MODEL_FAILED" && saysNotRetryable(details));
   const error: TaskError = details === undefined ? { code, message } : { code, message, details };
   return { cause: INVALID.has(code) ? "invalid" : "threw", terminal, error };
+}
+
+/** A step or a framework may wrap the model's error. */
+function isCausedByCustomer(error: unknown, depth: number): boolean {
+  if (!(error instanceof Error) || depth === 0) return false;
+  return (
+    ("details" in error && blamesCustomer(error)) || isCausedByCustomer(error.cause, depth - 1)
+  );
 }
 
 /**

@@ -90,6 +90,9 @@ const isCustomersFault = <T, Cut>(tries: ModelTries<T, Cut>): boolean =>
 
 /** The call's record names only the agent's first model. */
 function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): TriadError {
+  if (isCustomersFault(tries)) {
+    Object.assign(error, { details: { ...Object(error.details), isCustomersFault: true } });
+  }
   if (tries.model.isPicked)
     pickedModelErrors.set(error, {
       fallback: tries.service,
@@ -130,6 +133,7 @@ function createOutageError<T, Cut>(
     kind: "model",
     suspicions,
     ...(lacksAccess(model) && { needsOperator: true }),
+    ...(awaited.every(isCustomersFault) && { isCustomersFault: true }),
     services: awaited.map(({ awaitedService }) => awaitedService),
     reached: reached.map(({ service }) => service),
     retryAfterMs: Math.ceil(Math.min(...askedPausesMs)),

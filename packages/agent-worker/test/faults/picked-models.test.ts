@@ -68,6 +68,7 @@ describe.each(Object.entries(WAYS))("a model that is picked for %s", (_way, crea
     isValid = false;
     const { error } = await chat.say("Hi.");
     expect(error?.message).toContain("Wrong key");
+    expect(Object(error?.details).isCustomersFault).toBe(keyOwner && true);
     expect(JSON.stringify(error)).not.toContain("sk-of-ada");
     expect(countMinutes()).toBeLessThan(0.5);
   });
@@ -91,6 +92,30 @@ test.each([
   await chat.say("Hi.");
   expect((await chat.say("Hi.")).output).toBe("own");
 });
+
+test.each([
+  ["0.9", 401, "failed"],
+  ["0.9", 429, "own"],
+  ["0.8", 401, "operator"],
+  ["0.8", 429, "operator"],
+] as const)(
+  "with %s, a customer's %i costs the agent no work, and gives: %s",
+  async (defaults, status, end) => {
+    const decide = () => (countMinutes() < 5 ? refuse(status) : "own");
+    const model = () => ({ model: simulateModel("m", decide), keyOwner: "ada" });
+    const agents = [
+      { name: "large", instructions: "Write.", capabilities: { write: 0.95 }, model },
+      { name: "small", instructions: "Write.", capabilities: { write: 0.3 } },
+    ];
+    const { chat, countMinutes } = openChat(
+      {},
+      { defaults, agents, entry: "write", failover: true },
+    );
+    const reply = await chat.say("Hi.");
+    expect(reply.output || reply.status).toBe(end);
+    expect(clusterOf(chat).leader.state.agent("large")?.failures).toBe(0);
+  },
+);
 
 test("the model of a hook writes the summaries too", async () => {
   const requests: ChatRequest[] = [];

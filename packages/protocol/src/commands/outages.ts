@@ -46,6 +46,8 @@ export const outageSchema = z.object({
   suspicions: optional(list(suspicion, SERVICES_MAX)),
   /** The service refuses the key, the credit or the model. From feature level 6. */
   needsOperator: optional(z.literal(true)),
+  /** Only a customer's own key is at its limit. Levels before 8 ignore this. */
+  isCustomersFault: optional(z.literal(true)),
 });
 /** Why a step gives its worker back. */
 export interface Outage extends Shape<typeof outageSchema> {}

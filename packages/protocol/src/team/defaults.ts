@@ -408,6 +408,10 @@ const ROWS = {
     "0.9": [true, "a tool that waits for a time or a subagent holds no other call back"],
     without: [false, "it does if it has read the facts"],
   }),
+  failsOverForCustomersKey: defineRow({
+    "0.9": [false, "a customer's key that is refused or at its limit starts no failover"],
+    without: [true, "another agent takes over, perhaps with your key"],
+  }),
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,

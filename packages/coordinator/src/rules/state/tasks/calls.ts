@@ -23,6 +23,7 @@ import {
   limits,
   type TaskError,
 } from "@triad/protocol";
+import { blamesCustomer } from "@triad/protocol/internal";
 import { storeSpentTotal } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { buildFilesField } from "../conversations/answer-files.ts";
@@ -269,6 +270,11 @@ function createCallError({ id, status, error }: TaskRecord, callReport: string):
   return {
     code: "TRIAD_CALL_FAILED",
     message: `the called task ${id} is ${status}${why}${callReport === "" ? "" : `\n${callReport}`}`,
-    details: { task: id, status, ...(error === null ? {} : { code: error.code }) },
+    details: {
+      task: id,
+      status,
+      ...(error === null ? {} : { code: error.code }),
+      ...(blamesCustomer(error) && { isCustomersFault: true }),
+    },
   };
 }

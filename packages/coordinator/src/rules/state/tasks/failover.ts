@@ -12,6 +12,8 @@
  * - R2: An agent that has done more than ask models and read since it got the task is not replaced,
  *   because the other one could do it again.
  * - R3: The other agent is one that the router could have chosen for whoever has asked.
+ * - R4: A customer's own key counts against no agent. With `defaults: "0.9"`, it starts no failover
+ *   either, because the other agent may have the operator's key.
  */
 
 import {
@@ -19,10 +21,12 @@ import {
   effectKind,
   getDefaults,
   limits,
+  type Outage,
   ROUTING_AGENT,
   type RoutingDecision,
   type TaskError,
 } from "@triad/protocol";
+import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
 import { findMostSimilarAgent, sharesDescription } from "../../released/routing/similar-agent.ts";
 import { countReplaced } from "../learning/count-scores.ts";
 import { listReplacements } from "../learning/jobs.ts";
@@ -54,7 +58,9 @@ export function findReplacement(
   tx: StateReader,
   task: TaskRecord,
   failed: Member,
+  isCustomersFault = false,
 ): Replacement | undefined {
+  if (isCustomersFault && !getDefaults(tx.team()).failsOverForCustomersKey) return undefined; // R4
   const { step } = task;
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
   if (step === null || manifest?.failover !== true || task.strategy.kind !== "single")
@@ -86,10 +92,10 @@ export function failOverTask(
   const { tx } = app;
   const { step } = task;
   if (step === null || error.code === "TRIAD_BUDGET_EXCEEDED") return undefined;
-  if (Object(error.details).isNonRetryable === true) return undefined;
-  const replacement = findReplacement(tx, task, failed);
+  if (forbidsRetry(error)) return undefined;
+  const replacement = findReplacement(tx, task, failed, blamesCustomer(error));
   if (replacement === undefined) return undefined;
-  countReplaced(app, task, failed.agent ?? "");
+  if (!blamesCustomer(error)) countReplaced(app, task, failed.agent ?? "");
   return replaceAgent(app, { ...task, step }, failed, replacement);
 }
 
@@ -101,13 +107,15 @@ export function failOverAtOnce(
   app: Application,
   task: TaskRecord & { readonly step: OpenStep },
   failed: Member,
-  reason: string,
+  { reason, isCustomersFault }: Outage,
 ): TaskRecord | undefined {
   const { tx } = app;
   // Only teams whose defaults spread work among agents with the same job get this. In others, the
   // agent uses up its attempts first, as in earlier releases.
   const { drawsAmongAgents: failsOverEarly } = getDefaults(tx.team());
-  const replacement = failsOverEarly ? findReplacement(tx, task, failed) : undefined;
+  const replacement = failsOverEarly
+    ? findReplacement(tx, task, failed, isCustomersFault)
+    : undefined;
   const failedAgent = tx.agent(failed.agent ?? "")?.manifest;
   if (replacement === undefined || failedAgent === undefined) return undefined;
   // If the agent declares skills, its replacement was chosen for sharing one.
@@ -116,8 +124,10 @@ export function failOverAtOnce(
     Object.keys(failedAgent.capabilities).length === 0
   )
     return undefined;
-  learnFailed(app, task, failedAgent.name, failed.requires);
-  countReplaced(app, task, failedAgent.name);
+  if (!isCustomersFault) {
+    learnFailed(app, task, failedAgent.name, failed.requires);
+    countReplaced(app, task, failedAgent.name);
+  }
   if (!getDefaults(tx.team()).jobsAreSkills) return replaceAgent(app, task, failed, replacement);
   const place = { task: task.id, step: task.step.n, member: failed.member };
   recordFailedAttempt(app, place, failed, {

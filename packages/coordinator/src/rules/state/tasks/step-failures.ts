@@ -16,6 +16,7 @@ import {
   type StepLost,
   type TaskError,
 } from "@triad/protocol";
+import { blamesCustomer } from "@triad/protocol/internal";
 import { addUsageOfFailure } from "../accounts/usage-sums.ts";
 import { learnFailed } from "../learning/learning.ts";
 import type { CrashRecord } from "../records/effect-records.ts";
@@ -55,14 +56,15 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   app.emit({ kind: "attempt", agent: agentName, outcome: "failed", serviceMs: 0 });
   addUsageOfFailure(app, member, task.id);
   const version = findVersionByWorkerId(app.tx, member.worker);
-  learnFailed(app, task, agentName, member.requires, version);
+  const isTeamsFault = !blamesCustomer(command.error);
+  if (isTeamsFault) learnFailed(app, task, agentName, member.requires, version);
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attemptsMax =
     app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
 
   // 2. The failure may be blamed on a new version of the team.
   const repeating =
-    task.scores === undefined && !task.isStaffTry
+    isTeamsFault && task.scores === undefined && !task.isStaffTry
       ? noteVersionFailure(app, task, member, command.error)
       : undefined;
   const isVersionAtFault = repeating !== undefined;

@@ -1,0 +1,13 @@
+/** What the `details` of an error say about who may try again, and whose fault it is. */
+
+interface WithDetails {
+  readonly details?: unknown;
+}
+
+/** The author's code has thrown a NonRetryableError. */
+export const forbidsRetry = (error: WithDetails): boolean =>
+  Object(error.details).isNonRetryable === true;
+
+/** A provider has refused a customer's own key. That says nothing of the agent or its version. */
+export const blamesCustomer = (error: WithDetails | null): boolean =>
+  Object(error?.details).isCustomersFault === true;
