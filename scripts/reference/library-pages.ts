@@ -23,6 +23,7 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "defineTool", title: "Usage" },
     { name: "ToolOptions", title: "Options" },
     { name: "ToolCallContext", title: "What a call gets", receiver: "call" },
+    { name: "NonRetryableError", receiver: "error" },
     { name: "remember" },
     { name: "recall" },
   ],

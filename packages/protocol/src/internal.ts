@@ -16,13 +16,14 @@ export {
   omitHiddenEvents,
   readMarker,
 } from "./conversation/hidden-events.ts";
-export { findOmissions, hasThoughts } from "./conversation/left-out.ts";
+export { findOmissions } from "./conversation/left-out.ts";
 export {
   OMITTED_CALLS_LENGTH_MAX,
   OMITTED_RANGES_MAX,
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
+export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { answererWords } from "./display/effect-words.ts";

@@ -6,6 +6,7 @@ const CAUSES_MAX = 8;
  * @example throw new NonRetryableError("The card is blocked.");
  */
 export class NonRetryableError extends Error {
+  /** Triad knows the error by this name. */
   override name = "NonRetryableError";
   /** A recorded error keeps this field, also if a subclass has another name. */
   readonly isNonRetryable = true;

@@ -619,7 +619,8 @@ export interface Turn extends TurnFiles {
   /**
    * Asks the agent's model. The answer is recorded as an effect, so later attempts and starts get
    * it back and do not pay again. One exception: if the step's code throws right after an answer,
-   * that answer counts as unusable, and the next attempt asks again.
+   * that answer counts as unusable, and the next attempt asks again. With `defaults: "0.9"`, a
+   * plain `Error` without a `cause` leaves the answer recorded.
    * @example
    * const { output } = await turn.generate({
    *   prompt: `Is this urgent? ${turn.input}`,

@@ -29,6 +29,8 @@ const KEPT_SHARE = 1 / 3;
 /** How a request differs from the whole one, after a refusal. */
 export interface Omissions {
   readonly events: readonly LeftOut[];
+  /** The last event whose thoughts are left out. */
+  readonly thoughtsUpTo?: number;
   /** In place of `contextTokens`. */
   readonly tokens?: number;
   /** `none`: whatever the size, the model is asked for its next move. */
@@ -65,7 +67,7 @@ export function fitHistory(
     reader,
     model,
     room,
-    omitted?.events,
+    omitted,
   );
   const end = omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
   if (end === undefined)
@@ -132,7 +134,7 @@ function measureHistory(
   { agent, task, called, user, userFacts, omittedCalls }: HistoryReader,
   model: string | undefined,
   room: number,
-  leftOut: readonly LeftOut[] = [],
+  { events: leftOut, thoughtsUpTo }: Omissions = { events: [] },
 ) {
   const [tokensMax, openingMax] = [
     Math.floor(room * EVENT_SHARE),
@@ -160,6 +162,7 @@ function measureHistory(
     ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
     ...(isCut ? { isCut } : {}),
     ...(leftOut.length === 0 ? {} : { leftOut }),
+    ...(thoughtsUpTo !== undefined && { thoughtsUpTo }),
     ...(omittedCalls && { omittedCalls }),
   };
   const rendered = renderEvents(entries, selection);

@@ -190,7 +190,7 @@ async function createOrder(
     holdsNotes: true,
     ...(isAuthors ? {} : { isBuilt: true }),
     stream: isStreamed(agent, generation) && !isSummary,
-    isReduced: (plan.less?.events.length ?? 0) > 0,
+    isReduced: (plan.less?.events.length ?? 0) > 0 || plan.less?.thoughtsUpTo !== undefined,
     isLast: isSummary || plan.isLast === true,
     onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
     onPart:

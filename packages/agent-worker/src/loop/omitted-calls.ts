@@ -62,7 +62,7 @@ function listOmittedRanges(
   leftOut: readonly LeftOut[] | undefined,
 ): Ranges {
   const refused = findOmissions(entries, { model, leftOut })
-    .filter(({ what }) => what === "contents" || what === "all")
+    .filter(({ what }) => what !== "files")
     .map(({ from, to }) => ({ from: Math.max(1, from), to, keepsCalls: true }));
   const bounded = refused.length < OMITTED_RANGES_MAX ? refused : joinRanges(refused);
   if (summary === undefined && !isCut) return bounded;

@@ -162,9 +162,9 @@ export function createLeftOutPart({
   less: omitted,
   why = "",
 }: CallRecord): Extract<MessagePart, { type: "left-out" }> | undefined {
-  const { events = [], tokens } = omitted ?? {};
-  if (events.length === 0 && tokens === undefined) return undefined;
-  return { type: "left-out", events, ...(tokens !== undefined && { tokens }), why };
+  const { events = [], summary: _, ...bounds } = omitted ?? {};
+  if (events.length === 0 && Object.keys(bounds).length === 0) return undefined;
+  return { type: "left-out", events, ...bounds, why };
 }
 
 function createLeftOutMessages(by: string, record: CallRecord): ConversationMessage[] {

@@ -86,10 +86,7 @@ export class SmallerRequests {
     const requests: BuiltRequest[] = [];
     const taskBegin = this.history.entries.find(({ task }) => task === this.task)?.seq ?? 0;
     const all = [
-      ...listThoughts(this.history, taskBegin).map((one) => ({
-        ...refused.plan.less,
-        events: [one],
-      })),
+      ...omitThoughts(this.history, refused, taskBegin),
       ...listOmissions(this.history, refused),
     ];
     const omissions = keepsTask ? all.map((one) => endBefore(one, taskBegin)) : all;
@@ -119,10 +116,16 @@ function countCuts({ sent }: BuiltRequest): number {
  * Thoughts are the smallest loss, first those of earlier tasks. A provider may bind them to an
  * account, and refuse them in any words.
  */
-function listThoughts({ entries }: History, taskBegin: number): readonly LeftOut[] {
+function omitThoughts(
+  { entries }: History,
+  { plan }: BuiltRequest,
+  taskBegin: number,
+): readonly Omissions[] {
   const seqs = entries.filter(hasThoughts).map(({ seq }) => seq);
   const ends = new Set([seqs.findLast((seq) => seq < taskBegin), seqs.at(-1)]);
-  return [...ends].flatMap((to) => (to === undefined ? [] : { from: 1, to, what: "thoughts" }));
+  return [...ends]
+    .filter((seq) => seq !== undefined)
+    .map((thoughtsUpTo) => ({ events: [], ...plan.less, thoughtsUpTo }));
 }
 
 /** The smallest loss comes first. */

@@ -68,7 +68,7 @@ describe.each(Object.entries(WAYS))("a model that is picked for %s", (_way, crea
     isValid = false;
     const { error } = await chat.say("Hi.");
     expect(error?.message).toContain("Wrong key");
-    expect(Object(error?.details).isCustomersFault).toBe(keyOwner && true);
+    expect(clusterOf(chat).leader.state.agent("clerk")?.failures).toBe(keyOwner ? undefined : 1);
     expect(JSON.stringify(error)).not.toContain("sk-of-ada");
     expect(countMinutes()).toBeLessThan(0.5);
   });
@@ -105,7 +105,7 @@ test.each([
     const model = () => ({ model: simulateModel("m", decide), keyOwner: "ada" });
     const agents = [
       { name: "large", instructions: "Write.", capabilities: { write: 0.95 }, model },
-      { name: "small", instructions: "Write.", capabilities: { write: 0.3 } },
+      { name: "small", instructions: "Write.", capabilities: { write: 0.3 }, model: listed },
     ];
     const { chat, countMinutes } = openChat(
       {},
@@ -113,7 +113,7 @@ test.each([
     );
     const reply = await chat.say("Hi.");
     expect(reply.output || reply.status).toBe(end);
-    expect(clusterOf(chat).leader.state.agent("large")?.failures).toBe(0);
+    expect(clusterOf(chat).leader.state.agent("large")?.failures).toBeUndefined();
   },
 );
 

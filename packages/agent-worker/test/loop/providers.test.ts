@@ -73,11 +73,11 @@ test("a chat whose thoughts a new account refuses loses only those, and remember
 
   isNewAccount = true;
   await chat.say("When is it?");
-  expect(chat.warnings.join()).toMatch(/Left out: the thoughts of events 1 to \d+\. The reason/);
+  expect(chat.warnings.join()).toMatch(/Left out: the thoughts up to event \d+\. The reason/);
   refusals = 0;
   await chat.say("And back?");
   expect(refusals).toBe(0);
-  expect(JSON.stringify(server.requests.at(-1))).toMatch(/Find my trip.*LH400.*When is it/);
+  expect(JSON.stringify(server.requests.at(-1))).toMatch(/Find my trip.*K7Q.*When is it/);
 });
 
 test("half an emoji reaches no provider", async () => {

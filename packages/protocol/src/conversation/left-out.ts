@@ -24,6 +24,7 @@ export interface LeftOutReader {
   readonly task?: string | undefined;
   /** What this request leaves out, besides what the conversation has marked. */
   readonly leftOut?: readonly LeftOut[] | undefined;
+  readonly thoughtsUpTo?: number | undefined;
   readonly omittedCalls?: OmittedCalls | undefined;
 }
 
@@ -91,9 +92,7 @@ export function applyOmissions(
 ): readonly DecodedEvent[] {
   if (marks.length === 0) return entries;
   let isHiding = false;
-  return entries.flatMap((whole) => {
-    const dropsThoughts = marks.some((mark) => mark.what === "thoughts" && covers(mark, whole.seq));
-    const entry = dropsThoughts ? withoutThoughts(whole) : whole;
+  return entries.flatMap((entry) => {
     const level = marks.reduce((most, mark) => Math.max(most, levelOf(entry, mark, task)), 0);
     let known = lessened.get(entry);
     if (known?.level !== level || known.calls !== calls) {
@@ -106,37 +105,13 @@ export function applyOmissions(
   });
 }
 
-const covers = ({ from, to }: LeftOut, seq: number): boolean => from <= seq && seq <= to;
-
-/** Gemini puts its thoughts on other parts, as a signature. */
-function isThought(part: MessagePart): boolean {
-  const data = "providerOptions" in part ? Object.values(part.providerOptions ?? {}) : [];
-  return part.type === "reasoning" || data.some((own) => "thoughtSignature" in own);
-}
-
-export const hasThoughts = ({ messages }: DecodedEvent): boolean =>
-  messages.some(({ parts }) => parts.some(isThought));
-
-const thoughtless = new WeakMap<DecodedEvent, DecodedEvent>();
-
-/** Without its `model`, a message is sent like that of another model. */
-function withoutThoughts(entry: DecodedEvent): DecodedEvent {
-  if (!hasThoughts(entry)) return entry;
-  const changed = thoughtless.get(entry) ?? {
-    ...entry,
-    messages: entry.messages.map(({ model: _, ...message }) => message),
-  };
-  thoughtless.set(entry, changed);
-  return changed;
-}
-
 /** L1, L2 */
 function levelOf(
   { seq, type, task }: DecodedEvent,
   mark: Mark,
   running: string | undefined,
 ): number {
-  if (!covers(mark, seq) || mark.what === "thoughts") return 0;
+  if (seq < mark.from || seq > mark.to) return 0;
   const level = LEVELS.indexOf(mark.what);
   if (task !== running && task !== mark.task) return level;
   return type === "opened" ? 0 : Math.min(level, LEVELS.indexOf("contents"));

@@ -89,7 +89,7 @@ export interface LeftOut {
   readonly from: number;
   readonly to: number;
   /** `contents`: only calls stay, without their results. */
-  readonly what: "thoughts" | "files" | "contents" | "all";
+  readonly what: "files" | "contents" | "all";
 }
 
 export interface SummaryPart {
@@ -121,6 +121,8 @@ export type TriadPart =
   | {
       readonly type: "left-out";
       readonly events: readonly LeftOut[];
+      /** The events up to this one are sent without their thoughts. */
+      readonly thoughtsUpTo?: number;
       readonly tokens?: number;
       readonly why?: string;
     }

@@ -19,6 +19,7 @@ import {
   type TriadPart,
 } from "./message.ts";
 import { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
+import { omitRefusedThoughts } from "./refused-thoughts.ts";
 import { renderForeignRound, renderOwnRound } from "./round-forms.ts";
 
 export interface Reader extends LeftOutReader {
@@ -50,7 +51,7 @@ export function renderEvents(all: readonly DecodedEvent[], reader: Reader): read
       (!refused.has(entry.task) || entry.type === "round") && getSummary(entry) === undefined,
   );
   const entries = applyOmissions(
-    applyRewrites(accepted, reader),
+    omitRefusedThoughts(applyRewrites(accepted, reader), all, reader),
     findOmissions(all, reader),
     reader,
   );

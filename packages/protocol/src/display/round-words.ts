@@ -66,16 +66,12 @@ export function describeRound(messages: readonly ConversationMessage[]): RoundWo
   };
 }
 
-const LEFT_OUT = {
-  thoughts: "the thoughts of ",
-  files: "the files of ",
-  contents: "all but the calls of ",
-  all: "",
-};
+const LEFT_OUT = { files: "the files of ", contents: "all but the calls of ", all: "" };
 
 /** Such as "Left out: the files of event 4. The reason: …". */
 export function leftOutWords({
   events = [],
+  thoughtsUpTo,
   tokens,
   why = "",
 }: Partial<Extract<MessagePart, { type: "left-out" }>>): string {
@@ -83,6 +79,7 @@ export function leftOutWords({
     ({ from, to, what }) =>
       LEFT_OUT[what] + (from === to ? `event ${to}` : `events ${from} to ${to}`),
   );
+  if (thoughtsUpTo !== undefined) lists.push(`the thoughts up to event ${thoughtsUpTo}`);
   const limit = tokens === undefined ? "" : `Requests now have at most ${tokens} tokens. `;
   return `${lists.length === 0 ? "" : `Left out: ${lists.join("; ")}. `}${limit}The reason: ${why}`;
 }
