@@ -1738,7 +1738,7 @@ export interface TranscriptEvent {
 export interface TreeRow {
   /** 0 for the first row. A row belongs to the last one with a lower depth. */
   readonly depth: number;
-  /** `agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one. */
+  /** `agent`: the consecutive steps of one agent. `tool` includes `turn.effect`, and `question` approvals. `attempt`: a failed one of a step, or a failed try under its call. */
   readonly kind: "task" | "agent" | "model" | "tool" | "question" | "wait" | "undo" | "attempt" | "crash";
   /** Such as that of the agent, the model or the tool. */
   readonly name: string;

@@ -16,7 +16,7 @@ import {
   type StepLost,
   type TaskError,
 } from "@triad/protocol";
-import { blamesCustomer } from "@triad/protocol/internal";
+import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
 import { addUsageOfFailure } from "../accounts/usage-sums.ts";
 import { learnFailed } from "../learning/learning.ts";
 import type { CrashRecord } from "../records/effect-records.ts";
@@ -63,8 +63,9 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
     app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
 
   // 2. The failure may be blamed on a new version of the team.
+  const mayBlameVersion = isTeamsFault && !forbidsRetry(command.error);
   const repeating =
-    isTeamsFault && task.scores === undefined && !task.isStaffTry
+    mayBlameVersion && task.scores === undefined && !task.isStaffTry
       ? noteVersionFailure(app, task, member, command.error)
       : undefined;
   const isVersionAtFault = repeating !== undefined;
