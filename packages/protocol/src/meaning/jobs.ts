@@ -25,14 +25,20 @@ export interface TeamJobs {
   readonly spares: ReadonlySet<string>;
 }
 
-export function findSharedJobs(agents: readonly Described[], defaults?: Defaults): SharedJobs {
+export function findSharedJobs(
+  agents: readonly Described[],
+  defaults?: Pick<Defaults, "jobsAreSkills">,
+): SharedJobs {
   return defaults?.jobsAreSkills
     ? groupByJob(agents, describeDeclaredJob)
     : guessSharedJobs(agents);
 }
 
 /** @param agents those that take texts */
-export function describeJobs(agents: readonly Described[], defaults: Defaults): TeamJobs {
+export function describeJobs(
+  agents: readonly Described[],
+  defaults: Pick<Defaults, "jobsAreSkills" | "drawsAmongAgents">,
+): TeamJobs {
   const shared = findSharedJobs(defaults.drawsAmongAgents ? agents : [], defaults);
   if (!defaults.jobsAreSkills)
     return { shared, purposes: purposesOf(agents, shared), spares: new Set() };
