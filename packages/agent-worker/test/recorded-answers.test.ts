@@ -6,6 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ModelServer } from "@triad/testkit";
+import { MockLanguageModelV4 } from "ai/test";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { z } from "zod";
@@ -75,6 +76,7 @@ test("recorded answers are written in one run with TRIAD_RECORD=1, used by later
     - tool: shelf
       input:
         of: bees
+      id: call-1
   tokensIn: 11
   tokensOut: 3
 - asked: |-
@@ -143,4 +145,73 @@ test.each(["shared", "mayBeShared", "written"] as const)(
     ];
     expect(removeOwnWords(noted)).toEqual([{ type: "text", value: "paid" }, { error: "No mail." }]);
   },
+);
+
+test.each([
+  { lines: 17, thoughts: 0, hasIds: true },
+  { lines: 17, thoughts: 0, hasIds: false },
+  { lines: 41, thoughts: 0, hasIds: false },
+  { lines: 23, thoughts: 30, hasIds: true },
+])(
+  "a chat with summaries replays: %j",
+  async ({ lines, thoughts, hasIds }) => {
+    const counts = { requests: 0, summaries: 0 };
+    const respond = (last: string) => {
+      counts.requests++;
+      if (last.includes("Sum up")) {
+        return { type: "text", text: `Summary ${++counts.summaries}.` } as const;
+      }
+      if (last.includes("tool-result")) {
+        return { type: "text", text: `Answer ${counts.requests}.` } as const;
+      }
+      const toolCallId = `call_${counts.requests}_9f3a7c1e5b8d2046af71c3`;
+      return { type: "tool-call", toolCallId, toolName: "track", input: "{}" } as const;
+    };
+    const simulated = new MockLanguageModelV4({
+      doGenerate: async ({ prompt }) => ({
+        content: [
+          ...Array(thoughts).fill({ type: "reasoning", text: "Hm." }),
+          respond(JSON.stringify(prompt.at(-1))),
+        ],
+        finishReason: { unified: "stop", raw: "stop" },
+        usage: {
+          inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
+          outputTokens: { total: 1, text: 1, reasoning: 0 },
+        },
+        warnings: [],
+      }),
+    });
+    const track = {
+      inputSchema: z.object({}),
+      readOnly: true,
+      execute: () => "The parcel has left our depot on Monday. ".repeat(lines),
+    };
+    const agents = [
+      defineAgent({ name: "desk", instructions: "Help.", tools: { track }, contextTokens: 4_000 }),
+    ];
+    const desk = defineTestTeam({ name: "desk", model: simulated, agents });
+    const long = join(folder, `long-${lines}-${hasIds}.yaml`);
+    const talk = async () => {
+      const chat = testConversation(desk, { model: recordedAnswers(long) });
+      const answers: unknown[] = [];
+      for (let n = 1; n <= 16; n++) {
+        const { output, error } = await chat.say(`Where is parcel ${n}?`);
+        answers.push(error ?? output);
+      }
+      return { chat, answers };
+    };
+
+    vi.stubEnv("TRIAD_RECORD", "1");
+    const recorded = await talk();
+    vi.stubEnv("TRIAD_RECORD", undefined);
+    expect(counts.summaries).toBeGreaterThan(0);
+    if (!hasIds) {
+      // As 0.8.0 has written it.
+      writeFileSync(long, readFileSync(long, "utf8").replaceAll(/^ +id: .*\n/gm, ""));
+    }
+    const { chat, answers } = await talk();
+    expect(answers).toEqual(recorded.answers);
+    expect((await chat.say("Where is parcel 3?")).error?.code).toBe("TRIAD_REPLAY_MISS");
+  },
+  60_000,
 );

@@ -22,6 +22,7 @@ import { countMessageTokens } from "../models/output-size.ts";
 import { type Described, describeTool } from "../models/tool-size.ts";
 import { isDeferred } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
+import { omitCutNote } from "./compat/cut-note.ts";
 import { buildReleasedMemberFields } from "./compat/released-member.ts";
 import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
 import { MISFITS_MAX } from "./decide.ts";
@@ -74,6 +75,8 @@ export interface BuiltRequest {
   tokens(): number;
   /** The request as feature level 3 made it. Only its recordings need it. */
   released(): ModelRequest;
+  /** Its digest in 0.7.0, if a note has changed it since. */
+  hashWithoutCutNote(): Promise<string | undefined>;
 }
 
 /** The least room for the history, however long instructions and tools are. */
@@ -237,6 +240,12 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       },
       tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
       released: () => buildReleasedRequest(model, changes),
+      async hashWithoutCutNote() {
+        const earlier = omitCutNote(history);
+        const buildEarlier =
+          earlier && (await createRequestBuilder({ ...input, history: earlier }));
+        return (await buildEarlier?.(model, omitted))?.plan.request;
+      },
     };
   };
 }

@@ -86,8 +86,9 @@ export async function callRoundModel(
       const buildRequest = await preparing;
       const models = await chooseModels((first) => buildRequest(first, less), generation);
       if (!models.some(({ declared = "" }) => declared === model)) return false;
-      const { plan, released } = await buildRequest(model || undefined, less);
-      return plan.request === request || released().key === request;
+      const { plan, released, hashWithoutCutNote } = await buildRequest(model || undefined, less);
+      if (plan.request === request || released().key === request) return true;
+      return request !== undefined && (await hashWithoutCutNote()) === request;
     },
   };
   const record = (await generation.effects.run(call, async (key) => {

@@ -10,6 +10,7 @@ import { EffectJournal } from "../effects/effect-journal.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
 import { recordToError } from "../effects/thrown-error.ts";
 import type { UndoWork } from "../effects/undo-work.ts";
+import { omitCutNoteFromCall } from "../loop/compat/cut-note.ts";
 import { hasEnded, type Sought, type TaskRecord } from "./record.ts";
 import { unsealed } from "./seal.ts";
 
@@ -103,7 +104,11 @@ export class ReplayJournal extends EffectJournal {
       this.began,
     );
     const sought = { ...input.sought, input: input.shown() };
-    if (getCallKind(call).work === "model") return this.findAnswer(call, sought);
+    if (getCallKind(call).work === "model") {
+      const earlier = omitCutNoteFromCall(call);
+      const found = await this.findAnswer(call, sought);
+      return found ?? (earlier && this.find(earlier));
+    }
     if (call.readOnly !== true) return record.take(sought, this.place);
     record.reads.add(call.name);
     return record.takeRead(sought, this.place);

@@ -3,8 +3,8 @@
  * model writes them. Later runs need neither an endpoint nor a key.
  *
  * An answer is found by the instructions, the prompt, and the tool results so far. If the file has
- * no such request, it is compared again without Triad's notes and ids. If that fails too, an error
- * says how to record it.
+ * no such request, it is compared again without Triad's notes and ids, and then without what a
+ * summary covers. If that fails too, an error says how to record it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -21,6 +21,7 @@ import { parse, stringify } from "yaml";
 import { z } from "zod";
 import type { Asked, Model, ModelRequest } from "../../model.ts";
 import { answeringModel, inOnePiece } from "../../models/compat/answering-model.ts";
+import { findAcrossSummaries } from "./moved-summary.ts";
 import { removeOwnWords } from "./own-words.ts";
 
 const RECORD = "TRIAD_RECORD";
@@ -34,7 +35,9 @@ const entrySchema = z.strictObject({
   asked: z.string(),
   after: z.array(z.strictObject({ tool: z.string(), input: json, result: json })).optional(),
   answer: z.string().default(""),
-  calls: z.array(z.strictObject({ tool: z.string(), input: json })).optional(),
+  calls: z
+    .array(z.strictObject({ tool: z.string(), input: json, id: z.string().optional() }))
+    .optional(),
   cutShort: z.enum(["length", "filter"]).optional(),
   tokensIn: count,
   tokensOut: count,
@@ -78,7 +81,8 @@ export function modelOfAnswers(
     if (!process.env[RECORD]) {
       const similar =
         findWithoutNotes(entries, question) ??
-        (released && findWithoutNotes(entries, questionOf(released())));
+        (released && findWithoutNotes(entries, questionOf(released()))) ??
+        findAcrossSummaries(entries.map(plain), plain(question));
       if (similar === undefined) throw missing(answersFile, question);
       return answerOf(similar);
     }
@@ -111,9 +115,9 @@ const UNKEPT: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "i
 
 /**
  * A file keeps only the text and the calls of an answer. So a replayed history lacks the thoughts
- * and the ids that the recorded one had.
+ * that the recorded one had. Files of 0.8.0 and earlier also lack the ids of calls.
  */
-function plain(question: Question): Question {
+function plain<T extends Question>(question: T): T {
   const messages = parsedJson(question.asked);
   if (!Array.isArray(messages)) return question;
   const asked = JSON.stringify(
@@ -156,7 +160,13 @@ function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry):
     tokensOut,
     ...(calls.length === 0
       ? {}
-      : { calls: calls.map(({ tool, input }, i) => ({ id: `call-${i + 1}`, name: tool, input })) }),
+      : {
+          calls: calls.map(({ tool, input, id }, i) => ({
+            id: id ?? `call-${i + 1}`,
+            name: tool,
+            input,
+          })),
+        }),
     ...(cutShort === undefined ? {} : { cutShort }),
   };
 }
@@ -172,7 +182,7 @@ function entryOf({
     answer: text,
     ...(calls === undefined
       ? {}
-      : { calls: calls.map(({ name, input }) => ({ tool: name, input })) }),
+      : { calls: calls.map(({ name, input, id }) => ({ tool: name, input, id })) }),
     ...(cutShort === undefined ? {} : { cutShort }),
     tokensIn,
     tokensOut,
