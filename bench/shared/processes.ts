@@ -33,6 +33,11 @@ export function cpuUs(pid: number): number {
   return (ticks * 1e6) / TICKS_PER_SECOND;
 }
 
+/** The same for the main thread alone. */
+export function mainThreadUs(pid: number): number {
+  return Number.parseInt(readProc(pid, "schedstat"), 10) / 1_000;
+}
+
 /** The resident memory in MiB. */
 export function rssMib(pid: number): number {
   return statusMib(pid, "VmRSS");

@@ -32,6 +32,10 @@ const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> =
   recall: ["shared/test/dialogues", /BM25 \| 1\.00/],
   recovery: ["--mb 1 --behind 10", /totalMs +\d/],
   "run-tree": ["--calls 2 --repeats 1", /fan-out: opens in \d/],
+  scale: [
+    "--workers 1 --share 0.5 --coordinator-share 0.5 --seconds 0.5 --warm 1",
+    /coordinators \| 1 \| \d/,
+  ],
   soak: ["--minutes 0.02", /\| disk total/],
   "step-cost": ["4 60", /leader \d/],
   waiting: ["--submitted 2 2", /^\| 2 \|/m],

@@ -1,0 +1,46 @@
+/** The arguments of `bench scale`. */
+import { accessSync, constants } from "node:fs";
+import { dirname } from "node:path";
+import { parseArgs } from "node:util";
+import { z } from "zod";
+import { checkProject } from "../agents/triad-files.ts";
+
+const positive = z.coerce.number<string>().positive();
+const schema = z.object({
+  part: z.enum(["curves", "messages"]),
+  workers: z
+    .string()
+    .transform((list) => list.split(","))
+    .pipe(z.array(positive.int().max(64)))
+    .default([1, 2, 4, 8]),
+  share: positive.max(1).default(0.05),
+  "coordinator-share": positive.max(1).default(0.12),
+  seconds: positive.default(15),
+  warm: positive.int().default(400),
+  package: z.array(z.string().transform(checkProject)).default([]),
+  json: z.string().optional(),
+  svg: z.string().optional(),
+});
+
+export type ScaleOptions = z.infer<typeof schema>;
+
+export function readScaleOptions(): ScaleOptions {
+  const flags = Object.keys(schema.shape).filter((name) => name !== "part");
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: Object.fromEntries(
+      flags.map((name) => [name, { type: "string" as const, multiple: name === "package" }]),
+    ),
+  });
+  const { data, error } = schema.safeParse({ ...values, part: positionals.join(" ") || "curves" });
+  if (error !== undefined) {
+    throw new Error(z.prettifyError(error));
+  }
+  if (data.part === "curves" && data.package.length > 1) {
+    throw new Error("the curves take one --package");
+  }
+  for (const file of [data.json, data.svg].filter((one) => one !== undefined)) {
+    accessSync(dirname(file), constants.W_OK);
+  }
+  return data;
+}

@@ -1,0 +1,71 @@
+/** The tables and the picture of `bench scale`. */
+import { drawPicture } from "../shared/picture/draw-picture.ts";
+import { CURVES, type CurvePoint } from "./curves.ts";
+import type { MessageCosts } from "./messages.ts";
+import type { ScaleOptions } from "./options.ts";
+
+const ROLES = ["worker", "leader", "follower", "NATS", "users and model"];
+
+const percent = (share: number): string => (100 * share).toFixed(1);
+
+function renderTable(head: readonly string[], rows: readonly (readonly unknown[])[]): string {
+  return [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+}
+
+const describeSetup = (options: ScaleOptions): string =>
+  `A worker gets ${percent(options.share)} % of a core, and a throttled coordinator ${percent(options["coordinator-share"])} %. ` +
+  `The model is simulated. Each point is one run of ${options.seconds} s.`;
+
+export function renderCurves(points: readonly CurvePoint[], options: ScaleOptions): string {
+  const rows = CURVES.flatMap((curve) => {
+    const own = points.filter(({ throttled }) => throttled === curve);
+    return own.map(({ workers, answersPerSecond, limit, shares }) => [
+      curve,
+      workers,
+      answersPerSecond.toFixed(1),
+      (answersPerSecond / Number(own[0]?.answersPerSecond)).toFixed(2),
+      limit,
+      ...ROLES.map((role) =>
+        shares.flatMap(({ name, share }) => (name === role ? percent(share) : [])).join(", "),
+      ),
+    ]);
+  });
+  const head = ["throttled", "workers", "answers a second", "against the fewest", "limit"];
+  return `${renderTable([...head, ...ROLES.map((role) => `${role}, %`)], rows)}\n\n${describeSetup(options)}`;
+}
+
+export function drawCurves(points: readonly CurvePoint[], options: ScaleOptions): string {
+  const series = CURVES.map((name) => ({
+    name,
+    points: points
+      .filter(({ throttled }) => throttled === name)
+      .map(({ workers, answersPerSecond }) => ({ x: workers, y: answersPerSecond })),
+  }));
+  const to = 1.1 * Math.max(...points.map(({ answersPerSecond }) => answersPerSecond));
+  return drawPicture({
+    title: "Answers by the number of workers",
+    description:
+      "The answers a second with throttled workers, and with throttled coordinators too.",
+    caption: describeSetup(options),
+    panels: series.map((one) => ({
+      kind: "lines",
+      title: `Throttled ${one.name}`,
+      x: { label: "workers", ticks: options.workers },
+      y: { label: "answers a second", to },
+      series: [{ ...one, name: "measured" }],
+    })),
+  });
+}
+
+/** Later releases also get their ratio to the first. */
+export function renderMessages(costs: readonly MessageCosts[]): string {
+  const rows = Object.entries(costs[0]?.figures ?? {}).map(([figure, first]) => [
+    figure,
+    first.toFixed(1),
+    ...costs.slice(1).map(({ figures }) => {
+      const value = Number(figures[figure]);
+      return `${value.toFixed(1)} (${(value / first).toFixed(2)})`;
+    }),
+  ]);
+  return renderTable(["", ...costs.map(({ release }) => release)], rows);
+}
