@@ -19,6 +19,7 @@ import { removeNotices } from "../../chats/regenerated.ts";
 import type { StoredChat } from "../stored-chat.ts";
 import { readUiMessage, type SentMessage } from "../ui-messages.ts";
 import { type ChatEvents, readMessages } from "./chat-events.ts";
+import { compareOnce } from "./compared-answers.ts";
 import type { KnownMessage, RoutePlace } from "./known-messages.ts";
 import { createPiece, type Piece, type Wanted } from "./pieces.ts";
 import {
@@ -117,8 +118,8 @@ export class WantedHistory {
 
       const hasReplies =
         replies === (readChatMessage(this.ports.state, task.id).replies?.length ?? 0);
-      if (hasReplies && (await this.isUnchanged(task, answer))) await this.addAnswer(task);
-      else if (task.refusal !== "input") await this.addChangedAnswer(task, answer);
+      const isAdded = hasReplies && (await this.addUnchanged(task, answer));
+      if (!isAdded && task.refusal !== "input") await this.addChangedAnswer(task, answer);
     }
     for (const other of others) {
       const mayBeAnswer =
@@ -126,9 +127,8 @@ export class WantedHistory {
         previous !== undefined &&
         !this.passed.answer.has(previous.id) &&
         previous.status === "completed";
-      if (mayBeAnswer && (await this.isUnchanged(previous, [other])))
-        await this.addAnswer(previous);
-      else await this.addOtherAnswer(other);
+      if (!(mayBeAnswer && (await this.addUnchanged(previous, [other]))))
+        await this.addOtherAnswer(other);
     }
   }
 
@@ -155,28 +155,32 @@ export class WantedHistory {
     }));
   }
 
-  private async isUnchanged(task: TaskRecord, answer: readonly SentMessage[]): Promise<boolean> {
-    if (!this.events.byTask.has(task.id)) return false;
+  /** H1. Returns false, and adds nothing, if the answer was changed. */
+  private async addUnchanged(task: TaskRecord, answer: readonly SentMessage[]): Promise<boolean> {
+    const events = this.events.byTask.get(task.id)?.answer;
+    if (events === undefined) return false;
     const parts = answer.flatMap(({ role, parts }) => (role === "assistant" ? parts : []));
-    return isSameAnswer(parts, await this.readAnswer(task.id), task);
-  }
-
-  /** H1 */
-  private async addAnswer(task: TaskRecord): Promise<void> {
-    const { text, calls } = await this.readAnswer(task.id);
-    for (const id of calls.keys()) this.takenCalls.add(id);
+    const sent = { parts, lastEvent: events.at(-1)?.id };
+    const same = await compareOnce(this.ports, task, sent, async () => {
+      const recorded = await this.readAnswer(task.id);
+      if (!isSameAnswer(parts, recorded, task)) return undefined;
+      // After a stop at a tool, the output only repeats the result.
+      const isUnsaid = (event: EventRecord): boolean =>
+        event.type === "step" &&
+        event.step === task.steps &&
+        task.status === "completed" &&
+        !recorded.text.includes(condense(event.text));
+      const unsaid = events.flatMap((event, at) => (isUnsaid(event) ? at : []));
+      return { calls: [...recorded.calls.keys()], unsaid };
+    });
+    if (same === undefined) return false;
+    for (const id of same.calls) this.takenCalls.add(id);
     this.passed.answer.add(task.id);
-    // After a stop at a tool, the output only repeats the result.
-    const isUnsaid = (event: EventRecord): boolean =>
-      event.type === "step" &&
-      event.step === task.steps &&
-      task.status === "completed" &&
-      !text.includes(condense(event.text));
-    const { answer = [] } = this.events.byTask.get(task.id) ?? {};
     this.addEvents(
       task,
-      answer.filter((event) => !isUnsaid(event)),
+      events.filter((_, at) => !same.unsaid.includes(at)),
     );
+    return true;
   }
 
   /** H2 and H3 */
