@@ -5,6 +5,7 @@ import { testAllChats } from "./protocols/all-chats.ts";
 import { House } from "./protocols/house.ts";
 import { testMovedRoute } from "./protocols/moved-route.ts";
 import { openedEqualsLive } from "./protocols/opened-chats.ts";
+import { testRepeatedTries } from "./protocols/repeated-tries.ts";
 import { BODIES, Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
 
 const house = new House({ team: "stored-chats.ts" });
@@ -280,5 +281,6 @@ it.each(SENDS)("an opened chat equals what a page saw live that sends %s", (send
 );
 
 testMovedRoute(house);
+testRepeatedTries(house);
 
 testAllChats(house);

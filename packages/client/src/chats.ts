@@ -1,4 +1,5 @@
 /** `client.chats`: the chats that Triad stores for pages. */
+
 import { type ExportLine, type Json, type OldChatsPage, TriadError } from "@triad/protocol/words";
 import { readExport } from "./chat-export.ts";
 import { pathPart, queryOf } from "./path-part.ts";
@@ -9,6 +10,7 @@ import {
   resumeChat,
   toUserHeader,
 } from "./stream-chat.ts";
+import { createTryHeader } from "./try-header.ts";
 
 export interface ChatView {
   /** The id that your page or route gave it. Two users can have the same one. */
@@ -248,7 +250,7 @@ export class Chats {
    * @example await client.chats.stop(chatId, { user: "ada" });
    */
   async stop(id: string, { user, ...call }: ChatOptions = {}): Promise<void> {
-    const sent = { headers: toUserHeader(user), body: {}, ...call };
+    const sent = { headers: toUserHeader(user), body: {}, tryHeader: createTryHeader(), ...call };
     try {
       await this.#requests.open(`/v1/chat/${pathPart(id)}/stop`, sent, "POST");
     } catch (error) {

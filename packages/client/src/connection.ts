@@ -7,8 +7,8 @@ export interface ConnectOptions {
   /** The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. */
   readonly url?: string;
   /**
-   * The addresses of several coordinators. The next one is tried if one does not answer. Default:
-   * only `url`.
+   * The addresses of several coordinators. They take turns with chats, and one that fails is
+   * skipped. Default: only `url`.
    */
   readonly urls?: readonly string[];
   /**

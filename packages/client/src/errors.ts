@@ -40,7 +40,7 @@ export interface Refusal {
   readonly retryAfterMs?: number;
 }
 
-function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
+export function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
   const seconds = Number(headers.get("retry-after") ?? Number.NaN);
   return Number.isFinite(seconds) && seconds >= 0 ? { retryAfterMs: seconds * 1_000 } : {};
 }
@@ -70,7 +70,8 @@ function errorPart(
 export function refusalOf(status: number, headers: Headers, text: string, url: string): Refusal {
   // The routes of chat pages send a plain text.
   const code = headers.get("triad-error-code");
-  const plain = code === null ? undefined : { code, message: text, retryable: status === 503 };
+  const isPassing = status === 503 || code === "TRIAD_OVERLOADED";
+  const plain = code === null ? undefined : { code, message: text, retryable: isPassing };
   const body = errorPart(parsed(text)) ?? plain;
   const byStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {

@@ -14,6 +14,7 @@ import { EMPTY_STREAMS_MAX, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts"
 import { pause } from "./pause.ts";
 import type { Opened, RequestSender } from "./request-sender.ts";
 import { SseParser } from "./sse-parser.ts";
+import { createTryHeader } from "./try-header.ts";
 
 /** A stream of `UIMessageChunk`s. It fits the writer of your own version of `ai`. */
 // biome-ignore lint/suspicious/noExplicitAny: a writer takes only the chunks of its own type of message
@@ -183,8 +184,9 @@ export async function streamChat(
     "triad-runtime-context": encodeURIComponent(JSON.stringify(runtimeContext)),
   };
   const headers = { ...sender, ...context };
+  const sent = { headers, body, isSpread: true, tryHeader: createTryHeader() };
   const stream = await openAnswer(
-    (signal) => requests.open("/v1/server-chat", { headers, body, signal }, "POST"),
+    (signal) => requests.open("/v1/server-chat", { ...sent, signal }, "POST"),
     options,
   );
   route.hasBegun = true;
@@ -204,8 +206,8 @@ export function resumeChat(
     route: { request: crypto.randomUUID(), answerId: options.messageId, resume },
   };
   return openAnswer(async (signal) => {
-    const headers = toUserHeader(options.user);
-    const opened = await requests.open("/v1/server-chat", { headers, body, signal }, "POST");
+    const sent = { headers: toUserHeader(options.user), body, signal, isSpread: true };
+    const opened = await requests.open("/v1/server-chat", sent, "POST");
     resume.answerTo ??= decodeURIComponent(opened.response.headers.get("triad-answer-to") ?? "");
     return opened;
   }, options);

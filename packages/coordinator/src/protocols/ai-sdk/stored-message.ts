@@ -358,11 +358,20 @@ class StoredMessage {
 
   private async regenerate(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { state } = this.ports;
+    const { tryDigest } = this.asked;
+    const [tried] = tryDigest
+      ? findTasksByDigest(state, this.request(tryDigest).sender.digest)
+      : [];
+    if (tried !== undefined) {
+      const { notice } = readChatMessage(state, tried.id);
+      return { task: tried.id, mark: "", notice, left: nothingLeft };
+    }
+
     const tries = [...known.filter(({ id }) => id !== task.id), task];
     const { task: same, notice } = planRegeneration(state, tries);
     if (same !== undefined)
       return this.showAgain(same, notice ?? readChatMessage(state, same).notice);
-    return this.open(this.before({ task }), tries.map(({ id }) => id).join(), notice);
+    return this.open(this.before({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
   }
 
   private async showAgain(task: string, notice: string | undefined): Promise<Taken> {

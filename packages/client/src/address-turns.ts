@@ -1,0 +1,67 @@
+/**
+ * Spreads chats over the coordinators, because serving a chat costs more than committing it. After
+ * a failure, an address comes last until it says that it is ready. No request waits for that.
+ */
+import type { Transport } from "./transport.ts";
+
+const PROBE_PAUSE_MS = 2_000;
+const PROBE_LIMIT_MS = 5_000;
+
+export class AddressTurns {
+  readonly #transport: Pick<Transport, "addresses" | "fetch">;
+  /** The failed addresses, each with the earliest time of its next probe. */
+  readonly #away = new Map<string, number>();
+  #turn = 0;
+
+  constructor(transport: Pick<Transport, "addresses" | "fetch">) {
+    this.#transport = transport;
+  }
+
+  /** The index of the address that gets the next chat. */
+  takeTurn(): number {
+    this.#probeAway();
+    const at = this.findReady(this.#turn);
+    this.#turn = at + 1;
+    return at;
+  }
+
+  /** The index of the first ready address from this one on. If none is ready, all count. */
+  findReady(from: number): number {
+    const { addresses } = this.#transport;
+    const order = addresses.map((_, n) => (from + n) % addresses.length);
+    return order.find((at) => !this.#away.has(addresses[at] ?? "")) ?? from % addresses.length;
+  }
+
+  noteFailure(address: string): void {
+    if (this.#transport.addresses.length > 1) {
+      this.#away.set(address, performance.now() + PROBE_PAUSE_MS);
+    }
+  }
+
+  noteAnswer(address: string): void {
+    this.#away.delete(address);
+  }
+
+  #probeAway(): void {
+    for (const [address, dueMs] of this.#away) {
+      if (!this.#transport.addresses.includes(address)) {
+        this.#away.delete(address);
+      } else if (performance.now() >= dueMs) {
+        this.#away.set(address, performance.now() + PROBE_LIMIT_MS);
+        this.#probe(address).catch(() => this.noteFailure(address));
+      }
+    }
+  }
+
+  async #probe(address: string): Promise<void> {
+    const signal = AbortSignal.timeout(PROBE_LIMIT_MS);
+    const response = await this.#transport.fetch(`${address}/readyz`, { signal });
+    await response.body?.cancel();
+    // A proxy may keep this route to itself, and answer 404.
+    if (response.status < 500) {
+      this.noteAnswer(address);
+    } else {
+      this.noteFailure(address);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * One try of a chat's request. A client gives up on a frozen coordinator, and tries the next one.
+ * When the first one wakes, it still has its try, although the chat may have gone on since.
+ *
+ * The header `Triad-Try` has the request's id, and the milliseconds since its first try.
+ */
+import { TriadError } from "@triad/protocol";
+import type { FastifyRequest } from "fastify";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
+import { Session } from "../session/session.ts";
+
+export class RequestTry {
+  /** The same for all tries of the request. */
+  readonly digest: string;
+  private readonly afterMs: number;
+  private readonly firstAt: number;
+  private readonly ports: AdapterPorts;
+
+  /** Undefined without the header. @throws TriadError TRIAD_BAD_REQUEST */
+  static read(
+    ports: AdapterPorts,
+    { headers, caller }: FastifyRequest,
+    chat: string,
+  ): RequestTry | undefined {
+    const header = headers["triad-try"];
+    if (header === undefined) {
+      return undefined;
+    }
+    const [, id, afterMs] = /^([\w-]{1,64}) (\d{1,12})$/.exec(String(header)) ?? [];
+    if (id === undefined) {
+      throw new TriadError(
+        "TRIAD_BAD_REQUEST",
+        "Triad-Try must have the request's id, a space, and the milliseconds since its first try.",
+      );
+    }
+    const digest = new Session(ports, caller).digest("try", headers["triad-user"], chat, id);
+    return new RequestTry(ports, digest, Number(afterMs));
+  }
+
+  private constructor(ports: AdapterPorts, digest: string, afterMs: number) {
+    this.ports = ports;
+    this.digest = digest;
+    this.afterMs = afterMs;
+    this.firstAt = ports.clock.wallMs() - afterMs;
+  }
+
+  get isRepeat(): boolean {
+    return this.afterMs > 0;
+  }
+
+  /** Whether a later try has got the task, so that nobody waits for this one. */
+  get isOvertaken(): boolean {
+    const { tasks = [] } = this.ports.state.request(this.digest) ?? {};
+    return tasks.some(({ shown }) => Number(shown) > this.afterMs);
+  }
+
+  /** The tasks without those that came after the request's first try. Both have the oldest first. */
+  omitLaterTasks(tasks: readonly TaskRecord[]): readonly TaskRecord[] {
+    const [noted] = findTasksByDigest(this.ports.state, this.digest);
+    if (noted !== undefined) {
+      return tasks.slice(0, tasks.findIndex(({ id }) => id === noted.id) + 1);
+    }
+    return this.isRepeat ? tasks.filter(({ openedAt }) => openedAt <= this.firstAt) : tasks;
+  }
+
+  /** Tells the other tries which task this one has got. */
+  async note(task: string): Promise<void> {
+    const { ports, digest, afterMs } = this;
+    await ports.commands.write({
+      type: "NoteRequest",
+      digest,
+      task,
+      isLeft: false,
+      shown: `${afterMs}`,
+    });
+  }
+}
