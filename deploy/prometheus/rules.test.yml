@@ -231,6 +231,8 @@ tests:
           series: 'triad_model_calls_waiting{job="triad-coordinator",instance="c1",model="m"}',
           values: _x30 7x60,
         }
+      - series: 'triad_coordinator_busy_ratio{job="triad-coordinator",instance="c2"}'
+        values: 0.7x30 0.9x60
       - { series: 'triad_files_stuck{job="triad-coordinator",instance="c1"}', values: 0x30 1x60 }
       - {
           series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c1"}',
@@ -250,6 +252,7 @@ tests:
         eval_time: 85m
         exp_samples:
           - { labels: '{alertname="TriadWorkersBusy"}', value: 1 }
+          - { labels: '{alertname="TriadCoordinatorBusy",instance="c2"}', value: 1 }
           - { labels: '{alertname="TriadLeaderBehind"}', value: 1 }
           - { labels: '{alertname="TriadModelLimitReached"}', value: 1 }
           - { labels: '{alertname="TriadFilesStuck"}', value: 1 }

@@ -137,6 +137,13 @@ groups:
         annotations:
           summary: The workers compute for {{ $value | humanizePercentage }} of the time
           description: Start more workers, or more threads if their machines have free cores.
+      - alert: TriadCoordinatorBusy
+        expr: avg_over_time(triad_coordinator_busy_ratio{job="triad-coordinator"}[2m]) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} computes for {{ $value | humanizePercentage }} of the time"
+          description: More workers don't help. Spread the chats over all coordinators, give them more CPU time, or add a cell.
       - alert: TriadLeaderBehind
         # A leader that holds new tasks back stays around the limit, so single readings lie below it.
         expr: max by (cluster) (max_over_time(triad_leader_queue_seconds{job="triad-coordinator"}[1m])) > 0.25

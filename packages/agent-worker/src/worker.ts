@@ -471,6 +471,7 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
     clock: PROCESS_CLOCK,
     lagMs: () => lag.takeMs(),
     stepsMax: () => threads.stepsMax,
+    busyRatio: () => threads.recentBusyRatio,
   });
 }
 

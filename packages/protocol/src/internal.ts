@@ -59,3 +59,4 @@ export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";
+export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";

@@ -4,6 +4,8 @@ import {
   type CoordinatorView,
   clusterFaults,
   clusterHealth,
+  describeBottleneck,
+  describeBusyRatio,
   type HealthState,
   listStorageWarnings,
   messageOf,
@@ -55,14 +57,15 @@ export async function runStatus(
   data(
     `${styled(STYLES[state], word)}  ${styled("bold", view.cluster)}  term ${view.term}  leader ${view.leader || styled("red", "none")}`,
   );
-  data(`tasks: ${running} open, ${completed} completed, ${failed} failed\n`);
+  data(`tasks: ${running} open, ${completed} completed, ${failed} failed`);
+  data(`limited by: ${shown(describeBottleneck(view))}\n`);
   const faults = clusterFaults(withLogs(view, await dataFiles(flags)), Date.now());
   for (const fault of [...faults, ...listStorageWarnings(view)]) {
     data(`${styled(STYLES[fault.state], fault.title)}\n  ${fault.what}\n  → ${fault.next}\n`);
   }
   data(
     table(
-      ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE"],
+      ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE", "BUSY"],
       view.coordinators.map((c) => [
         c.id,
         roleOf(c),
@@ -72,8 +75,9 @@ export async function runStatus(
         c.pid ?? "—",
         c.http,
         diskOf(c),
+        describeBusyRatio(c.busyRatio),
       ]),
-      { optional: ["PID", "TERM", "COMMIT", "DISK FREE"] },
+      { optional: ["PID", "TERM", "COMMIT", "DISK FREE", "BUSY"] },
     ),
   );
   if (view.workers.length === 0) data(`\nno worker has registered`);
@@ -90,12 +94,13 @@ export async function runStatus(
       w.agents,
       w.inFlight,
       w.pid,
+      describeBusyRatio(w.busyRatio),
     ]);
     if (versions !== undefined && versions.length > 0) data(`\n${showVersions(versions)}`);
     data(
       rows.length === 0
         ? "\nno worker is up"
-        : `\n${table(["WORKER", "STATE", "THREADS", "AGENTS", "IN FLIGHT", "PID"], rows)}`,
+        : `\n${table(["WORKER", "STATE", "THREADS", "AGENTS", "IN FLIGHT", "PID", "BUSY"], rows)}`,
     );
     if (down.length > 0) data(`down: ${down.map(({ id }) => id).join(", ")}`);
   }

@@ -91,7 +91,8 @@ export function startHeartbeat(
     schedule: (beat) => schedulePass(clock, limits.HEARTBEAT_MS, beat).cancel,
     seek: () => seek(driver.status().leader !== NONE, clock.monotonicMs()),
     publish: (now) => messenger.publishStatus(now),
-    note: ({ commitIndex, appliedIndex, term }) => {
+    note: ({ commitIndex, appliedIndex, term, load }) => {
+      metrics.busyRatio.set(load?.busyRatio ?? 0);
       metrics.raftCommitIndex.set(commitIndex);
       metrics.raftTerm.set(term);
       metrics.leaderQueueSeconds.set(replica.queueMs / 1_000);

@@ -1,6 +1,12 @@
 /** The cluster itself: its faults, its load, the versions of the team, coordinators and workers. */
 
-import type { ClusterView, OverviewView as Overview, Sample } from "@triad/protocol/words";
+import {
+  type ClusterView,
+  describeBottleneck,
+  describeBusyRatio,
+  type OverviewView as Overview,
+  type Sample,
+} from "@triad/protocol/words";
 import { duration, plural, whole } from "../format.ts";
 import { differing, faultsOf, isCompared } from "../health.ts";
 import { Ago } from "../parts/ago.tsx";
@@ -55,6 +61,7 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
   return (
     <section aria-labelledby="figures">
       <h2 id="figures">Activity</h2>
+      <p>Limited by: {describeBottleneck(view.cluster)}</p>
       <div class="figures">
         <Figure
           name="Steps per second"
@@ -134,6 +141,7 @@ function CoordinatorCard({
         </Badge>
       </header>
       <dl class="facts">
+        <Fact name="busy">{describeBusyRatio(one.busyRatio)}</Fact>
         <Fact name="Raft term">{whole(one.term)}</Fact>
         <Fact name="log entries applied">{whole(one.appliedIndex)}</Fact>
         <Fact name="behind by">{isDown ? "unknown" : plural(behind, "entry", "entries")}</Fact>
@@ -194,6 +202,7 @@ function WorkerCard({
       </header>
       <dl class="facts">
         <Fact name="running">{plural(one.inFlight, "step")}</Fact>
+        <Fact name="busy">{describeBusyRatio(one.busyRatio)}</Fact>
         <Fact name="threads">{whole(one.threads)}</Fact>
         <Fact name="agents">{whole(one.agents)}</Fact>
         <Fact name="event loop delay">{lagMs === undefined ? "unknown" : duration(lagMs)}</Fact>

@@ -268,6 +268,12 @@ export interface ClusterView {
     readonly cancelled?: number;
     readonly expired?: number;
   };
+  /** What limits the cluster now. Absent if it has room for more work. */
+  readonly bottleneck?: {
+    readonly kind: "workers" | "coordinator" | "model";
+    /** The pools, coordinators or models. */
+    readonly names: readonly string[];
+  };
   /** The tasks that wait for a signal, if there are any. */
   readonly awaitingSignals?: number;
   /** Unavailable services, and how many tasks wait for each. */
@@ -350,6 +356,8 @@ export interface CoordinatorView {
   readonly startedAt?: string;
   /** Its process before this one ended without being stopped. */
   readonly crashed?: true;
+  /** The share of five recent seconds in which its main thread has computed. */
+  readonly busyRatio?: number;
   /** Free space on the disk of its data folder. */
   readonly diskFreeBytes?: number;
   /** That disk is below its reserve. */
@@ -2042,6 +2050,8 @@ export interface WorkerView {
   readonly threads: number;
   readonly agents: number;
   readonly inFlight: number;
+  /** The share of five recent seconds in which its step threads have computed. */
+  readonly busyRatio?: number;
   /** Address of its /metrics and /healthz. Empty if it has none. */
   readonly http: string;
   /** Version of the team that it runs. */

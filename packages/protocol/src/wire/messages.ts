@@ -320,6 +320,8 @@ const heartbeat = z.object({
   threads: whole,
   inFlight: whole,
   lagMs: z.number().min(0),
+  /** The share of the last seconds in which its threads have computed. Absent up to 0.8.0. */
+  busyRatio: optional(z.number().min(0).max(1)),
   /** How many steps its memory can carry now. Absent before feature level 5. */
   stepsMax: optional(whole),
   /** Version of the team that it runs. Absent in the first release. */
@@ -397,6 +399,14 @@ const status = z.object({
   models: optional(list(modelLineSchema, limits.MODEL_LINES_SHOWN)),
   /** The tasks that wait for a place in each pool. Sent by the leader. */
   poolQueues: optional(list(z.object({ pool: token, waiting: whole }), limits.POOLS_MAX)),
+  /** Absent up to 0.8.0. Only the leader has commands and tasks that wait. */
+  load: optional(
+    z.object({
+      busyRatio: z.number().min(0).max(1),
+      isBehind: z.boolean(),
+      lacksPlaces: z.boolean(),
+    }),
+  ),
   /** Its clock, in milliseconds since the epoch. Absent in older versions. */
   clockMs: optional(whole),
   /** How the process runs. Absent in older versions. */

@@ -78,6 +78,7 @@ export interface WorkerSessionOptions {
   lagMs(): number;
   /** As in a heartbeat. */
   readonly stepsMax?: () => number;
+  readonly busyRatio?: () => number;
 }
 
 /** How a session ends: drained on request, or with an error for the user. */
@@ -399,6 +400,7 @@ export class WorkerSession {
         isVersionFailing: this.isVersionFailing,
         inFlight: pool.inFlight,
         lagMs: Math.max(0, this.options.lagMs()),
+        ...(this.options.busyRatio && { busyRatio: this.options.busyRatio() }),
         ...(stepsMax && { stepsMax: stepsMax() }),
         ...this.own,
       };

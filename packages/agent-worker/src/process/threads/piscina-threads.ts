@@ -6,6 +6,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { CLOSE_MS, type DispatchItem, errorFromBody, messageOf, TriadError } from "@triad/protocol";
+import { BUSY_WINDOW_MS, BusyRatio } from "@triad/protocol/internal";
 import { move, Piscina, transferableSymbol, valueSymbol } from "piscina";
 import type { Verdict } from "../../core/index.ts";
 import type {
@@ -17,7 +18,6 @@ import type {
   TranscriptReader,
 } from "../../ports.ts";
 import { BufferWatch } from "./buffer-watch.ts";
-import { BusyRatio } from "./busy-ratio.ts";
 import { errorAsData, type FromThread, type ThreadError, type ThreadStart } from "./frames.ts";
 import { computeStepBytes, countFittingSteps, heapMbByDefault } from "./memory-share.ts";
 import type { TeamCode } from "./team-code.ts";
@@ -81,6 +81,7 @@ export class PiscinaThreads implements Threads {
   private readonly pool: Piscina;
   private readonly alonePool: Piscina;
   private readonly busy = new BusyRatio();
+  private readonly recentlyBusy = new BusyRatio(BUSY_WINDOW_MS);
   private readonly slots: readonly ThreadSlot[];
   private readonly aloneSlot: ThreadSlot;
   private readonly aloneQueue: { readonly dispatch: DispatchItem; readonly timeoutMs: number }[] =
@@ -143,6 +144,11 @@ export class PiscinaThreads implements Threads {
 
   get busyRatio(): number {
     return this.busy.of(this.pool.threads, performance.now());
+  }
+
+  /** For heartbeats, which must not shorten the interval of a scrape. */
+  get recentBusyRatio(): number {
+    return this.recentlyBusy.of(this.pool.threads, performance.now());
   }
 
   isReady(thread: number): boolean {

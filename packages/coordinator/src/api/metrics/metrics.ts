@@ -134,6 +134,17 @@ export class Metrics {
     "The longest wait of a command of running work at the leader, within the last second. Above 0.25, new tasks wait, and more workers don't help. 0 at followers.",
   );
 
+  readonly busyRatio: Gauge = this.#gauge(
+    "triad_coordinator_busy_ratio",
+    "Share of five recent seconds in which the main thread computed. Above 0.8, more workers don't help.",
+  );
+  readonly bottleneck: Gauge<"kind"> = new Gauge({
+    name: "triad_bottleneck",
+    help: "1 for what limits the cluster now: `workers`, a `coordinator` or a `model`. Take the maximum over the coordinators.",
+    labelNames: ["kind"],
+    registers: [this.registry],
+  });
+
   readonly handoffs: Counter = this.#counter(
     "triad_handoffs_total",
     `Committed hand-offs from agent to agent. ${FROM_LOG}`,
@@ -345,6 +356,12 @@ export class Metrics {
   setFaults(cluster: ClusterView, now: number): void {
     this.faults.reset();
     for (const fault of listFaults(cluster, now)) this.faults.set(fault, 1);
+  }
+
+  setBottleneck({ bottleneck }: ClusterView): void {
+    for (const kind of ["workers", "coordinator", "model"]) {
+      this.bottleneck.set({ kind }, Number(kind === bottleneck?.kind));
+    }
   }
 
   setPools(pools: ClusterView["pools"] = []): void {

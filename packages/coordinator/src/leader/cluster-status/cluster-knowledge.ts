@@ -17,6 +17,7 @@ import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { LiveIndex } from "../live/live-index.ts";
+import { findBottleneck } from "./bottleneck.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { describePools } from "./pool-status.ts";
 
@@ -28,6 +29,12 @@ export interface PeerAddress {
 
 interface ReceivedStatus {
   readonly status: CoordinatorStatus;
+  readonly atMs: number;
+}
+
+interface WorkerLoad {
+  readonly lagMs: number;
+  readonly busyRatio: number | undefined;
   readonly atMs: number;
 }
 
@@ -56,7 +63,7 @@ export class ClusterKnowledge {
   private readonly statuses = new Map<string, ReceivedStatus>();
   /** Coordinator id → the index of its last counted difference. */
   private readonly differedAt = new Map<string, number>();
-  private readonly lags = new Map<string, { readonly lagMs: number; readonly atMs: number }>();
+  private readonly lags = new Map<string, WorkerLoad>();
 
   private readonly startedMs: number;
   /** When another coordinator last knew a leader. */
@@ -81,8 +88,8 @@ export class ClusterKnowledge {
   }
 
   /** Remembers the worker's lag. It is lost when this process ends. */
-  heartbeat({ worker, lagMs }: Heartbeat): void {
-    this.lags.set(worker, { lagMs, atMs: this.ports.clock.monotonicMs() });
+  heartbeat({ worker, lagMs, busyRatio }: Heartbeat): void {
+    this.lags.set(worker, { lagMs, busyRatio, atMs: this.ports.clock.monotonicMs() });
     const oldest = this.lags.keys().next();
     if (this.lags.size > LAGS_KEPT && !oldest.done) this.lags.delete(oldest.value);
   }
@@ -195,7 +202,7 @@ export class ClusterKnowledge {
     const leaderStatus = ofNewestTerm.find((status) => status.id === leader);
     const { expiringChats } = this.ports.retention ?? {};
     const { models = [] } = leaderStatus ?? {};
-    return {
+    const view: ClusterView = {
       cluster: this.ports.cluster,
       ...(team === undefined ? {} : { team }),
       ...(defaults === undefined ? {} : { defaults }),
@@ -223,6 +230,12 @@ export class ClusterKnowledge {
       ...(expiringChats && { expiringChats }),
       ...(state.meta().unlistedChatsAfter !== undefined && { isListingChats: true }),
     };
+
+    const { isBehind = false, lacksPlaces = false } = leaderStatus?.load ?? {};
+    const lacksWorkers =
+      this.ports.index.waiting().size > 0 && !view.workers.some((one) => one.state === "up");
+    const bottleneck = findBottleneck(view, { isBehind, lacksPlaces: lacksPlaces || lacksWorkers });
+    return bottleneck === undefined ? view : { ...view, bottleneck };
   }
 
   private describeCoordinator(
@@ -255,6 +268,7 @@ export class ClusterKnowledge {
       ...(status === undefined ? {} : { supportsLevel: status.levels?.supports ?? 0 }),
       ...(peer.role === "learner" ? { learner: true } : {}),
       ...(startedAt === undefined ? {} : { startedAt: iso(startedAt) }),
+      ...(isFresh && status?.load && { busyRatio: status.load.busyRatio }),
       ...(crashed ? { crashed } : {}),
       ...(copyProblem === undefined || !isFresh ? {} : { copyProblem }),
       ...(disk === undefined
@@ -279,9 +293,15 @@ export class ClusterKnowledge {
       inFlight: this.ports.index.getAssignedSteps(id).size,
       http,
       ...(version === undefined ? {} : { version }),
+      ...(state !== "down" && this.describeLoad(id)),
       ...(pools && { pools: [...pools] }),
       ...(down === undefined ? {} : { downSince: iso(down.at), lost: down.isLost }),
     }));
+  }
+
+  private describeLoad(worker: string): { readonly busyRatio?: number } {
+    const { busyRatio } = this.lags.get(worker) ?? {};
+    return busyRatio === undefined ? {} : { busyRatio };
   }
 
   private countTasks(): ClusterView["tasks"] {

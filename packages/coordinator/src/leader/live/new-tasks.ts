@@ -15,7 +15,7 @@ import type { Clock } from "../../ports.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 
 /** If commands of running work wait longer than this, the leader is overloaded (N1). */
-const COMMAND_WAIT_MS_MAX = 250;
+export const COMMAND_WAIT_MS_MAX = 250;
 
 /** For tasks that wait for the leader, and for those of a team without pools. */
 const ANY_POOL = "";

@@ -238,6 +238,9 @@ export const coordinatorView = z.object({
   crashed: optional(
     z.literal(true).describe("Its process before this one ended without being stopped."),
   ),
+  busyRatio: optional(z.number()).describe(
+    "The share of five recent seconds in which its main thread has computed.",
+  ),
   diskFreeBytes: optional(z.number().int()).describe("Free space on the disk of its data folder."),
   diskFull: optional(z.literal(true)).describe("That disk is below its reserve."),
   diskFullInDays: optional(whole).describe(
@@ -261,6 +264,9 @@ export const workerView = z.object({
   threads: whole,
   agents: whole,
   inFlight: whole,
+  busyRatio: optional(z.number()).describe(
+    "The share of five recent seconds in which its step threads have computed.",
+  ),
   http: z.string().describe("Address of its /metrics and /healthz. Empty if it has none."),
   version: optional(z.string().describe("Version of the team that it runs.")),
   pools: optional(z.array(z.string())).describe(
@@ -319,6 +325,12 @@ export const clusterView = z
       cancelled: optional(whole),
       expired: optional(whole),
     }),
+    bottleneck: optional(
+      z.object({
+        kind: z.enum(["workers", "coordinator", "model"]),
+        names: z.array(z.string()).describe("The pools, coordinators or models."),
+      }),
+    ).describe("What limits the cluster now. Absent if it has room for more work."),
     awaitingSignals: optional(whole).describe(
       "The tasks that wait for a signal, if there are any.",
     ),
