@@ -12,8 +12,8 @@ const MANUAL = readFileSync(
   join(import.meta.dirname, "../../../docs/connect/old-chats.md"),
   "utf8",
 );
-const readSample = (language: string): string =>
-  MANUAL.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
+const readSample = (language: string, n: number = 1): string =>
+  MANUAL.split(`\`\`\`${language}\n`)[n]?.split("```")[0] ?? "";
 
 const selectLines = <Type extends ExportLine["type"]>(lines: readonly ExportLine[], type: Type) =>
   lines.filter((line): line is Extract<ExportLine, { type: Type }> => line.type === type);
@@ -109,6 +109,12 @@ export function testAllChats(house: House): void {
         .all()
         .filter(({ usdPerChat }) => usdPerChat !== null);
       expect(costs).toMatchObject([{ agent: "priced", chats: 2, usdPerChat: 2 }]);
+
+      await client.feedback(rated?.task ?? "", { quality: 0.75 });
+      load((await runChats("export", "--since", cursor)).stdout);
+      expect(db.prepare(readSample("sql", 2)).all()).toMatchObject([
+        { agent: "priced", ratings: 1, mean: 0.75 },
+      ]);
     });
 
     it("need their rights, and a real cursor", async () => {
@@ -132,11 +138,20 @@ export function testAllChats(house: House): void {
       const before = await countAll();
       expect(await runChats("remove", "--older-than", "1s")).toMatchObject({
         code: 2,
-        stderr: expect.stringContaining("found 3 chats"),
+        stderr: expect.stringMatching(/found 3 chats.*for 1 second;.*1 chat will stay/),
       });
-      expect((await runChats("remove", "--older-than", "1s", "--yes")).stdout).toBe(
-        "removed 3 chats\n",
-      );
+      for (const [age, words] of [
+        ["600m", "600 minutes"],
+        ["6mo", "6 months"],
+        ["1y", "1 year"],
+      ] as const) {
+        const { stdout } = await runChats("remove", "--older-than", age, "--yes");
+        expect(stdout).toContain(`not used for ${words}; in all, 4 chats will stay`);
+      }
+      expect(await runChats("remove", "--older-than", "1s", "--yes")).toMatchObject({
+        stdout: "removed 3 chats\n",
+        stderr: expect.stringContaining("not used for 1 second; 1 chat stays"),
+      });
       expect(await countAll()).toBe(before - 3);
       await expect.poll(async () => (await client.tasks()).tasks).toMatchObject([{ user: "di" }]);
       expect((await client.deeds())[0]).toMatchObject({ did: "RemoveChats" });

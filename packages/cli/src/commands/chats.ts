@@ -3,12 +3,13 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { plural, TriadError, toJsonLine } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
-import { parseAgeMs } from "../settings/values.ts";
+import { parseLongAge } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { throttleProgress } from "../terminal/progress.ts";
 
 const CURSOR = /^(?:0|\d+\.[0-9a-f]{64})$/;
+const END_OF_TIME = new Date("9999-01-01");
 
 interface ExportFlags extends ClusterFlags {
   readonly since?: string;
@@ -51,16 +52,19 @@ export async function runChatsExport(flags: ExportFlags): Promise<number> {
 }
 
 export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
-  const age = parseAgeMs(flags.olderThan);
+  const age = parseLongAge(flags.olderThan);
   if (!age.ok) throw new TriadError("TRIAD_USAGE", `--older-than ${age.problem}`);
   const client = await connectCluster(flags);
-  const usedBefore = new Date(Date.now() - age.value);
+  const usedBefore = new Date(Date.now() - age.value.ms);
   const old = { usedBefore, space: flags.space };
   const found = await client.chats.countOld(old);
-  const staying = found.open === 0 ? "" : `; ${found.open} more with open tasks will stay`;
-  const summary = `found ${plural(found.chats, "chat")} last used before ${usedBefore.toISOString()}${staying}`;
+  const all = await client.chats.countOld({ ...old, usedBefore: END_OF_TIME });
+  const countStaying = (removed: number): number => Math.max(0, all.chats + all.open - removed);
+  const unused = `not used for ${age.value.words}`;
+  const open = found.open === 0 ? "" : `; ${found.open} more with open tasks will stay`;
+  const summary = `found ${plural(found.chats, "chat")} last used before ${usedBefore.toISOString()}, so ${unused}${open}; in all, ${plural(countStaying(found.chats), "chat")} will stay`;
   if (flags.dryRun === true || found.chats === 0) {
-    if (flags.json === true) json({ ...found, removed: 0 });
+    if (flags.json === true) json({ ...found, removed: 0, staying: countStaying(found.chats) });
     else data(summary);
     return EXIT.done;
   }
@@ -75,8 +79,11 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
     ...old,
     onProgress: ({ chats }) => report(`removed ${chats} of ${found.chats}`),
   });
-  if (flags.json === true) json({ ...found, removed });
+  if (flags.json === true) json({ ...found, removed, staying: countStaying(removed) });
   else data(`removed ${plural(removed, "chat")}`);
+  note(
+    `the removed chats were ${unused}; ${plural(countStaying(removed), "chat stays", "chats stay")}`,
+  );
   return EXIT.done;
 }
 

@@ -131,7 +131,10 @@ function addChatCommands(program: Command, client: ClientFlags, done: Done): voi
       done(await (await import("../commands/chats.ts")).runChatsExport(options)),
     );
   addCommand("remove", "count old chats, ask, and remove them for good; those with open tasks stay")
-    .requiredOption("--older-than <time>", "the time since their last use, such as 90d")
+    .requiredOption(
+      "--older-than <time>",
+      "the time since their last use, such as 90d, 6mo or 1y; 6m is six minutes",
+    )
     .option("--dry-run", "only count them")
     .option("--yes", "do not ask")
     .action(async (options) =>

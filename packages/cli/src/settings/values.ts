@@ -60,16 +60,34 @@ const AGE_MS_MIN = 1_000;
 /** Ten years. A longer time is probably a wrong unit. */
 const AGE_MS_MAX = 3_650 * DAY_MS;
 
+const AGE_UNITS: Readonly<Record<string, readonly [name: string, ms: number]>> = {
+  ms: ["millisecond", 1],
+  s: ["second", 1_000],
+  m: ["minute", 60_000],
+  h: ["hour", 3_600_000],
+  d: ["day", DAY_MS],
+  mo: ["month", (365 / 12) * DAY_MS],
+  y: ["year", 365 * DAY_MS],
+};
+
+/** Like `parseAgeMs`, but also `6mo` and `1y`. `words` spells the unit out: "6 minutes". */
+export function parseLongAge(
+  word: string,
+): Parsed<{ readonly ms: number; readonly words: string }> {
+  const [, digits, unit = ""] = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h|d|mo|y)$/.exec(word) ?? [];
+  const [name, unitMs = Number.NaN] = AGE_UNITS[unit] ?? [];
+  const count = Number(digits);
+  const ms = Math.round(count * unitMs);
+  return ms >= AGE_MS_MIN && ms <= AGE_MS_MAX
+    ? good({ ms, words: `${count} ${name}${count === 1 ? "" : "s"}` })
+    : bad(`must be a duration from 1s to 10y, such as 24h, 90d, 6mo or 1y, not "${word}"`);
+}
+
 /** How long something is kept: `7d`, `24h`, `10m`, `30s`. */
 export function parseAgeMs(word: string): Parsed<number> {
-  const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h|d)$/.exec(word);
-  const units: Readonly<Record<string, number>> = { ...UNIT_MS, d: DAY_MS };
-  const value =
-    match === null
-      ? Number.NaN
-      : Math.round(Number(match[1]) * (units[match[2] ?? ""] ?? Number.NaN));
-  return value >= AGE_MS_MIN && value <= AGE_MS_MAX
-    ? good(value)
+  const age = parseLongAge(word);
+  return age.ok && !/mo|y/.test(word)
+    ? good(age.value.ms)
     : bad(`must be a duration from 1s to 3650d, such as 30s, 10m, 24h or 7d, not "${word}"`);
 }
 
