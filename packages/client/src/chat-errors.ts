@@ -1,4 +1,5 @@
 /** Replaces the texts of errors in what a coordinator sends to a page. */
+import { takeBody } from "./take-body.ts";
 import { SseParser } from "./sse-parser.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -15,7 +16,7 @@ export async function maskErrors(
   if (answer.body === null) return null;
   if (type.startsWith("text/event-stream")) return answer.body.pipeThrough(maskStream(mask));
   if (!type.startsWith("application/json"))
-    return answer.ok ? answer.body : mask(await answer.text());
+    return answer.ok ? takeBody(answer) : mask(await answer.text());
   const body = (await answer.json()) as Fields;
   if (!answer.ok) {
     const { details: _, ...error } = Object(body["error"]);

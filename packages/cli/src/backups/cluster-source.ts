@@ -31,7 +31,10 @@ async function ask(
   for (const url of urls) {
     const response = await fetch(new URL(path, url), sent ?? { headers }).catch(() => undefined);
     if (response === undefined) continue;
-    if (response.ok && response.body !== null) return response.body;
+    if (response.ok && response.body !== null) {
+      // Node cancels a body without a reader when its response is collected. The pipe is a reader.
+      return response.body.pipeThrough(new TransformStream());
+    }
     refusal = await refusalOf(response);
     if (!refusal.retryable) break;
   }

@@ -23,10 +23,18 @@ export function addBackupCommands(program: Command, done: (code: number) => void
       "--context-key <file>",
       "also write the key that open tasks need for their `runtimeContext` into this file",
     )
+    .option(
+      "--verify",
+      "write nothing, but check an existing backup and each file in --files; needs no cluster",
+    )
     .option("--json", "print JSON")
-    .action(async (file: string, options) =>
-      done(await (await import("./backup.ts")).runBackup(file, options)),
-    );
+    .action(async (file: string, options) => {
+      if (options.verify === true) {
+        done(await (await import("./backup-verify.ts")).runVerify(file, options));
+      } else {
+        done(await (await import("./backup.ts")).runBackup(file, options));
+      }
+    });
   program
     .command("restore")
     .description("create a new cluster from a backup; `triad up` starts it")

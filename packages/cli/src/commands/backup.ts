@@ -2,10 +2,15 @@
  * `triad backup FILE`: writes everything that a cluster has accepted to one file. The source is the
  * running cluster, or the folders of a stopped one.
  */
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { BackupContents, BackupProgress, CopiedFiles } from "@triad/coordinator/backup";
-import { messageOf, TriadError } from "@triad/protocol/words";
+import type {
+  BackupContents,
+  BackupProgress,
+  CopiedFiles,
+  FileFault,
+} from "@triad/coordinator/backup";
+import { messageOf, plural, TriadError } from "@triad/protocol/words";
 import { downloadBackup, filesOfCluster, pauseRetention } from "../backups/cluster-source.ts";
 import { findKey, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
@@ -25,6 +30,10 @@ export interface BackupFlags {
   readonly files?: string;
   readonly contextKey?: string;
   readonly json?: boolean;
+}
+
+interface CheckedFiles extends CopiedFiles {
+  readonly faults: readonly FileFault[];
 }
 
 /** A running cluster, or the folder of a stopped one. */
@@ -49,7 +58,22 @@ export async function runBackup(word: string, flags: BackupFlags): Promise<numbe
       : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
   if (keyFile !== undefined) await copyKey(file, keyFile, flags);
   else if (flags.json !== true) note(WITHOUT_KEY);
-  report(file, contents, copied, flags.json === true);
+  if (copied === undefined && flags.json !== true) note(WITHOUT_FILES);
+  reportBackup(file, contents, copied, flags.json === true);
+
+  const { faults = [], files = 0 } = copied ?? {};
+  const gone = faults.filter(({ problem }) => problem === "missing").length;
+  if (gone > 0) {
+    note(
+      `warning: ${gone} of ${files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
+    );
+  }
+  if (faults.length > gone) {
+    throw new TriadError(
+      "TRIAD_BACKUP_FAILED",
+      `${file} is written, but ${plural(faults.length - gone, "file")} could not be copied whole; run the command again, and if that does not help, upload them again`,
+    );
+  }
   return EXIT.done;
 }
 
@@ -93,8 +117,8 @@ async function originOf(flags: BackupFlags): Promise<Origin> {
   return { from: pathOf("--from", flags.from) };
 }
 
-async function takeFiles(file: string, origin: Origin, folder: string): Promise<CopiedFiles> {
-  const { copyFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
+async function takeFiles(file: string, origin: Origin, folder: string): Promise<CheckedFiles> {
+  const { backUpFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
     "@triad/coordinator/backup"
   );
   try {
@@ -103,7 +127,9 @@ async function takeFiles(file: string, origin: Origin, folder: string): Promise<
         ? filesOfCluster(origin.urls)
         : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    return await copyFiles(await filesOfBackup(file), source, folderStore(folder));
+    const named = await filesOfBackup(file);
+    const faults = await backUpFiles(named, source, folderStore(folder));
+    return { files: named.length, missingFiles: faults.length, faults };
   } catch (cause) {
     const message = `${file} is written, but ${folder} lacks some of its files: ${messageOf(cause)}`;
     throw new TriadError("TRIAD_BACKUP_FAILED", message, { file, folder }, { cause });
@@ -116,6 +142,17 @@ function filesFolderOf(from: string): string {
   return existsSync(own) || existsSync(join(from, "cluster.json"))
     ? own
     : new ClusterFiles(dirname(from)).filesFolder;
+}
+
+/** The folder of an existing backup's files. */
+export function findFilesFolder(word: string | undefined): string | undefined {
+  const folder = word === undefined ? undefined : pathOf("--files", word);
+  if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, {
+      file: folder,
+    });
+  }
+  return folder;
 }
 
 export function pathOf(name: string, word: string): string {
@@ -198,10 +235,10 @@ function addressesFor(folder: string): readonly string[] {
 
 const WITHOUT_FILES = "a backup has no uploaded files; if tasks have any, add --files DIR";
 
-function report(
+export function reportBackup(
   file: string,
   contents: BackupContents,
-  copied: CopiedFiles | undefined,
+  copied: CheckedFiles | undefined,
   asJson: boolean,
 ): void {
   const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
@@ -210,11 +247,9 @@ function report(
     note(
       `warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`,
     );
-  if (copied !== undefined && copied.missingFiles > 0)
-    note(
-      `warning: ${copied.missingFiles} of ${copied.files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
-    );
-  if (!asJson && copied === undefined) note(WITHOUT_FILES);
+  for (const { id, object, problem, reason } of copied?.faults ?? []) {
+    note(`the file ${id} (stored as ${object}) is ${problem}${reason ? `: ${reason}` : ""}`);
+  }
   const files = copied === undefined ? "" : `, and ${copied.files - copied.missingFiles} files`;
   if (asJson)
     json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });

@@ -60,11 +60,11 @@ export async function runFilesGet(
 ): Promise<number> {
   const out = parsePath(flags.out);
   if (!out.ok) throw new TriadError("TRIAD_USAGE", `--out ${out.problem}`);
-  const { body, headers } = await (await connectCluster(flags)).files.download(id);
+  const response = await (await connectCluster(flags)).files.download(id);
   // An interrupted download must not look like the file.
   const partial = `${flags.out}.part`;
   try {
-    await pipeline(body ?? [], createWriteStream(partial));
+    await pipeline(response.body ?? [], createWriteStream(partial));
     await rename(partial, flags.out);
   } catch (cause) {
     await rm(partial, { force: true });
@@ -77,7 +77,7 @@ export async function runFilesGet(
   }
   const written = {
     file: flags.out,
-    type: headers.get("content-type"),
+    type: response.headers.get("content-type"),
     bytes: statSync(flags.out).size,
   };
   if (flags.json === true) json(written);

@@ -2,7 +2,6 @@
  * `triad restore FILE`: checks a backup and creates a data directory from it, which `triad up` can
  * start.
  */
-import { statSync } from "node:fs";
 import type { CopiedFiles } from "@triad/coordinator/backup";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../backups/context-key-copy.ts";
@@ -13,7 +12,7 @@ import { coordinators, dataDir } from "../settings/settings.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { throttleProgress, withProgress } from "../terminal/progress.ts";
-import { megabytes, pathOf, progressOf } from "./backup.ts";
+import { findFilesFolder, megabytes, pathOf, progressOf } from "./backup.ts";
 
 export interface RestoreFlags {
   readonly dataDir?: string;
@@ -28,11 +27,7 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   const key =
     contextKey === undefined ? undefined : readKeyFile(pathOf("--context-key", contextKey));
   const file = pathOf("FILE", word);
-  const folder = named === undefined ? undefined : pathOf("--files", named);
-  if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, {
-      file: folder,
-    });
+  const folder = findFilesFolder(named);
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ dataDir, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);

@@ -14,6 +14,7 @@ export {
   storeOf,
 } from "./backup-files.ts";
 export type { BackupContents } from "./backup-format.ts";
+export { backUpFiles, type FileFault, verifyFiles } from "./file-faults.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
 export { readBackup } from "./released-reader.ts";
 export { failedRestore, restoreMembers } from "./restore.ts";

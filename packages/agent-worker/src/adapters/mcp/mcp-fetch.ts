@@ -132,7 +132,7 @@ export function mcpFetch(
       const resumed = await send(url, { method: "GET", headers, signal });
       return resumed.ok ? resumed : undefined;
     };
-    const events = ReadableStream.from(untilAnswered(response.body, id, resume, signal));
+    const events = ReadableStream.from(untilAnswered(response, id, resume, signal));
     return new Response(events.pipeThrough(new TextEncoderStream()), {
       status: response.status,
       headers: response.headers,
@@ -163,12 +163,12 @@ async function whyNotTaken(
 
 /** The events of one answer, over as many connections as it takes (M2). */
 async function* untilAnswered(
-  first: ReadableStream<Uint8Array>,
+  first: Response,
   id: number | string,
   resume: (lastEvent: string) => Promise<Response | undefined>,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
-  let body: ReadableStream<Uint8Array> | null | undefined = first;
+  let body: ReadableStream<Uint8Array> | null | undefined = first.body;
   let lastEvent: string | undefined;
   let afterMs = RESUME_AFTER_MS;
   let problem = "the stream ended without an answer";

@@ -42,7 +42,25 @@ export function sendFile(
 ): FastifyReply {
   return reply
     .headers({ ...DOWNLOAD, "content-type": type, "content-length": bytes })
-    .send(Readable.from(pieces, { objectMode: false }));
+    .send(Readable.from(failIfShort(pieces, bytes), { objectMode: false }));
+}
+
+/** Without an error, the connection stays open, and the client waits for the announced rest. */
+async function* failIfShort(
+  pieces: AsyncIterable<Uint8Array>,
+  bytes: number,
+): AsyncGenerator<Uint8Array> {
+  let sent = 0;
+  for await (const piece of pieces) {
+    sent += piece.length;
+    yield piece;
+  }
+  if (sent < bytes) {
+    throw new TriadError(
+      "TRIAD_FILE_UNAVAILABLE",
+      `The store has only ${sent} of the file's ${bytes} bytes. Upload it again.`,
+    );
+  }
 }
 
 function needed(files: FileApi | undefined): FileApi {

@@ -1,0 +1,120 @@
+/** Finds the files that a backup's folder lacks, while it is filled and afterwards. */
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { setTimeout as pause } from "node:timers/promises";
+import { messageOf, nameIn } from "@triad/protocol";
+import type { ObjectStore } from "../log/files/object-store.ts";
+import { copyFiles, type FileSource, type NamedFile } from "./backup-files.ts";
+
+const AT_ONCE = 8;
+const RETRY_PAUSES_MS = [50, 500];
+/** If so many files in a row can't even be opened, the source itself is down. */
+const UNREADABLE_IN_A_ROW_MAX = 100;
+
+interface Problem {
+  readonly problem: "missing" | "cut" | "changed" | "unreadable";
+  readonly reason?: string;
+}
+
+export type FileFault = NamedFile & Problem;
+
+/**
+ * Copies all files that the source delivers whole, and returns the others.
+ * @throws if the target fails, or if the source is down
+ */
+export function backUpFiles(
+  files: readonly NamedFile[],
+  source: FileSource,
+  target: ObjectStore,
+): Promise<readonly FileFault[]> {
+  let unreadableInARow = 0;
+  return collectFaults(files, async (file) => {
+    let found = await tryCopy(file, source, target);
+    for (const pauseMs of RETRY_PAUSES_MS) {
+      if (found === undefined || found.problem === "missing") {
+        break;
+      }
+      await pause(pauseMs);
+      found = await tryCopy(file, source, target);
+    }
+
+    unreadableInARow = found?.problem === "unreadable" ? unreadableInARow + 1 : 0;
+    if (unreadableInARow >= UNREADABLE_IN_A_ROW_MAX) {
+      throw new Error(found?.reason);
+    }
+    return found;
+  });
+}
+
+async function tryCopy(
+  file: NamedFile,
+  source: FileSource,
+  target: ObjectStore,
+): Promise<Problem | undefined> {
+  let found: Problem = { problem: "missing" };
+  let bytes = 0;
+  // A source that fails only ends early. So each error of `copyFiles` is one of the target.
+  async function* read(): AsyncGenerator<Uint8Array> {
+    try {
+      const pieces = await source(file);
+      if (pieces === undefined) {
+        return;
+      }
+      found = describeMismatch(file, 0);
+      for await (const piece of pieces) {
+        bytes += piece.length;
+        found = describeMismatch(file, bytes);
+        yield piece;
+      }
+    } catch (error) {
+      const isOpened = found.problem !== "missing";
+      found = { problem: isOpened ? "cut" : "unreadable", reason: messageOf(error) };
+    }
+  }
+
+  const { missingFiles } = await copyFiles([file], async () => read(), target);
+  return missingFiles === 0 ? undefined : found;
+}
+
+/** Reads each byte of the folder's files. */
+export function verifyFiles(
+  files: readonly NamedFile[],
+  folder: string,
+): Promise<readonly FileFault[]> {
+  return collectFaults(files, async (file) => {
+    const hash = createHash("sha256");
+    const pieces = createReadStream(join(folder, file.object));
+    try {
+      for await (const piece of pieces) {
+        hash.update(piece);
+      }
+    } catch (error) {
+      const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
+      return isMissing
+        ? { problem: "missing" }
+        : { problem: "unreadable", reason: messageOf(error) };
+    }
+    const isWhole = hash.digest("hex") === nameIn(file.id);
+    return isWhole ? undefined : describeMismatch(file, pieces.bytesRead);
+  });
+}
+
+function describeMismatch(file: NamedFile, bytes: number): Problem {
+  if (bytes < file.bytes) {
+    return { problem: "cut", reason: `it has ${bytes} of ${file.bytes} bytes` };
+  }
+  return { problem: "changed", reason: "it does not match its SHA-256" };
+}
+
+function collectFaults(
+  files: readonly NamedFile[],
+  check: (file: NamedFile) => Promise<Problem | undefined>,
+): Promise<readonly FileFault[]> {
+  const listFaults = async (file: NamedFile): Promise<readonly FileFault[]> => {
+    const found = await check(file);
+    return found === undefined ? [] : [{ ...file, ...found }];
+  };
+  return Readable.from(files).flatMap(listFaults, { concurrency: AT_ONCE }).toArray();
+}
