@@ -55,6 +55,11 @@ export function testMovedRoute(house: House): void {
         `/v1/tasks/${page.task}/recording`,
       );
       expect(history).toHaveLength(36);
+      await site.json("PATCH", `/${page.id}`, { title: "Zanzibar" });
+      for (const q of ["zanzibar", "old11 found"]) {
+        const { tasks } = await house.owner.tasks({ q, subagents: false });
+        expect(tasks).toMatchObject([{ task: page.task }]);
+      }
       expect(await page.type("pink", 2)).toBe("triage heard old0, pink; calls: 1");
       expect(importChat.mock.calls).toEqual([[expect.any(Request), { id: page.id, user: "ida" }]]);
     });
