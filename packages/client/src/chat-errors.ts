@@ -1,6 +1,7 @@
 /** Replaces the texts of errors in what a coordinator sends to a page. */
-import { takeBody } from "./take-body.ts";
+
 import { SseParser } from "./sse-parser.ts";
+import { takeBody } from "./take-body.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Mask = (text: string) => string;

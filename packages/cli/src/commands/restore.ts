@@ -3,7 +3,7 @@
  * start.
  */
 import type { CopiedFiles } from "@triad/coordinator/backup";
-import { messageOf, TriadError } from "@triad/protocol/words";
+import { messageOf, plural, TriadError } from "@triad/protocol/words";
 import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { assertEmpty, restoreCluster } from "../cluster/restored-cluster.ts";
@@ -67,6 +67,7 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
     note(
       `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${placeOfFiles(files)}; copy them there, or their tasks lack them`,
     );
+  const overdueChats = await checkRetention(files, first?.id ?? "");
   if (asJson === true)
     json({
       cluster,
@@ -75,6 +76,7 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
       takenAt,
       index,
       missingChunks,
+      overdueChats,
       ...copied,
     });
   else
@@ -82,6 +84,18 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
       `cluster ${cluster} is in ${files.dataDir}, with the data of ${contents.cluster} from ${takenAt}; start it with \`triad up --data-dir ${files.dataDir}\``,
     );
   return EXIT.done;
+}
+
+async function checkRetention(files: ClusterFiles, coordinator: string): Promise<number> {
+  const { countOverdueIn, stateFolder } = await import("@triad/coordinator/backup");
+  const overdue = await countOverdueIn(stateFolder(files.storeFolder(coordinator)));
+  if (overdue > 0) {
+    note(
+      `warning: ${plural(overdue, "chat is", "chats are")} overdue by the backup's retention, and will go when the first worker has registered, or an hour after the start; ` +
+        "to keep them, give the team a longer `chats.retention` first",
+    );
+  }
+  return overdue;
 }
 
 /** With another key, a task that has a `runtimeContext` can neither go on nor undo its work. */

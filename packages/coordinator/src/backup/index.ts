@@ -17,5 +17,5 @@ export type { BackupContents } from "./backup-format.ts";
 export { backUpFiles, type FileFault, verifyFiles } from "./file-faults.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";
 export { readBackup } from "./released-reader.ts";
-export { failedRestore, restoreMembers } from "./restore.ts";
+export { countOverdueIn, failedRestore, restoreMembers } from "./restore.ts";
 export { countLockedInBackup, countLockedTasks } from "./sealed-contexts.ts";

@@ -15,6 +15,7 @@ import { readCheckpoint, readRecord, StateStore } from "../log/disk/state-store.
 import { NodeDisk } from "../log/disk/wal-disk-node.ts";
 import type { ConfState } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
+import { countOverdueChats } from "../rules/state/retention/overdue.ts";
 import { takeCheckpoint } from "../rules/state/store/checkpoint.ts";
 import { sha256 } from "../sha256.ts";
 import { type BackupContents, invalidBackup } from "./backup-format.ts";
@@ -81,17 +82,29 @@ export async function restoreMembers({
 /** Removes the old cluster's members. The new cluster starts with its own. */
 async function forgetMembers(folder: string): Promise<void> {
   if (readRecord(folder, keys.members) === undefined) return;
+  await withStore(folder, (store) => {
+    store.commit(new Map([[keys.members, undefined]]), store.applied);
+    takeCheckpoint(store, sha256);
+  });
+}
+
+/** The chats that the retention of the restored team would remove now. */
+export const countOverdueIn = (folder: string): Promise<number> =>
+  withStore(folder, (store) => countOverdueChats(store, Date.now()));
+
+async function withStore<T>(folder: string, use: (store: StateStore) => T): Promise<T> {
   let failure: Error | undefined;
   const store = StateStore.open(folder, (error) => {
     failure = error;
   });
+  let result: T;
   try {
-    store.commit(new Map([[keys.members, undefined]]), store.applied);
-    takeCheckpoint(store, sha256);
+    result = use(store);
   } finally {
     await store.close();
   }
   if (failure !== undefined) throw failure;
+  return result;
 }
 
 /** Writes the state to the first folder only, and the chunks to all. */

@@ -152,6 +152,7 @@ it("a leader that is lost or stops after it has appended a command does not say 
       clock: new NodeClock(),
       load: { add: () => undefined, clear: () => undefined },
       leads: () => true,
+      timeBeforeTeam: () => undefined,
       heldLogTime: () => undefined,
       plan: (command: Command) => ({ kind: "append", command, picks: [] }),
       append: () => ({ ok: true, index: 1, term: 1 }),

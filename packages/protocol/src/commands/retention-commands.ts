@@ -25,6 +25,10 @@ export const forgetConversation = z.object({
  */
 export interface ForgetConversation extends Shape<typeof forgetConversation> {}
 
-export const tick = z.object({ type: z.literal("Tick") });
+export const tick = z.object({
+  type: z.literal("Tick"),
+  /** Nothing expires before this time. 0 ends that wait. From feature level 8. */
+  awaitsTeamUntil: optional(whole),
+});
 /** Advances log time and removes expired records. */
 export interface Tick extends Shape<typeof tick> {}

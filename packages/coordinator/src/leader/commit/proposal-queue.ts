@@ -75,6 +75,8 @@ export interface ProposalQueuePorts {
   readonly appliedIndex: () => number;
   /** The log time to keep until the leader's settings are in the log, else undefined. */
   readonly heldLogTime: () => number | undefined;
+  /** The same for the team (team-wait.ts). That takes longer, so new tasks wait for a true time. */
+  readonly timeBeforeTeam: () => number | undefined;
 }
 
 /** Most commands in the queue. Further ones are rejected as `busy`. */
@@ -151,16 +153,22 @@ export class ProposalQueue {
       ...this.waits.filter((one) => one.waitedMs > waitedMs && atMs - one.atMs <= REMEMBERED_MS),
       { waitedMs, atMs },
     ];
+    const newTasks = this.getAdmittedTasks();
     for (let taken = 1; taken <= BATCH_COMMANDS_MAX; taken++) {
       const isNewTasksTurn = taken % NEW_TASK_EVERY === 0;
       const next =
-        (isNewTasksTurn ? this.newTasks.shift() : undefined) ??
+        (isNewTasksTurn ? newTasks.shift() : undefined) ??
         this.runningWork.shift() ??
-        this.newTasks.shift();
+        newTasks.shift();
       if (next === undefined) return;
       yield next;
       if (isNewTasksTurn && this.ports.clock.monotonicMs() - atMs >= SLICE_MS) return;
     }
+  }
+
+  private getAdmittedTasks(): QueuedProposal[] {
+    const mustWait = this.newTasks.length > 0 && this.ports.timeBeforeTeam() !== undefined;
+    return mustWait ? [] : this.newTasks;
   }
 
   private takeAll(): readonly QueuedProposal[] {
@@ -170,7 +178,7 @@ export class ProposalQueue {
   private schedule(): void {
     if (
       this.scheduled ||
-      this.runningWork.length + this.newTasks.length === 0 ||
+      this.runningWork.length + this.getAdmittedTasks().length === 0 ||
       this.inFlight >= IN_FLIGHT_MAX
     )
       return;
@@ -272,6 +280,8 @@ export class ProposalQueue {
    * the old retention would remove records first.
    */
   private logTime(nowMs: number): number {
+    const beforeTeam = this.ports.timeBeforeTeam();
+    if (beforeTeam !== undefined) return beforeTeam;
     const at = this.ports.heldLogTime();
     if (at === undefined) return nowMs;
     const isConfigured = [...this.pending.values()].some(({ items }) =>

@@ -30,6 +30,7 @@ import { listDueCommands, listDueTimes } from "./due-work.ts";
 import { HeartbeatCheck } from "./heartbeat-check.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
+import { TeamWait } from "./team-wait.ts";
 import { TickDuty } from "./tick-duty.ts";
 import { SpaceTimers } from "./timer-queue.ts";
 
@@ -81,6 +82,7 @@ export class LeaderDuties {
   private readonly timers = new SpaceTimers();
   private readonly assigner: TaskAssigner;
   private readonly schedules: ScheduleDuty;
+  readonly teamWait: TeamWait;
   private readonly ticks: TickDuty;
   private readonly heartbeats: HeartbeatCheck;
   private readonly watch: WorkerWatch;
@@ -101,6 +103,7 @@ export class LeaderDuties {
     const noteAlive = (worker: string): void => this.noteWorkerAlive(worker);
     this.assigner = new TaskAssigner({ ...ports, leads });
     this.ticks = new TickDuty({ ...ports, leads, send });
+    this.teamWait = new TeamWait({ ...ports, send });
     this.heartbeats = new HeartbeatCheck({ ...ports, noteAlive, send });
     const { state, warn, messenger, directory, workerSilenceMs: silenceMs } = ports;
     this.watch = new WorkerWatch({ messenger, silent: directory.silent, silenceMs });
@@ -229,6 +232,7 @@ export class LeaderDuties {
         // A registration counts as a sign of life. Otherwise a returning worker would be declared
         // lost before its first heartbeat.
         this.noteWorkerAlive(event.worker);
+        if (state.worker(event.worker)?.state === "up") this.teamWait.noteWorker();
         if (state.worker(event.worker)?.state === "down") dispatcher.forgetWorker(event.worker);
     }
   }
@@ -253,6 +257,8 @@ export class LeaderDuties {
 
   /** Call this with each heartbeat, also at a follower. */
   noteReport(message: Heartbeat): void {
+    const worker = this.ports.state.worker(message.worker);
+    if (worker?.state === "up" && worker.token === message.token) this.teamWait.noteWorker();
     if (this.ports.directory.noteReport(message)) this.assigner.applied(true);
   }
 
@@ -303,6 +309,7 @@ export class LeaderDuties {
     this.runTimers(at);
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
+    this.teamWait.pass();
     this.proposeSettings();
     // A leader that is cut off keeps its role for seconds. What it appends meanwhile may be
     // committed when the network is back.

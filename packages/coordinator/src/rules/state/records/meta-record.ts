@@ -45,6 +45,8 @@ export interface MetaRecord {
   readonly unlistedChatsAfter?: string;
   /** Until this log time, only a deletion on request removes tasks and files. From level 4 on. */
   readonly pausedUntil?: number;
+  /** Nothing expires before this log time (team-wait.ts of the leader). From level 8 on. */
+  readonly awaitsTeamUntil?: number;
   /**
    * A team that arrives in parts, and when its latest part came. Absent if there is none, and in
    * older records.

@@ -1,0 +1,52 @@
+/** Says what the team's settings would remove at a later time than the state has. */
+import { addRetention, readRetentionRecord } from "../conversations/chat-retention.ts";
+import { readChat } from "../conversations/chat-store.ts";
+import type { ChatRecord } from "../records/chat-records.ts";
+import { keys } from "../records/keys.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+const PAGE = 1_000;
+
+type OverdueKind = "chats" | "memory";
+
+/** If too much is due to read it all, both kinds count. */
+export function findOverdueKinds(tx: StateReader, at: number): ReadonlySet<OverdueKind> {
+  const kinds = new Set<OverdueKind>();
+  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) {
+    return kinds;
+  }
+  const due = [...tx.first(keys.dues("own"), PAGE).values()].filter((one) => one.at <= at);
+  if (due.length === PAGE) {
+    return kinds.add("chats").add("memory");
+  }
+
+  for (const { id } of due) {
+    const [kind, key = ""] = id.split(" ");
+    const chat = kind === "chat" ? readChat(tx, key) : undefined;
+    if (kind === "user") {
+      kinds.add("memory");
+    } else if (kind === "oldChats" || (chat !== undefined && isPastRetention(tx, chat, at))) {
+      kinds.add("chats");
+    }
+  }
+  return kinds;
+}
+
+const isPastRetention = (tx: StateReader, { updatedAt, open }: ChatRecord, at: number): boolean =>
+  addRetention(tx, updatedAt, open > 0 ? "wait" : "chat") <= at;
+
+/** Reads all chats. One with an open task is not removed. */
+export function countOverdueChats(tx: StateReader, at: number): number {
+  const { reachesAllFrom = Number.POSITIVE_INFINITY } = readRetentionRecord(tx) ?? {};
+  let count = 0;
+  for (let page = tx.first(keys.chats, PAGE); page.size > 0; ) {
+    for (const chat of page.values()) {
+      const isChecked = Math.min(chat.dueAt, reachesAllFrom) <= at;
+      if (chat.open === 0 && isChecked && isPastRetention(tx, chat, at)) {
+        count++;
+      }
+    }
+    page = tx.first(keys.chats, PAGE, [...page.keys()].at(-1));
+  }
+  return count;
+}
