@@ -72,7 +72,7 @@ it.each([
     expect(await look()).toEqual({ chats: 1, hasMemory: true });
 
     await cluster.cli(["scale", "workers", "1", "--data-dir", dataDir]);
-    const { task } = await cluster.submit({ input: "Hello", deadlineMs: 3_600_000 });
+    const { task } = await cluster.submit({ input: "Hello", user: "cy", deadlineMs: 3_600_000 });
     expect((await cluster.outcome(task)).status).toBe("completed");
     // The wait ends a moment after the registration, and its last entry removes what is due.
     await eventually("the wait is over", () => {
