@@ -2,6 +2,7 @@
  * Since 0.8.0, a subagent is always told if it lacks earlier messages of its caller. Tasks that an
  * earlier release has kept as tests know their requests by a digest without that note.
  */
+import { hash } from "node:crypto";
 import type { EffectCall } from "../../effects/effect-call.ts";
 import type { History } from "../history.ts";
 
@@ -21,7 +22,9 @@ export function omitCutNoteFromCall(call: EffectCall): EffectCall | undefined {
   if (typeof asked.prompt !== "string" || !NOTE_IN_TEMPLATE.test(asked.prompt)) {
     return undefined;
   }
-  const value = { ...asked, prompt: asked.prompt.replace(NOTE_IN_TEMPLATE, "") };
-  const lasting = { ...Object(first?.lasting), prompt: value.prompt };
+  const prompt = asked.prompt.replace(NOTE_IN_TEMPLATE, "");
+  const lasting = { ...Object(first?.lasting), prompt };
+  // Only the author's own key is lasting. The default one follows from the prompt.
+  const value = { ...asked, prompt, key: lasting.key ?? hash("sha256", prompt, "hex") };
   return { ...call, parts: [{ ...first, value, lasting }, ...rounds] };
 }
