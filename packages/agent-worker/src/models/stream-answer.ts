@@ -12,7 +12,7 @@ import { withoutFence } from "../tools/typed-answer.ts";
 type Part = LanguageModelV4StreamPart;
 
 /** Parts that may be passed on before the answer is recorded. */
-const EARLY = /^(stream-start|response-metadata|text|reasoning|tool-input|source|ping|raw)/;
+const EARLY = /^(stream-start|response-metadata|text|reasoning|tool-input|source|ping|raw|custom)/;
 
 /** Never waits for its reader. */
 export class AnswerStream {
@@ -20,7 +20,10 @@ export class AnswerStream {
   private controller: ReadableStreamDefaultController<Part> | undefined;
   private readonly held: Part[] = [];
 
-  constructor() {
+  private readonly mayPassEarly: (part: Part) => boolean;
+
+  constructor(mayPassEarly: (part: Part) => boolean = ({ type }) => EARLY.test(type)) {
+    this.mayPassEarly = mayPassEarly;
     this.stream = new ReadableStream<Part>({
       start: (controller) => {
         this.controller = controller;
@@ -33,7 +36,7 @@ export class AnswerStream {
 
   /** After the first part that must wait (a tool call), all parts wait for the end. */
   pass(part: Part): void {
-    if (this.held.length === 0 && EARLY.test(part.type)) this.controller?.enqueue(part);
+    if (this.held.length === 0 && this.mayPassEarly(part)) this.controller?.enqueue(part);
     else this.held.push(part);
   }
 
