@@ -31,7 +31,7 @@ import type {
   Usage,
   ViewReport,
 } from "@triad/protocol";
-import type { ToolEnded } from "@triad/protocol/internal";
+import type { ChatApproval, ToolEnded } from "@triad/protocol/internal";
 import type { Extras } from "./authoring/results/step-result.ts";
 import type { McpServer, Tool } from "./authoring/turn.ts";
 import type { Conversion, Converted } from "./files/conversion.ts";
@@ -39,7 +39,7 @@ import type { Asked, Model } from "./model.ts";
 import type { Shell } from "./workspace/shell.ts";
 
 /** The texts that live events continue. */
-export type LiveChannel = "delta" | NonNullable<LiveEvent["beside"]>["of"];
+export type LiveChannel = "delta" | "chunks" | NonNullable<LiveEvent["beside"]>["of"];
 
 /** A connection to an MCP server. It opens on the first request. */
 export interface McpLink {
@@ -186,7 +186,7 @@ export interface Proposer {
   propose(command: Command, bytes: number): Promise<CommandResult>;
 }
 
-export type EffectCommand = EffectIntended | EffectDone | CallPaid | ToolEnded;
+export type EffectCommand = EffectIntended | EffectDone | CallPaid | ToolEnded | ChatApproval;
 
 /**
  * Writes a step's effects to the log. The promise stays pending until the state answers. The result

@@ -1,15 +1,11 @@
 /** `client.chats`: the chats that Triad stores for pages. */
 
 import { type ExportLine, type Json, type OldChatsPage, TriadError } from "@triad/protocol/words";
+import { type ChatStream, toUserHeader } from "./chat-connection.ts";
 import { readExport } from "./chat-export.ts";
 import { pathPart, queryOf } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
-import {
-  type ChatStream,
-  type ResumeChatOptions,
-  resumeChat,
-  toUserHeader,
-} from "./stream-chat.ts";
+import { type ResumeChatOptions, resumeChat } from "./stream-chat.ts";
 import { createTryHeader } from "./try-header.ts";
 
 export interface ChatView {
@@ -178,8 +174,8 @@ export class Chats {
   }
 
   /**
-   * An answer of `client.streamChat` again, from its beginning. Nothing runs twice. Undefined if
-   * Triad does not have it.
+   * An answer of `client.runChat` or `client.streamChat` again, from its beginning. Nothing runs
+   * twice. Undefined if Triad does not have it.
    * @example
    * const stream = await client.chats.resume(chatId, { user: "ada" });
    * if (!stream) return new Response(null, { status: 204 });

@@ -3,22 +3,26 @@
  * chats itself. If the stream breaks, the same request is sent again, and the answer goes on.
  */
 import { type DeclaredContext, type FactChanges, TriadError } from "@triad/protocol/words";
-import { notCoordinator } from "./answer.ts";
 import { backOffMs } from "./back-off.ts";
 import { type ChatError, maskChunkErrors, streamInputs } from "./chat-calls.ts";
+import {
+  type ChatStream,
+  checkOptionNames,
+  type Open,
+  readUntilBreak,
+  reopen,
+  toContextHeader,
+  toUserHeader,
+} from "./chat-connection.ts";
 import { addMetadata, type ChatMetadataPart } from "./chat-metadata.ts";
 import { applyTransforms, type ChatTransform } from "./chat-transform.ts";
 import { withFileIds } from "./chat-uploads.ts";
 import { type Chunk, ChunkJoiner } from "./chunk-joiner.ts";
-import { EMPTY_STREAMS_MAX, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
+import { EMPTY_STREAMS_MAX } from "./event-stream.ts";
 import { pause } from "./pause.ts";
 import type { Opened, RequestSender } from "./request-sender.ts";
-import { SseParser } from "./sse-parser.ts";
+import { followChatAgent, TASK_HEADER } from "./run-chat.ts";
 import { createTryHeader } from "./try-header.ts";
-
-/** A stream of `UIMessageChunk`s. It fits the writer of your own version of `ai`. */
-// biome-ignore lint/suspicious/noExplicitAny: a writer takes only the chunks of its own type of message
-export type ChatStream = ReadableStream<any>;
 
 export interface ChatAnswerOptions {
   /** Whose chat it is. Agents and tools get the name as `user`. Default: no user. */
@@ -80,19 +84,9 @@ export interface ResumeChatOptions extends ChatAnswerOptions {
   readonly answerTo?: string | undefined;
 }
 
-/** An answer that has begun waits this long for a cluster that restarts. */
-const RESTART_MS = 120_000;
 const NO_CONTENT = 204;
-
-type Open = (signal: AbortSignal) => Promise<Opened>;
-
-export const toUserHeader = (user: string | undefined): Record<string, string> => {
-  if (user === "") throw new TriadError("TRIAD_BAD_REQUEST", "`user` must not be empty.");
-  // As texts, all objects are equal. So all users would share their chats.
-  if (typeof user === "object")
-    throw new TriadError("TRIAD_BAD_REQUEST", "`user` must be a text, such as `session.user.id`.");
-  return user === undefined ? {} : { "triad-user": encodeURIComponent(user) };
-};
+const ONLY_FOR_AGENTS =
+  "A chat agent makes its own chunks. `messageId`, `messageMetadata` and `experimental_transform` are for an agent of `defineAgent`.";
 
 const OPTIONS: readonly string[] = [
   "id",
@@ -109,14 +103,6 @@ const OPTIONS: readonly string[] = [
   "experimental_transform",
   "signal",
 ] satisfies readonly (keyof StreamChatOptions)[];
-
-/** A misspelt `user` would give the chat to nobody, and `to` would choose no agent. */
-function checkOptionNames(options: StreamChatOptions): void {
-  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
-  if (unknown === undefined) return;
-  const message = `streamChat has no option "${unknown}". It takes ${OPTIONS.join(", ")}.`;
-  throw new TriadError("TRIAD_BAD_REQUEST", message);
-}
 
 function warn({ onWarning = console.warn }: Partial<StreamChatOptions>, problem: string): void {
   onWarning(`streamChat: ${problem}`);
@@ -158,7 +144,7 @@ export async function streamChat(
   requests: RequestSender,
   options: StreamChatOptions,
 ): Promise<ChatStream> {
-  checkOptionNames(options);
+  checkOptionNames("streamChat", options, OPTIONS);
   const { id, user, messages, agent, facts, runtimeContext, messageId, signal } = options;
   if (!Array.isArray(messages))
     throw new TriadError(
@@ -180,12 +166,10 @@ export async function streamChat(
   );
   const route = { request: crypto.randomUUID(), answerId: messageId, hasBegun: false };
   const body = { page: JSON.parse(String(page)), facts, route };
-  const context = runtimeContext && {
-    "triad-runtime-context": encodeURIComponent(JSON.stringify(runtimeContext)),
-  };
-  const headers = { ...sender, ...context };
+  const headers = { ...sender, ...toContextHeader(runtimeContext) };
   const sent = { headers, body, isSpread: true, tryHeader: createTryHeader() };
   const stream = await openAnswer(
+    requests,
     (signal) => requests.open("/v1/server-chat", { ...sent, signal }, "POST"),
     options,
   );
@@ -205,23 +189,36 @@ export function resumeChat(
     page: { id, routeDetails: {} },
     route: { request: crypto.randomUUID(), answerId: options.messageId, resume },
   };
-  return openAnswer(async (signal) => {
-    const sent = { headers: toUserHeader(options.user), body, signal, isSpread: true };
-    const opened = await requests.open("/v1/server-chat", sent, "POST");
-    resume.answerTo ??= decodeURIComponent(opened.response.headers.get("triad-answer-to") ?? "");
-    return opened;
-  }, options);
+  return openAnswer(
+    requests,
+    async (signal) => {
+      const sent = { headers: toUserHeader(options.user), body, signal, isSpread: true };
+      const opened = await requests.open("/v1/server-chat", sent, "POST");
+      resume.answerTo ??= decodeURIComponent(opened.response.headers.get("triad-answer-to") ?? "");
+      return opened;
+    },
+    { ...options, id },
+  );
 }
 
 async function openAnswer(
+  requests: RequestSender,
   open: Open,
-  options: Partial<StreamChatOptions>,
+  options: Partial<StreamChatOptions> & { readonly id: string },
 ): Promise<ChatStream | undefined> {
   const { signal: given, onError = () => "An error occurred.", messages = [] } = options;
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, ...(given === undefined ? [] : [given])]);
   const first = await open(signal);
   if (first.response.status === NO_CONTENT) return undefined;
+  if (first.response.headers.has(TASK_HEADER)) {
+    if (options.messageId ?? options.messageMetadata ?? options.experimental_transform) {
+      closing.abort();
+      throw new TriadError("TRIAD_BAD_REQUEST", ONLY_FOR_AGENTS);
+    }
+    return followChatAgent(requests, first, options, closing);
+  }
+
   const warnings = decodeURIComponent(first.response.headers.get("triad-warnings") ?? "[]");
   for (const problem of JSON.parse(warnings)) warn(options, problem);
   const answer = streamInputs(followAnswer(first, open, signal));
@@ -248,7 +245,7 @@ async function* followAnswer(
   const joiner = new ChunkJoiner();
   try {
     for (let opened = first, fruitless = 0; ; opened = await reopen(open, signal)) {
-      for await (const data of readUntilBreak(opened.response)) {
+      for await (const { data } of readUntilBreak(opened.response)) {
         if (data === "[DONE]") return;
         for (const chunk of joiner.next(JSON.parse(data))) {
           if (chunk["transient"] !== true) fruitless = 0;
@@ -267,33 +264,5 @@ async function* followAnswer(
   } catch (error) {
     if (!signal.aborted) throw error;
     yield* joiner.next({ type: "abort" });
-  }
-}
-
-async function* readUntilBreak(response: Response): AsyncGenerator<string, void> {
-  if (!response.headers.get("content-type")?.startsWith("text/event-stream"))
-    throw notCoordinator("the answer is not an event stream", response);
-  try {
-    for await (const event of eventsOf(
-      response,
-      IDLE_MS_DEFAULT,
-      new SseParser(Number.POSITIVE_INFINITY),
-    ))
-      if (typeof event !== "string") yield event.data;
-  } catch {
-    // The connection broke. The caller misses the end, and asks again.
-  }
-}
-
-async function reopen(open: Open, signal: AbortSignal): Promise<Opened> {
-  const endMs = performance.now() + RESTART_MS;
-  for (let tries = 1; ; tries++) {
-    try {
-      return await open(signal);
-    } catch (error) {
-      const isAway = error instanceof TriadError && error.code === "TRIAD_CLUSTER_UNREACHABLE";
-      if (!isAway || performance.now() > endMs) throw error;
-    }
-    await pause(backOffMs(tries, 1, Math.random()), signal);
   }
 }

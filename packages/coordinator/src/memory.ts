@@ -1,4 +1,7 @@
 /** A coordinator in memory, for tests of agents. It loads nothing of the network or the disk. */
+
+export { buildChatAgentOrder } from "./api/requests/chat-agent-order.ts";
+export { readChatAnswer } from "./api/views/chat-answer.ts";
 export { recordingOf } from "./api/views/recording.ts";
 export { placeHistory } from "./memory/given-history.ts";
 export {

@@ -3,6 +3,15 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 
+export {
+  CHAT_ANSWER_NOTE,
+  CHAT_APPROVALS_MAX,
+  CHAT_PIECES_MAX,
+  type ChatAgentRequest,
+  type ChatApproval,
+  type ChatSpan,
+  nameApproval,
+} from "./commands/chat-agents.ts";
 export type { FreeKey } from "./commands/free-key.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
@@ -23,6 +32,7 @@ export {
   type OmittedCalls,
   type OmittedCallsQuery,
 } from "./conversation/omitted-calls.ts";
+export { listPageApprovals, type PageApproval } from "./conversation/page-approvals.ts";
 export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";

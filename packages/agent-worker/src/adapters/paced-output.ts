@@ -37,7 +37,8 @@ export class PacedOutput {
     const open = this.streams.get(fence);
     if (mayJoin && open?.channel === channel) {
       open.pieces++;
-      if (channel === "delta" && open.pieces <= FIRST_PIECES) this.send(fence, text, channel);
+      const isAnswer = channel === "delta" || channel === "chunks";
+      if (isAnswer && open.pieces <= FIRST_PIECES) this.send(fence, text, channel);
       else open.held += text;
       return;
     }

@@ -12,7 +12,7 @@ import type { WorkspaceDefinition } from "./workspace-fields.ts";
 export interface AgentDefinition
   extends Pick<
       AgentManifest,
-      "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover"
+      "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover" | "isChat"
     >,
     DeclaredModel,
     InstructedDefinition {

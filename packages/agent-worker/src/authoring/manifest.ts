@@ -121,6 +121,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
       ? {}
       : { toolNames: toolNamesOf(agent.tools) }),
     ...(getDefaults(agent).drawsAmongAgents && describeModels(agent)),
+    ...(agent.isChat && { isChat: true }),
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,

@@ -16,7 +16,9 @@ export function recordPaid(
   {
     model,
     ...paid
-  }: Pick<CallPaid, "usage" | "effect" | "kind"> & { readonly model: string | undefined },
+  }: Pick<CallPaid, "usage" | "effect" | "kind" | "isAnswered"> & {
+    readonly model: string | undefined;
+  },
 ): void {
   const named = model === undefined ? {} : { model: model.slice(-MODEL_LENGTH_MAX).toWellFormed() };
   void recorder.record(

@@ -25,6 +25,8 @@ export interface TurnSurroundings {
   nowMs(): number;
   /** @param other a model to use instead of the agent's own */
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
+  /** A test has given the answers. So `model` also replaces the model objects of a chat agent. */
+  readonly hasModelScript?: boolean;
   readonly sdk: SdkPorts;
   emit(fence: number, text: string, event: LiveChannel, mayJoin: boolean): void;
   modelCalled(call: ModelCall): void;

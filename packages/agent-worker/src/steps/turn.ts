@@ -19,6 +19,7 @@ import {
 import { SHOW_CALLS_NOTE } from "@triad/protocol/internal";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
+import type { ChatAgentOptions } from "../authoring/chat-agent.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
 import { checkTypedText } from "../authoring/guardrails.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
@@ -48,6 +49,7 @@ import type {
   Turn,
   Typed,
 } from "../authoring/turn.ts";
+import { runChat } from "../chat/run-chat.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
@@ -56,6 +58,7 @@ import type { CallPorts } from "../tools/remote-call.ts";
 import type { StepWorkspace } from "../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
+import { EmittedParts } from "./emitted-text.ts";
 import { orderFileFields } from "./event-order.ts";
 import { fetchLessons } from "./fetch-lessons.ts";
 import { loadMemberAnswers } from "./joined-answers.ts";
@@ -153,6 +156,25 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return (this.loop as TurnLoop).round();
   }
 
+  runChat(chat: ChatAgentOptions["chat"]): Promise<StepResult> {
+    const { dispatch, definition, surroundings } = this;
+    const calls = this.models.generationPorts;
+    const transient = new EmittedParts();
+    return runChat(chat, {
+      turn: this,
+      dispatch,
+      journal: this.effects,
+      recorder: surroundings.effects,
+      calls,
+      listModels: calls.listModels,
+      findStandIn: async (model) =>
+        surroundings.hasModelScript ? (await surroundings.model(definition, model)).sdk : undefined,
+      readBody: (body) => this.readBody(body),
+      sendLine: (line, mayJoin) => surroundings.emit(dispatch.fence, line, "chunks", mayJoin),
+      hasRoomFor: (line) => transient.take(line, () => this.log) !== "",
+    });
+  }
+
   get viewReport(): ViewReport | undefined {
     return this.viewMade?.report;
   }
@@ -162,6 +184,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
    * nothing has to be loaded.
    */
   gather(): Promise<void> | undefined {
+    if (this.definition.isChat) return undefined;
     const loading = loadRequest(this.dispatch, this.surroundings.memory);
     return loading === undefined ? this.gatherHistory() : loading.then(() => this.gatherHistory());
   }
@@ -259,6 +282,8 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   /** A waiting step holds no connection to an MCP server, and no thread of its own. */
   get canBeKept(): boolean {
+    // Its readers need all chunks of each start.
+    if (this.definition.isChat) return false;
     const { alone } = this.dispatch;
     const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
     return holdsNothing && this.effectsSoFar?.canBeKept === true;

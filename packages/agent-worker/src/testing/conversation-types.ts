@@ -11,6 +11,7 @@ import type {
   WhenBusy,
 } from "@triad/protocol";
 import type { Scored } from "../authoring/scores/score-types.ts";
+import type { PageChunk } from "../authoring/show-options.ts";
 import type { ModelRequest } from "../model.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
 
@@ -52,6 +53,10 @@ export interface MessageOptions {
   readonly maxTransitions?: number;
   /** The files that come with the message, by name. Default: none. */
   readonly files?: Readonly<Record<string, Uint8Array | string>>;
+  /** For a chat agent: the `body` of the request. Default: `{}`. */
+  readonly body?: unknown;
+  /** For a chat agent: the `UIMessage`s before this one. Default: those of the conversation. */
+  readonly messages?: readonly object[];
 }
 
 /** What has become of a message. */
@@ -80,6 +85,8 @@ export interface Reply {
   readonly toolCalls: readonly ToolRun[];
   /** By name, if the test has asked for them. */
   readonly scores?: Readonly<Record<string, Scored>>;
+  /** Of a chat agent: what its page has got. */
+  readonly chunks?: readonly PageChunk[];
 }
 
 export interface AgentRequest extends ModelRequest {

@@ -51,6 +51,10 @@ export async function runStepWith(
       ...NOTHING,
       ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
     };
+  if (definition.isChat) {
+    const message = `test the chat agent "${agent}" with \`testConversation\`; \`runStep\` is for an agent of \`defineAgent\``;
+    return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", message)) };
+  }
   watchTransientValues();
   const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
   const { cluster, standIns, warnings } = attempt.test;

@@ -243,7 +243,10 @@ async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
 }
 
 /** Tools of the AI SDK may yield preliminary results. The last one counts. */
-async function readFinalResult(result: unknown, show: (output: unknown) => void): Promise<unknown> {
+export async function readFinalResult(
+  result: unknown,
+  show: (output: unknown) => void,
+): Promise<unknown> {
   if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result))
     return result;
   let last: unknown;

@@ -39,7 +39,12 @@ export class MemoryJournal implements EffectRecorder {
   }
 
   get said(): readonly string[] {
-    const words = { EffectIntended: "intend", CallPaid: "paid", ToolEnded: "tool ended" };
+    const words = {
+      EffectIntended: "intend",
+      CallPaid: "paid",
+      ChatApproval: "approval",
+      ToolEnded: "tool ended",
+    };
     return this.commands.map(
       (command) =>
         `${command.type === "EffectDone" ? command.outcome.kind : words[command.type]} ${command.n}`,

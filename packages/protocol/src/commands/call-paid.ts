@@ -23,6 +23,8 @@ export const callPaid = z.object({
    * tries that now counts against the budget. From feature level 6.
    */
   kind: optional(z.enum(["control", "blame"])),
+  /** A chat agent's tool has made the call, so its answer has no record. From feature level 8. */
+  isAnswered: optional(z.literal(true)),
 });
 /**
  * A call of a model has cost something, and no outcome says so. It counts although the step may be

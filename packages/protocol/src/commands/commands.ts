@@ -61,6 +61,7 @@ import {
   whole,
 } from "../wire/schema-parts.ts";
 import { callPaid } from "./call-paid.ts";
+import { chatApproval, chatRequestSchema } from "./chat-agents.ts";
 import { adoptChat, changeChat, noteExport, removeChats } from "./chats.ts";
 import { correctRouting, feedback } from "./feedback.ts";
 import {
@@ -143,6 +144,8 @@ const openTask = z.object({
   /** The new conversation begins with what this step saw. From feature level 5. */
   fromStep: optional(z.object({ task: id, step: whole })),
   staffTry: optional(staffTrySchema),
+  /** Set if `to` is a chat agent. From feature level 8. */
+  chatRequest: optional(chatRequestSchema),
   /** Only with `staffTry`, for the audit log. */
   who,
   /** Only stored, and shown with the task. From feature level 5. */
@@ -469,6 +472,8 @@ const endTask = z.object({
   task: id,
   status: z.enum(["cancelled", "expired", "failed"]),
   error: optional(taskErrorSchema),
+  /** Nothing is undone. From feature level 8. */
+  keepsWork: optional(z.literal(true)),
   who,
   assign,
 });
@@ -559,6 +564,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   effectDone,
   callPaid,
   toolEnded,
+  chatApproval,
   freeKey,
   effectResolved,
   sendSignal,

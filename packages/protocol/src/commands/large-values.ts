@@ -24,13 +24,20 @@ interface StoredText {
 const REFERENCE_BYTES = 200;
 /** The events of an imported chat. They share their entry with an input and its facts. */
 const IMPORTED_BYTES_MAX = 320 * 1024;
+/** Each later request of the chat reads the record that has it. */
+const PACK_BYTES_MAX = 8 * 1024;
 
 /** If the command has no large value, `store` is not called. */
 export function moveLargeValues(command: Command, store: StoreText): Command {
   switch (command.type) {
     case "OpenTask": {
       const answers = command.answers && { answers: moveAnswer(command.answers, store) };
-      return { ...moveOrder(command, store), ...moveImported(command, store), ...answers };
+      return {
+        ...moveOrder(command, store),
+        ...moveImported(command, store),
+        ...movePacks(command, store),
+        ...answers,
+      };
     }
     case "AddSchedule":
       return { ...command, order: moveOrder(command.order, store) };
@@ -156,6 +163,16 @@ function moveImported(
     })),
     ...(movesShown && { shownBody: withoutHead(store(shown)) }),
   };
+}
+
+function movePacks({ chatRequest }: OpenTask, store: StoreText): Pick<OpenTask, "chatRequest"> {
+  if (chatRequest === undefined) return {};
+  const packs = chatRequest.packs.map((pack) =>
+    isLarge(pack.text, PACK_BYTES_MAX)
+      ? { ...pack, text: "", body: withoutHead(store(pack.text)) }
+      : pack,
+  );
+  return { chatRequest: { ...chatRequest, packs } };
 }
 
 function moveAnswer<T extends { readonly value: string }>(answer: T, store: StoreText): T {

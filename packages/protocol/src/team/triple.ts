@@ -90,6 +90,8 @@ const agent = z.object({
   entrySkill: optional(token),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
+  /** It is a chat agent, which only `client.runChat` reaches. From feature level 8. */
+  isChat: optional(z.literal(true)),
   /** Its model and its fallback models, as limits and outages name them. From level 6. */
   models: optional(
     list(z.object({ label: text(limits.TEMPLATE_BYTES_MAX), concurrency: optional(whole) }), 64),

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { chatDispatchSchema } from "../commands/chat-agents.ts";
 import { resultSchema } from "../commands/command-result.ts";
 import { commandSchema } from "../commands/commands.ts";
 import {
@@ -159,6 +160,8 @@ export const dispatchBodySchema = z.object({
   /** See OpenTask. */
   hasPage: optional(z.literal(true)),
   staffTry: optional(staffTrySchema),
+  /** The request for a chat agent. From feature level 8. */
+  chat: optional(chatDispatchSchema),
   /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
   hasRoute: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. From feature level 4, like `checked`. */
@@ -575,7 +578,12 @@ const live = z.object({
    * each line. From feature level 4.
    */
   beside: optional(
-    z.object({ of: z.enum(["thoughts", "parts"]), text: text(limits.DELTA_BYTES_MAX) }),
+    z.object({
+      of: z.enum(["thoughts", "parts"]),
+      /** The lines are the chunks of a chat agent (ChunkLines). From feature level 8. */
+      isChat: optional(z.literal(true)),
+      text: text(limits.DELTA_BYTES_MAX),
+    }),
   ),
   /** The latest effect that this start had recorded before. From feature level 2, like `from`. */
   after: optional(whole),

@@ -213,7 +213,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
    * without firing the signal.
    */
   async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
-    if (command.type === "CallPaid" || command.type === "ToolEnded")
+    if (command.type !== "EffectIntended" && command.type !== "EffectDone")
       return this.options.sink.record(command, bytes);
     const { fence } = command;
     const step = this.steps.get(fence);

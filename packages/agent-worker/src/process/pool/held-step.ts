@@ -95,13 +95,22 @@ export function createLiveEvent(
     n: held.nextLive++,
     agent,
     worker,
-    ...(channel === "started" || channel === "delta"
-      ? { event: channel, text }
-      : { event: "delta", text: "", beside: { of: channel, text } }),
+    ...placeText(channel, text),
     ...after,
   };
   keep(held, live);
   return live;
+}
+
+function placeText(
+  channel: "started" | LiveChannel,
+  text: string,
+): Pick<LiveEvent, "event" | "text" | "beside"> {
+  if (channel === "started" || channel === "delta") {
+    return { event: channel, text };
+  }
+  const kind = channel === "chunks" ? ({ of: "parts", isChat: true } as const) : { of: channel };
+  return { event: "delta", text: "", beside: { ...kind, text } };
 }
 
 /**

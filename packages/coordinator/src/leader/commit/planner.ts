@@ -250,6 +250,7 @@ export class Planner {
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
   ): CommandResult | undefined {
+    if (command.chatRequest !== undefined) return undefined;
     const available = this.router.countAvailableAgents(
       tx,
       command.requires,

@@ -20,6 +20,7 @@ import { isResumed } from "../../rules/state/tasks/kept-steps.ts";
 import { describeChoice } from "../router/doubt.ts";
 import {
   buildBudgetFields,
+  buildChatFields,
   buildGuardrailFields,
   buildInputFields,
   buildJoinFields,
@@ -97,6 +98,7 @@ export function buildDispatch(
     ...(input.files === undefined ? {} : { files: input.files }),
     ...((task.parent !== undefined || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
+    ...buildChatFields(tx, task, input),
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(hasRoute(tx, task) && { hasRoute: true as const }),
 

@@ -8,6 +8,8 @@
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
+import { readChatRequestAt } from "../../rules/state/conversations/chat-agents.ts";
+import { findTaskChat } from "../../rules/state/conversations/chat-store.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
@@ -126,4 +128,22 @@ export function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<Dispatc
       agents: listAnswersToJoin({ tx }, task).map(({ agent }) => agent),
     },
   };
+}
+
+/** The request for a chat agent. Absent if a part of it has been removed with an earlier task. */
+export function buildChatFields(
+  tx: StateReader,
+  task: TaskRecord,
+  { chatRequest }: InputRecord,
+): Pick<DispatchBody, "chat"> {
+  if (chatRequest === undefined) {
+    return {};
+  }
+  const spans = chatRequest.spans.flatMap(({ place, pack, from, to }) => {
+    const owner = place === 0 ? chatRequest : readChatRequestAt(tx, task.conversation, place);
+    const { text, body } = owner?.packs[pack] ?? {};
+    return body === undefined ? (text?.slice(from, to) ?? []) : { body, from, to };
+  });
+  const id = findTaskChat(tx, task)?.id ?? task.conversation;
+  return spans.length === chatRequest.spans.length ? { chat: { id, spans } } : {};
 }

@@ -75,9 +75,8 @@ export class CandidateSelector {
       };
     const capable = listCapableAgents(tx, skills, asker);
     const countPlaces = directory.countPlaces(tx);
-    const isIncumbentInternal =
-      text.incumbent !== null && tx.agent(text.incumbent)?.manifest.internal === true;
-    const incumbent = isIncumbentInternal ? null : text.incumbent;
+    const last = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
+    const incumbent = last?.internal || last?.isChat ? null : text.incumbent;
     const hasRoom = (name: string): boolean =>
       load.countAgentSteps(name, NO_PICKS) < countPlaces(tx.agent(name));
     const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasRoom);

@@ -32,14 +32,19 @@ const detailsSchema = z.object({
   routeDetails: z.object({ undefinedFacts: z.array(z.string()).default([]) }).optional(),
 });
 
+/** @throws TriadError TRIAD_FORBIDDEN */
+export function checkIsServer({ user, subject }: Caller): void {
+  if (user !== undefined && subject !== undefined) throw notForUsers("this route after signing in");
+}
+
 /** @throws TriadError TRIAD_FORBIDDEN, TRIAD_BAD_REQUEST */
 export function readServerRequest(
   caller: Caller,
   body: unknown,
   removesFacts: boolean,
 ): ServerRequest {
-  const { user, subject } = caller;
-  if (user !== undefined && subject !== undefined) throw notForUsers("this route after signing in");
+  const { user } = caller;
+  checkIsServer(caller);
   const request = parseBody(schema, body);
   checkNamed(caller, Object(request.page).user);
   const names = Object.keys(request.facts ?? {});

@@ -32,6 +32,7 @@ type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
 /** So many tasks are searched for an open question. */
 const LATEST = 64;
+const TRIES_MAX = 16;
 
 export interface FoundMessage {
   readonly task: TaskRecord;
@@ -68,6 +69,24 @@ export function getPageMessage(
     complaint: reply.complaint,
     laterAnswers: listLaterAnswers(reply),
   };
+}
+
+/** A try fails if another message of the chat was faster. */
+export async function retryOnConflict<T>(
+  { reads }: AdapterPorts,
+  addMessage: () => Promise<T>,
+): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await addMessage();
+    } catch (error) {
+      const isConflict = error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT";
+      if (!isConflict || tries === TRIES_MAX) {
+        throw error;
+      }
+    }
+    await reads.current();
+  }
 }
 
 export class StoredChat {
@@ -231,7 +250,7 @@ export class StoredChat {
     return earlier < 0 ? undefined : { task, earlier };
   }
 
-  private leafOf(conversation: string): TaskRecord | undefined {
+  leafOf(conversation: string): TaskRecord | undefined {
     const { state } = this.ports;
     return readTaskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);
   }

@@ -55,7 +55,12 @@ import type { PageMessage } from "./page-message.ts";
 import { findRoutePlace, type RoutePlace } from "./route/known-messages.ts";
 import { planShape } from "./route/plan-shape.ts";
 import { compareHistory, importLacking } from "./route-history.ts";
-import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
+import {
+  type FoundMessage,
+  getPageMessage,
+  retryOnConflict,
+  type StoredChat,
+} from "./stored-chat.ts";
 import {
   type RouteRequest,
   readRouteMessage,
@@ -77,8 +82,6 @@ interface Position {
   readonly route?: RoutePlace | undefined;
 }
 
-/** A try fails if another message of the chat was faster. */
-const TRIES_MAX = 16;
 /** Of the questions that are open when a message is typed. */
 const OPEN_KEPT = 16;
 const NOT_LAST =
@@ -98,21 +101,10 @@ export async function takeStored(
   checkSpeakers(caller, asked.said);
   if (chat.record() === undefined && asked.route === undefined)
     await adopt(ports, caller, chat, asked);
-  for (let tries = 1; ; tries++) {
-    try {
-      const message = new StoredMessage(ports, caller, chat, asked);
-      return await (asked.route === undefined
-        ? message.take()
-        : message.takeFromRoute(asked.route));
-    } catch (error) {
-      if (
-        !(error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") ||
-        tries === TRIES_MAX
-      )
-        throw error;
-    }
-    await ports.reads.current();
-  }
+  return retryOnConflict(ports, () => {
+    const message = new StoredMessage(ports, caller, chat, asked);
+    return asked.route === undefined ? message.take() : message.takeFromRoute(asked.route);
+  });
 }
 
 /** Follows S5. A page that shows another answer as its last one has left that conversation. */

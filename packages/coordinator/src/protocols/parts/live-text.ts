@@ -68,6 +68,8 @@ export class LiveText {
 
   /** @returns whether an earlier event is missing */
   add({ n, from = n, text, after = 0, beside }: LiveEvent): boolean {
+    // Only the route of a chat agent reads its chunks.
+    if (beside?.isChat) return false;
     const isFull = beside?.of === "parts" && this.unreadLength > UNREAD_LENGTH_MAX;
     this.unreadLength += beside?.text.length ?? 0;
     this.early.push({ from, n, text, after, ...beside, ...(isFull && { text: "\n" }) });

@@ -45,7 +45,7 @@ export interface Standing {
 }
 
 /** What a chat adds to the request of a task. */
-interface ChatExtras extends Pick<SubmitOptions, "history" | "hasPage" | "imported"> {
+interface ChatExtras extends Pick<SubmitOptions, "history" | "hasPage" | "imported" | "chatAgent"> {
   /** Unlike the facts of a request, they are allowed with the right `chat`. */
   readonly serverFacts?: SubmitRequest["facts"];
 }

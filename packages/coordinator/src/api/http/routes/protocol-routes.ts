@@ -53,6 +53,7 @@ const WITH_FILES: ReadonlySet<string> = new Set([
   "createResponse",
   "sendChatMessage",
   "sendServerMessage",
+  "runChat",
 ]);
 
 const ROUTES: readonly AdapterRoute[] = [
@@ -102,6 +103,16 @@ const ROUTES: readonly AdapterRoute[] = [
     forUsers: true,
     summary:
       "The same from a page's server: `page` is the page's request, `facts` are set with its message, and `oldMessages` begin a stored chat. `client.streamChat` adds `route`.",
+  },
+  {
+    adapter: "ai-sdk",
+    method: "POST",
+    url: "/v1/run-chat",
+    operationId: "runChat",
+    right: "submit",
+    forUsers: true,
+    summary:
+      "A request of `client.runChat` for a chat agent, from a page's server. The stream has the answer's chunks in a compact form.",
   },
   {
     adapter: "ai-sdk",

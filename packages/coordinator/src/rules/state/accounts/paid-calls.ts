@@ -46,7 +46,7 @@ export function applyCallPaid(app: Application, command: CallPaid): CommandResul
   addUsageOfUnrecorded(app, { agent }, model, command);
   // The estimated cost of an unanswered call is not taken from the budget. A silent model would use
   // up the money that its fallback model needs.
-  const isEstimate = command.effect === undefined;
+  const isEstimate = command.effect === undefined && !command.isAnswered;
   if (!isEstimate) chargeBudgets(app, task.id, usage.costUsd);
   app.putTask(
     isEstimate

@@ -4,6 +4,7 @@
  */
 
 import type { Requirements, TaskError } from "@triad/protocol";
+import { checkChatAgent } from "../conversations/chat-agents.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
@@ -47,9 +48,20 @@ export function checkReachable(tx: StateReader, agent: string, asker: Asker): st
   // The built-in scoring agent, which has `scores`, is hidden from everybody.
   if (manifest === undefined || manifest.scores !== undefined)
     return `the team has no agent "${agent}"`;
+  if (manifest.isChat) return describeChatAgent(agent);
   return manifest.internal === true && asker === "user"
     ? `agent "${agent}" is internal: only hand-offs and calls reach it`
     : undefined;
+}
+
+export const describeChatAgent = (agent: string): string =>
+  `"${agent}" is a chat agent, and only \`client.runChat\` reaches it`;
+
+/** Returns why a request without `to` finds no agent, if the team has only chat agents for it. */
+export function checkRoutable(tx: StateReader): string | undefined {
+  const [chatAgent] = getSkillIndex(tx).chatAgents;
+  const hasOnlyThese = chatAgent !== undefined && listCapableAgents(tx, [], "user").length === 0;
+  return hasOnlyThese ? describeChatAgent(chatAgent) : undefined;
 }
 
 export const ONLY_INTERNAL =
@@ -78,6 +90,9 @@ export function checkRequirements(
   task: TaskRecord,
   requires: Requirements | null,
 ): TaskError | undefined {
+  // A team of chat agents and internal ones has no candidate, but a task can name its agent.
+  if (task.to !== undefined && requires === null && checkRoutable(app.tx) !== undefined)
+    return undefined;
   const candidates = countCandidates(app, requires ?? {}, getAsker(task));
   if (candidates === 0) {
     const message = isOnlyForInternal(app, requires ?? {})
@@ -100,6 +115,10 @@ export function checkRequirements(
  */
 export function checkNamedAgent(tx: StateReader, task: TaskRecord): TaskError | undefined {
   if (task.to === undefined) return undefined;
+  if (task.isForChatAgent) {
+    const problem = checkChatAgent(tx, task.to);
+    return problem === undefined ? undefined : { code: "TRIAD_AGENT_UNKNOWN", message: problem };
+  }
   const message =
     tx.agent(task.to) === undefined
       ? `agent "${task.to}" is no longer in the team`

@@ -43,6 +43,8 @@ export interface InputRecord {
   readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
   /** From level 7 on. */
   readonly staffTry?: NonNullable<OpenTask["staffTry"]>;
+  /** What a chat agent gets. Later tasks of the chat refer to its packs. From level 8 on. */
+  readonly chatRequest?: NonNullable<OpenTask["chatRequest"]>;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
   /**
@@ -75,11 +77,17 @@ export function listInputBodies({
   observations,
   imported = [],
   rewritten = [],
+  chatRequest,
 }: Pick<
   InputRecord,
-  "inputBody" | "shownBody" | "observations" | "imported" | "rewritten"
+  "inputBody" | "shownBody" | "observations" | "imported" | "rewritten" | "chatRequest"
 >): readonly StoredBody[] {
-  const texts = [...observations, ...imported.flatMap(({ events }) => events), ...rewritten];
+  const texts = [
+    ...observations,
+    ...imported.flatMap(({ events }) => events),
+    ...rewritten,
+    ...(chatRequest?.packs ?? []),
+  ];
   return [inputBody, shownBody, ...texts.map(({ body }) => body)].filter(
     (body) => body !== undefined,
   );

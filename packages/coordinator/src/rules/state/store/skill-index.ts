@@ -28,7 +28,12 @@ export class SkillIndex {
   /** The same without the internal agents. */
   readonly forUsers: SkillIndex;
 
-  constructor(agents: AgentDeclarations) {
+  /** No step is routed to these, so no other list has them. */
+  readonly chatAgents: readonly string[];
+
+  constructor(declared: AgentDeclarations) {
+    const agents = declared.filter(({ isChat }) => !isChat);
+    this.chatAgents = declared.filter(({ isChat }) => isChat).map(({ name }) => name);
     this.agents = agents;
     const publicAgents = agents.filter(({ internal }) => internal !== true);
     this.forUsers = publicAgents.length === agents.length ? this : new SkillIndex(publicAgents);

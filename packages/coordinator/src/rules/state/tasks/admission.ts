@@ -14,6 +14,7 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { checkOverload } from "../accounts/shares.ts";
+import { checkChatAgent } from "../conversations/chat-agents.ts";
 import { isFree } from "../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../conversations/facts.ts";
 import { checkBodyQuotas, checkRequestFiles } from "../conversations/files.ts";
@@ -21,6 +22,7 @@ import { listUserFactNames, USER_MISSING } from "../conversations/user-facts.ts"
 import {
   type Asker,
   checkReachable,
+  checkRoutable,
   countCandidates,
   isOnlyForInternal,
   ONLY_INTERNAL,
@@ -88,7 +90,7 @@ export function countRequestBytes(command: TaskOrder & Pick<OpenTask, "imported"
 /** Returns why the team can never accept this request, or undefined. */
 export function validateTaskOrder(
   app: { readonly tx: StateReader },
-  command: TaskOrder,
+  command: TaskOrder & Pick<OpenTask, "chatRequest">,
   asker: Asker = "user",
 ): CommandResult | undefined {
   const team = app.tx.team();
@@ -98,7 +100,10 @@ export function validateTaskOrder(
   const { strategy, to } = command;
   if (to !== undefined && strategy.kind === "ensemble")
     return refuseCommand("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
-  const whyUnreachable = to === undefined ? undefined : checkReachable(app.tx, to, asker);
+  const whyUnroutable = to === undefined && asker === "user" ? checkRoutable(app.tx) : undefined;
+  if (whyUnroutable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnroutable);
+  const checkAgent = command.chatRequest === undefined ? checkReachable : checkChatAgent;
+  const whyUnreachable = to === undefined ? undefined : checkAgent(app.tx, to, asker);
   if (to !== undefined && whyUnreachable !== undefined) {
     const isSkill = app.tx.agent(to) === undefined && team.skills.includes(to);
     const advice = isSkill ? "; that is a skill, so name it in `requires`" : "";

@@ -18,7 +18,7 @@ import type {
 import { getDefaults } from "@triad/protocol";
 import { findExhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
-import { countCandidates } from "../learning/candidates.ts";
+import { countCandidates, describeChatAgent } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
 import { listHandoffAlternatives, listJobAgents } from "../learning/jobs.ts";
 import { learnRouting } from "../learning/lessons.ts";
@@ -146,6 +146,9 @@ function checkHandoff(
       task.parent === undefined ? "its committed steps cost" : "the calls of models have cost";
     const message = `${spent} ${spentUsd} US dollars of budgetUsd ${limitUsd}; a hand-off would spend more`;
     return { code: "TRIAD_BUDGET_EXCEEDED", message, details: { budgetUsd: limitUsd, spentUsd } };
+  }
+  if (next.to !== undefined && app.tx.agent(next.to)?.manifest.isChat) {
+    return { code: "TRIAD_HANDOFF_UNKNOWN_AGENT", message: describeChatAgent(next.to) };
   }
   if (next.to !== undefined && app.tx.agent(next.to) === undefined) {
     return {

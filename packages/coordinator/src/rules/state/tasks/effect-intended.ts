@@ -22,6 +22,7 @@ import {
   listOutcomeBodies,
 } from "@triad/protocol";
 import { findExhaustedBudget } from "../accounts/budget.ts";
+import { checkChatQuestion } from "../conversations/chat-agents.ts";
 import type { EffectRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import {
@@ -46,7 +47,7 @@ import { findJournalWriter, isOwned, type OwnedStep } from "./step-owner.ts";
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);
   if (!isOwned(owner)) return owner; // J2
-  const reply = recordIntent(app, owner, command);
+  const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
 

@@ -12,6 +12,7 @@ import { type CommandResult, labelsOf, type OpenTask } from "@triad/protocol";
 import { noteWriter } from "../accounts/owners.ts";
 import { checkSpaceLimits } from "../accounts/spaces.ts";
 import { countForUser } from "../accounts/user-limit.ts";
+import { denyApprovals } from "../conversations/chat-approvals.ts";
 import { checkChatPlace, enterChat } from "../conversations/chats.ts";
 import { checkFromStep } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
@@ -90,6 +91,7 @@ export function addTask(
     });
   cancelEditedTasks(app, command.sender?.otherVersions?.replaced ?? []);
   if (origin.scores === undefined) endRouterQuestions(app, command);
+  denyApprovals(app, command.chatRequest?.denied ?? []);
 
   // 2. Find or create its conversation.
   const found =
@@ -234,6 +236,7 @@ function createTaskRecord(
     ...labelsOf(command),
     ...(command.traceparent && { traceparent: command.traceparent }),
     ...(command.staffTry && { isStaffTry: true }),
+    ...(command.chatRequest && { isForChatAgent: true }),
     ...(command.hasPage && { hasPage: command.hasPage }),
     ...(command.startAt === undefined || command.startAt <= app.at
       ? {}
@@ -280,6 +283,7 @@ function createInputRecord(
     ...(tasksToReport.length > 0 && { otherVersions: tasksToReport }),
     ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.staffTry && { staffTry: command.staffTry }),
+    ...(command.chatRequest && { chatRequest: command.chatRequest }),
     ...(command.fromStep && { fromStep: command.fromStep }),
     ...(needsGuardrails && command.history !== undefined ? { history: command.history } : {}),
   };

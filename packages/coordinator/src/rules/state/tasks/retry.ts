@@ -19,6 +19,7 @@ import { removeCancelMark } from "../store/cancel-marks.ts";
 import { removeEndedTask } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../store/usage.ts";
+import { findRootTask } from "../store/version-choice.ts";
 import { clearWaits } from "./assignment.ts";
 import { removeScores } from "./scoring.ts";
 import { clearDeaths } from "./suspects.ts";
@@ -46,6 +47,10 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
           ? `it is ${task.status}`
           : "it did not fail in a step";
     return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
+  }
+  if (findRootTask(tx, task).isForChatAgent) {
+    const message = `task ${task.id} can't be retried: the page of a chat agent sends its request again. Only tasks of \`defineAgent\` can be retried`;
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
   }
   if (!isAwaited(tx, task)) {
     const message = `task ${task.id} can't be retried: its caller has gone on without it or has ended for good, so its work could be done twice`;

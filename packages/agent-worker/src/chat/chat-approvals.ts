@@ -1,0 +1,91 @@
+/**
+ * Tells the cluster which calls a user is asked about, and takes an approval before its call runs.
+ * A page writes its own messages, so a yes in them proves nothing.
+ */
+import { hash } from "node:crypto";
+import { type CommandResult, type EffectOutcome, loadOutcome, spaceOf } from "@triad/protocol";
+import { type ChatApproval, nameApproval } from "@triad/protocol/internal";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import { never } from "../effects/effect-call.ts";
+import { toRefusalError } from "../effects/effect-outcome.ts";
+import { hashJson } from "../effects/input-digest.ts";
+import { COMMAND_BYTES } from "../effects/step-command.ts";
+import { recordToError } from "../effects/thrown-error.ts";
+import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
+import { asJson } from "../tools/json-value.ts";
+import type { ChatPorts } from "./chat-ports.ts";
+
+export interface ApprovalCall {
+  readonly approvalId: string;
+  readonly toolCallId: string;
+  readonly name: string;
+  readonly input: unknown;
+  /** The id of the effect with which this task would run the tool. */
+  readonly id: string;
+}
+
+const NOT_APPROVED =
+  "The call did not run, because this user has no open approval for it with these arguments.";
+
+let proposals = 0;
+
+export async function recordQuestion(call: ApprovalCall, ports: ChatPorts): Promise<void> {
+  await propose("ask", call, ports);
+}
+
+/**
+ * Returns undefined if the tool may run now, or else the result of its earlier run.
+ * @throws if the call is not approved, or its earlier run has no result
+ */
+export async function takeApproval(
+  call: ApprovalCall,
+  ports: ChatPorts,
+): Promise<{ readonly result: unknown } | undefined> {
+  const { journal, readBody } = ports;
+  const take = async (): Promise<object> => {
+    const { status, details } = await propose("use", call, ports);
+    const outcome = details as EffectOutcome | undefined;
+    const isResult = outcome?.kind === "returned";
+    return { status, outcome: isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null) };
+  };
+  const { status, outcome } = (await journal.run(
+    { kind: "note", name: "chat.approval", id: call.id, input: null, onDoubt: "sameKey" },
+    take,
+  )) as { readonly status: string; readonly outcome: EffectOutcome | null };
+
+  if (status === "granted") {
+    return undefined;
+  }
+  if (status !== "used") {
+    throw new Error(NOT_APPROVED);
+  }
+  if (outcome === null) {
+    throw new OutcomeUnknown("an earlier request has used its approval");
+  }
+  if (outcome.kind === "threw") {
+    throw recordToError(outcome.error);
+  }
+  return { result: textToValue(outcome.value) };
+}
+
+async function propose(
+  action: ChatApproval["action"],
+  { approvalId, toolCallId, name, input, id }: ApprovalCall,
+  { dispatch, recorder, fail }: ChatPorts,
+): Promise<CommandResult> {
+  const { task, step, member, fence, user, agent } = dispatch;
+  const digests = {
+    key: hash("sha256", nameApproval(spaceOf(task), user, approvalId, toolCallId)),
+    call: hashJson([agent, name, asJson(input)]),
+    effect: hashJson({ id }),
+  };
+  const reply = await recorder.record(
+    { type: "ChatApproval", task, step, member, fence, n: ++proposals, action, ...digests },
+    2 * COMMAND_BYTES,
+  );
+  if (reply.outcome === "refused") {
+    throw fail(toRefusalError(reply));
+  }
+  // Otherwise the step is over, and its signal fires.
+  return reply.outcome === "ok" || action === "ask" ? reply : never();
+}

@@ -1,0 +1,231 @@
+/**
+ * `turn.model` of a chat agent: numbers the calls, and makes each an effect. Triad never repeats a
+ * failed request here. The application's `maxRetries` does, and each try is a call of its own.
+ */
+import type { LanguageModelV4, LanguageModelV4ToolCall } from "@ai-sdk/provider";
+import { TriadError } from "@triad/protocol";
+import { nameService } from "@triad/protocol/internal";
+import { type ChatModelOptions, createUnofferedError } from "../authoring/chat-agent.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
+import { pickedModelErrors } from "../effects/call-marks.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { markOutage, markReached } from "../effects/outages.ts";
+import { recordPaid } from "../effects/paid-call.ts";
+import { within } from "../effects/within.ts";
+import { askCounted, checkBudget, type Spent } from "../models/ask-model.ts";
+import type { ListedModel } from "../models/model-tries.ts";
+import { toJsonWithBytes } from "../tools/json-value.ts";
+import { type CallOutline, isSameCall, outlineCall } from "./call-outline.ts";
+import { type ChatPorts, runningTool } from "./chat-ports.ts";
+import { countTokensOf, isOwnToolCall, type ModelRecord } from "./model-record.ts";
+import { createPlainModel, type PlainCall } from "./plain-model.ts";
+import { restoreError, shrinkError } from "./provider-errors.ts";
+
+const OPTIONS: readonly string[] = ["id", "price", "limits", "keyOwner"];
+const ID_LENGTH_MAX = 64;
+/** A wrong key, no credit, no access, or a rate limit. */
+const OF_THE_ACCOUNT: readonly unknown[] = [401, 402, 403, 429];
+
+interface Message {
+  readonly role: string;
+  readonly parts: readonly { readonly type: string; readonly text?: string }[];
+}
+
+interface ChosenModel extends ListedModel {
+  readonly model: LanguageModelV4;
+  readonly label: string;
+}
+
+type Answer = ModelRecord & Spent & { readonly outline: CallOutline };
+
+export class ChatModels {
+  isUsed = false;
+  /** Of the latest call, if that has failed. */
+  lastError: unknown;
+  private readonly ports: ChatPorts;
+  private readonly userText: string;
+  private readonly onToolCall: (modelCall: string, toolCall: LanguageModelV4ToolCall) => void;
+  /** The calls so far, by their kind. */
+  private readonly counts = new Map<string, number>();
+  private hasUnnamedModel = false;
+
+  constructor(ports: ChatPorts, messages: readonly Message[], onCall: ChatModels["onToolCall"]) {
+    const { parts = [] } = messages.findLast(({ role }) => role === "user") ?? {};
+    this.ports = ports;
+    this.userText = parts.find(({ type }) => type === "text")?.text ?? "";
+    this.onToolCall = onCall;
+  }
+
+  wrap<Model>(given: Model, options: ChatModelOptions = {}): Model {
+    const problem = this.findProblem(given, options);
+    if (problem !== undefined) {
+      throw this.ports.fail(problem);
+    }
+    const model = given as LanguageModelV4;
+    const { id = "", ...pick } = options;
+    this.hasUnnamedModel ||= id === "" && runningTool.getStore() === undefined;
+
+    return createPlainModel(model, async (call) => {
+      this.isUsed = true;
+      // A replay skips the code of a recorded tool or effect, so a call there gets no number.
+      const isInEffect = within.getStore() === this.ports.journal;
+      const callId = isInEffect ? undefined : this.numberCall(id, call);
+      const chosen = await this.choose(model, pick);
+      return callId === undefined ? this.askApart(call, chosen) : this.record(callId, call, chosen);
+    }) as Model;
+  }
+
+  private findProblem(model: unknown, options: ChatModelOptions): TriadError | undefined {
+    const invalid = (message: string): TriadError =>
+      new TriadError("TRIAD_STEP_INVALID", `turn.model: ${message}`);
+    const { id } = options;
+    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+    if (unknown !== undefined) {
+      return createUnofferedError(`\`${unknown}\` in \`turn.model\``);
+    }
+    if (typeof Object(model).doStream !== "function") {
+      return invalid('pass a language model as an object, such as `gateway("openai/gpt-5")`');
+    }
+    if (id === undefined) {
+      const isSecond = this.hasUnnamedModel && runningTool.getStore() === undefined;
+      const advice = 'a second model needs an `id`, such as `turn.model(model, { id: "title" })`';
+      return isSecond ? invalid(advice) : undefined;
+    }
+    const isValid = typeof id === "string" && id !== "" && id.length <= ID_LENGTH_MAX;
+    return isValid ? undefined : invalid(`\`id\` must have 1 to ${ID_LENGTH_MAX} characters`);
+  }
+
+  private async choose(model: LanguageModelV4, pick: ChatModelOptions): Promise<ChosenModel> {
+    const { listModels, findStandIn, fail } = this.ports;
+    try {
+      const [listed] = (await listModels({ model, ...pick })) as [ListedModel];
+      return { ...listed, label: getModelLabel(model), model: (await findStandIn(model)) ?? model };
+    } catch (error) {
+      throw fail(error);
+    }
+  }
+
+  private numberCall(modelId: string, { mode, options: { tools = [] } }: PlainCall): string {
+    const kind = [runningTool.getStore()?.id, modelId, mode, tools.length > 0].join();
+    const count = (this.counts.get(kind) ?? 0) + 1;
+    this.counts.set(kind, count);
+    return `${kind},${count}`;
+  }
+
+  private async record(id: string, call: PlainCall, chosen: ChosenModel): Promise<ModelRecord> {
+    const { journal, calls, signal, fail } = this.ports;
+    const outline = outlineCall(chosen.label, call.options, this.userText);
+    let live: { readonly error: unknown } | undefined;
+    const invoke = async (): Promise<object> => {
+      try {
+        const answer = await this.ask(call, chosen);
+        markReached(nameService(chosen.label));
+        return { ...answer, outline };
+      } catch (error) {
+        live = { error };
+        throw describeFailure(error, chosen);
+      }
+    };
+
+    let answer: Answer;
+    try {
+      signal.throwIfAborted();
+      answer = (await journal.run(describeEffect(id, call, chosen.label), invoke)) as Answer;
+      await journal.log.allRecorded;
+    } catch (error) {
+      signal.throwIfAborted();
+      this.lastError = error;
+      throw live === undefined ? restoreError(error) : live.error;
+    }
+
+    signal.throwIfAborted();
+    if (journal.broken !== undefined || !isSameCall(answer.outline, outline)) {
+      throw fail(journal.broken ?? createMismatchError());
+    }
+    this.lastError = undefined;
+    calls.spend(answer);
+    for (const toolCall of answer.content.filter(isOwnToolCall)) {
+      this.onToolCall(id, toolCall);
+    }
+    return answer;
+  }
+
+  /** The result of the enclosing tool is the record. Only the cost is reported. */
+  private async askApart(call: PlainCall, chosen: ChosenModel): Promise<ModelRecord> {
+    const answer = await this.ask(call, chosen);
+    const { tokensIn, tokensOut, costUsd } = answer;
+    const { dispatch, recorder } = this.ports;
+    recordPaid(dispatch, recorder, {
+      model: chosen.label,
+      usage: { tokensIn, tokensOut, costUsd },
+      isAnswered: true,
+    });
+    return answer;
+  }
+
+  private async ask(
+    { options, send }: PlainCall,
+    { model, label, price, key, limits }: ChosenModel,
+  ): Promise<ModelRecord & Spent> {
+    const ports = { ...this.ports.calls, price, key, limits };
+    checkBudget(ports);
+    const signal = AbortSignal.any([this.ports.signal, options.abortSignal ?? []].flat());
+    const { result, ...spent } = await askCounted<ModelRecord>(
+      {
+        label,
+        line: label,
+        content: [options.prompt, options.tools],
+        outputTokensMax: options.maxOutputTokens,
+        signal,
+        send: (meter) => send(model, signal, meter),
+        measure: (one) => ({
+          counts: countTokensOf(one),
+          written: one.content,
+          parts: one.content,
+        }),
+      },
+      ports,
+    );
+    return { ...result, ...countTokensOf(result), ...spent };
+  }
+}
+
+/** Headers may have keys, so the record has none. Nor has it `providerOptions`, for that reason. */
+function describeEffect(id: string, { options }: PlainCall, model: string): EffectCall {
+  const { prompt, tools, toolChoice, temperature, maxOutputTokens } = options;
+  const settings = { tools: tools?.map(({ name }) => name), toolChoice, temperature };
+  return {
+    kind: "model",
+    name: "model",
+    id,
+    input: null,
+    onDoubt: "sameKey",
+    sent: () => toJsonWithBytes({ model, prompt, ...settings, maxOutputTokens }),
+  };
+}
+
+/** The journal waits for an outage only if the agent has `outageWaitMs`. */
+function describeFailure(thrown: unknown, { label, key }: ChosenModel): Error {
+  const error = shrinkError(thrown);
+  const { statusCode, isRetryable, responseHeaders } = Object(thrown);
+  const service = nameService(label);
+  const ownKey = OF_THE_ACCOUNT.includes(statusCode) && key?.owner !== "shared" ? key : undefined;
+  if (ownKey?.owner === "customer") {
+    pickedModelErrors.set(error, { fallback: service, isCustomersFault: true });
+  }
+  if (isRetryable !== true) {
+    return error;
+  }
+  return markOutage(error, {
+    kind: "model",
+    services: [ownKey?.service ?? service],
+    reached: statusCode === undefined ? [] : [service],
+    retryAfterMs: Math.max(0, Math.ceil(1_000 * Number(responseHeaders?.["retry-after"])) || 0),
+  });
+}
+
+const createMismatchError = (): TriadError =>
+  new TriadError(
+    "TRIAD_EFFECT_MISMATCH",
+    "`chat` ran again, and a model call does not match its record. Give each use of a model its own `id`, and read what may change with `turn.effect`",
+  );

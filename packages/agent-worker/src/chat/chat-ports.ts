@@ -1,0 +1,45 @@
+/** What the parts of a chat agent need of their step. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { LanguageModelV4 } from "@ai-sdk/provider";
+import type { Dispatch, StoredBody } from "@triad/protocol";
+import type { UiChunk } from "@triad/protocol/words";
+import type { Turn } from "../authoring/turn.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { ModelPorts } from "../models/ask-model.ts";
+import type { ListedModel } from "../models/model-tries.ts";
+import type { EffectRecorder } from "../ports.ts";
+
+export interface ChatStepPorts {
+  readonly turn: Turn;
+  readonly dispatch: Dispatch;
+  readonly journal: EffectJournal;
+  readonly recorder: EffectRecorder;
+  readonly calls: ModelPorts;
+  listModels(picked: object): Promise<readonly ListedModel[]>;
+  /** A test's script, which answers in place of this model. */
+  findStandIn(model: LanguageModelV4): Promise<LanguageModelV4 | undefined>;
+  readBody(body: StoredBody): Promise<string>;
+  /** @param mayJoin whether it may wait a moment, and leave with the next lines */
+  sendLine(line: string, mayJoin: boolean): void;
+  /** False if transient chunks come faster than they can leave. */
+  hasRoomFor(line: string): boolean;
+}
+
+export interface ChatPorts extends ChatStepPorts {
+  /** Fires with an `AbortError`, as the signal of a request does. */
+  readonly signal: AbortSignal;
+  /** Ends the answer, although the AI SDK may catch the error. Returns that error. */
+  fail(error: unknown): unknown;
+}
+
+export interface RunningTool {
+  /** The same in each start of the step. */
+  readonly id: string;
+  /** What it has written for the page. */
+  readonly chunks: UiChunk[];
+  /** The streams that it has merged. */
+  readonly merges: Promise<void>[];
+}
+
+/** The tool whose code runs here. */
+export const runningTool: AsyncLocalStorage<RunningTool> = new AsyncLocalStorage();

@@ -1,0 +1,76 @@
+/**
+ * The record of a model's answer for a chat agent. Views read it like that of `turn.model` in a step.
+ * A stream also keeps its own parts, so that a replay gives the page the same ids and metadata.
+ */
+import type {
+  LanguageModelV4GenerateResult,
+  LanguageModelV4StreamPart,
+  LanguageModelV4ToolCall,
+} from "@ai-sdk/provider";
+import { messageOf } from "@triad/protocol";
+import type { TokenCounts } from "../authoring/price.ts";
+import { CollectedAnswer } from "../models/stream-answer.ts";
+
+type Part = LanguageModelV4StreamPart;
+
+export interface ModelRecord extends LanguageModelV4GenerateResult {
+  /** A number stands for the part at this place in `content`, such as a large picture. */
+  readonly stream?: readonly (Part | number)[];
+}
+
+/** The AI SDK also takes a stream that has no such part. */
+const NO_FINISH = { type: "finish", finishReason: { unified: "other" }, usage: {} } as Part;
+
+export const isOwnToolCall = (part: { readonly type: string }): part is LanguageModelV4ToolCall =>
+  part.type === "tool-call" && (part as LanguageModelV4ToolCall).providerExecuted !== true;
+
+export function recordWhole(answer: LanguageModelV4GenerateResult): ModelRecord {
+  const { request: _request, response, ...result } = answer;
+  const { headers: _headers, body: _body, ...about } = response ?? {};
+  return { ...result, response: about };
+}
+
+export class StreamRecorder {
+  private readonly parts: Part[] = [];
+
+  /** Joins the deltas of a text. */
+  add(part: Part): void {
+    const last = this.parts.at(-1);
+    const goesOn =
+      "delta" in part && last?.type === part.type && last.id === part.id && !part.providerMetadata;
+    if (goesOn) {
+      last.delta += part.delta;
+    } else if (part.type === "error") {
+      this.parts.push({ type: "error", error: messageOf(part.error) });
+    } else {
+      this.parts.push({ ...part });
+    }
+  }
+
+  toRecord(): ModelRecord {
+    const answer = new CollectedAnswer();
+    for (const part of [NO_FINISH, ...this.parts]) {
+      // These mean nothing to a person who reads the record.
+      if (part.type !== "custom") {
+        answer.add(part);
+      }
+    }
+    const whole = answer.whole();
+    const places = new Map<object, number>(whole.content.map((part, at) => [part, at]));
+    return { ...whole, stream: this.parts.map((part) => places.get(part) ?? part) };
+  }
+}
+
+export const listStreamParts = ({ stream = [], content }: ModelRecord): readonly Part[] =>
+  stream.map((part) => (typeof part === "number" ? (content[part] as Part) : part));
+
+/** A model of the specification `v2` has plain numbers. */
+export function countTokensOf({ usage }: ModelRecord): TokenCounts {
+  const { inputTokens, outputTokens, cachedInputTokens = 0 } = Object(usage);
+  return {
+    tokensIn: Number(inputTokens?.total ?? inputTokens) || 0,
+    tokensOut: Number(outputTokens?.total ?? outputTokens) || 0,
+    tokensInCached: inputTokens?.cacheRead ?? cachedInputTokens,
+    tokensInCacheWrite: inputTokens?.cacheWrite ?? 0,
+  };
+}

@@ -1,0 +1,112 @@
+/**
+ * A model that passes requests, answers and errors on as they are. It only holds back tool calls
+ * and the end of a stream until the answer is recorded. The parts that it reads are alike in all
+ * versions of the specification.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import type {
+  LanguageModelV4,
+  LanguageModelV4CallOptions,
+  LanguageModelV4GenerateResult,
+  LanguageModelV4StreamPart,
+  LanguageModelV4StreamResult,
+} from "@ai-sdk/provider";
+import type { CallMeter } from "../models/call-meter.ts";
+import { AnswerStream } from "../models/stream-answer.ts";
+import {
+  isOwnToolCall,
+  listStreamParts,
+  type ModelRecord,
+  recordWhole,
+  StreamRecorder,
+} from "./model-record.ts";
+
+export interface PlainCall {
+  readonly mode: "whole" | "stream";
+  readonly options: LanguageModelV4CallOptions;
+  /** Not called if the log has the answer. */
+  send(model: LanguageModelV4, abortSignal: AbortSignal, meter: CallMeter): Promise<ModelRecord>;
+}
+
+/** Resolves when the log has the answer. @throws what `send` has thrown */
+type RecordCall = (call: PlainCall) => Promise<ModelRecord>;
+
+export function createPlainModel(model: LanguageModelV4, record: RecordCall): LanguageModelV4 {
+  const own: Pick<LanguageModelV4, "doGenerate" | "doStream"> = {
+    doGenerate: (options) => generate(options, record),
+    doStream: (options) => stream(options, record),
+  };
+  const { specificationVersion, provider, modelId } = model;
+  return new Proxy({ specificationVersion, provider, modelId, ...own } as LanguageModelV4, {
+    get: (known, name) => Reflect.get(Object.hasOwn(known, name) ? known : model, name),
+  });
+}
+
+async function generate(
+  options: LanguageModelV4CallOptions,
+  record: RecordCall,
+): Promise<LanguageModelV4GenerateResult> {
+  let live: LanguageModelV4GenerateResult | undefined;
+  const send: PlainCall["send"] = async (model, abortSignal) => {
+    live = await model.doGenerate({ ...options, abortSignal });
+    return recordWhole(live);
+  };
+  const recorded = await record({ mode: "whole", options, send });
+  return live ?? recorded;
+}
+
+const mayPassEarly = (part: LanguageModelV4StreamPart): boolean =>
+  part.type !== "finish" && part.type !== "error" && !isOwnToolCall(part);
+
+function stream(
+  options: LanguageModelV4CallOptions,
+  record: RecordCall,
+): Promise<LanguageModelV4StreamResult> {
+  const opened = Promise.withResolvers<LanguageModelV4StreamResult>();
+  const out = new AnswerStream(mayPassEarly);
+  // A stream runs its reader's callbacks in the writer's context, which must not be the effect's.
+  const pass = AsyncLocalStorage.bind((part: LanguageModelV4StreamPart) => out.pass(part));
+  let state: "unsent" | "live" | "reportedError" = "unsent";
+
+  const send: PlainCall["send"] = async (model, abortSignal, meter) => {
+    const result = await model.doStream({ ...options, abortSignal });
+    state = "live";
+    opened.resolve({ ...result, stream: out.stream });
+    const recorder = new StreamRecorder();
+    const errors: unknown[] = [];
+    for await (const part of result.stream) {
+      if ("delta" in part) {
+        meter.heard(part.delta);
+      } else if (part.type === "error") {
+        errors.push(part.error);
+      }
+      recorder.add(part);
+      pass(part);
+    }
+
+    // The AI SDK may run a tool despite an error, and then a replay needs that call.
+    const answer = recorder.toRecord();
+    if (errors.length > 0 && !answer.content.some(isOwnToolCall)) {
+      state = "reportedError";
+      throw errors[0];
+    }
+    return answer;
+  };
+
+  record({ mode: "stream", options, send }).then(
+    (answer) => {
+      out.end(state === "unsent" ? listStreamParts(answer) : []);
+      opened.resolve({ stream: out.stream });
+    },
+    (error: unknown) => {
+      if (state === "unsent") {
+        opened.reject(error);
+      } else if (state === "reportedError") {
+        out.end([]);
+      } else {
+        out.fail(error);
+      }
+    },
+  );
+  return opened.promise;
+}

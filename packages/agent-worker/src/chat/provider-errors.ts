@@ -1,0 +1,36 @@
+/**
+ * The record of a provider's error. A replay must retry or fall back as the first start did. So it
+ * keeps what the AI SDK decides by, and leaves out the request, which is large.
+ */
+import { TriadError } from "@triad/protocol";
+
+const RESPONSE_LENGTH_KEPT = 800;
+
+export function shrinkError(thrown: unknown): Error {
+  if (thrown instanceof TriadError) {
+    return thrown;
+  }
+  const error = Object(thrown);
+  const { name = "Error", message = String(thrown), statusCode, isRetryable, responseBody } = error;
+  // `APICallError.isInstance` and its like look for these symbols.
+  const markers = Object.getOwnPropertySymbols(error).flatMap((one) => Symbol.keyFor(one) ?? []);
+  return Object.assign(new Error(message), {
+    name,
+    markers,
+    statusCode,
+    isRetryable,
+    responseBody: responseBody && String(responseBody).slice(0, RESPONSE_LENGTH_KEPT),
+  });
+}
+
+export function restoreError(recorded: unknown): unknown {
+  const error = Object(recorded);
+  if (!Array.isArray(error.markers)) {
+    return recorded;
+  }
+  for (const marker of error.markers) {
+    error[Symbol.for(marker)] = true;
+  }
+  // The first start has made the pause before the next try.
+  return Object.assign(error, { responseHeaders: { "retry-after-ms": "0" } });
+}

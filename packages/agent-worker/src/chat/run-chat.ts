@@ -1,0 +1,165 @@
+/**
+ * The step of a chat agent. It gives the application's function its request, and passes the chunks
+ * of the answer on unchanged (docs/internals/chat-agents.md).
+ */
+import { TriadError } from "@triad/protocol";
+import { listPageApprovals } from "@triad/protocol/internal";
+import type { UiChunk } from "@triad/protocol/words";
+import {
+  type ChatAgentOptions,
+  type ChatRequest,
+  type ChatTurn,
+  createUnofferedError,
+  SHARED_WITH_TURN,
+} from "../authoring/chat-agent.ts";
+import type { StepResult, Turn } from "../authoring/turn.ts";
+import { within } from "../effects/within.ts";
+import { readAnswer } from "./answer-chunks.ts";
+import { ChatModels } from "./chat-models.ts";
+import { ChatOutput } from "./chat-output.ts";
+import type { ChatPorts, ChatStepPorts } from "./chat-ports.ts";
+import { ChatTools } from "./chat-tools.ts";
+import { ChatWriter } from "./chat-writer.ts";
+
+type Request = Omit<ChatRequest, "turn">;
+
+export async function runChat(
+  chat: ChatAgentOptions["chat"],
+  ports: ChatStepPorts,
+): Promise<StepResult> {
+  const request = await loadRequest(ports);
+  ports.calls.signal().throwIfAborted();
+  return new ChatRun(request, ports).run(chat);
+}
+
+async function loadRequest({ dispatch, readBody }: ChatStepPorts): Promise<Request> {
+  if (dispatch.chat === undefined) {
+    const message = `"${dispatch.agent}" is a chat agent, and only \`client.runChat\` reaches it`;
+    throw new TriadError("TRIAD_STEP_INVALID", message);
+  }
+  const packs = new Map<string, Promise<string>>();
+  const texts = dispatch.chat.spans.map(async (span) => {
+    if (typeof span === "string") {
+      return span;
+    }
+    const pack = packs.get(span.body.ref) ?? readBody(span.body);
+    packs.set(span.body.ref, pack);
+    return (await pack).slice(span.from, span.to);
+  });
+  const lines = (await Promise.all(texts)).join("").trimEnd().split("\n");
+  const [body, ...messages] = lines.map((line) => JSON.parse(line));
+  return { id: dispatch.chat.id, messages, body };
+}
+
+class ChatRun {
+  private readonly request: Request;
+  private readonly ports: ChatPorts;
+  private readonly failure = Promise.withResolvers<never>();
+  private readonly controller = new AbortController();
+  private readonly output: ChatOutput;
+  private readonly writer: ChatWriter;
+  private readonly models: ChatModels;
+  private readonly tools: ChatTools;
+
+  constructor(request: Request, step: ChatStepPorts) {
+    this.request = request;
+    this.ports = { ...step, signal: this.controller.signal, fail: (error) => this.fail(error) };
+    this.output = new ChatOutput(this.ports);
+    this.writer = new ChatWriter((chunk) => this.send(chunk), this.ports);
+    const approvals = listPageApprovals(request.messages);
+    this.tools = new ChatTools(this.ports, this.writer, approvals, () => this.createTurn());
+    this.models = new ChatModels(this.ports, request.messages, (call, toolCall) =>
+      this.tools.noteCall(call, toolCall),
+    );
+    step.calls.signal().addEventListener("abort", () => this.controller.abort(), { once: true });
+  }
+
+  async run(chat: ChatAgentOptions["chat"]): Promise<StepResult> {
+    const { output, ports } = this;
+    try {
+      await Promise.race([this.failure.promise, this.passAnswer(chat)]);
+    } catch (error) {
+      this.controller.abort();
+      throw error;
+    } finally {
+      output.close();
+    }
+
+    if (output.errorText === undefined) {
+      return ports.turn.finish({ output: output.text });
+    }
+    // The page's text is often masked, so the operator needs the model's own error.
+    const cause = ports.journal.broken ?? this.models.lastError;
+    throw cause instanceof TriadError ? cause : new Error(output.errorText, { cause });
+  }
+
+  private async passAnswer(chat: ChatAgentOptions["chat"]): Promise<void> {
+    const { warn } = this.ports.calls;
+    const answer = await chat({ ...this.request, turn: this.createTurn() });
+    let hasStep = false;
+    for await (const chunk of readAnswer(answer, warn)) {
+      const sending = this.send(chunk);
+      if (sending !== undefined) {
+        await sending;
+      }
+      hasStep ||= chunk.type === "start-step";
+    }
+    await this.writer.drain();
+    if (hasStep && !this.models.isUsed) {
+      warn("the answer's model is not recorded; pass `turn.model(model)` to the AI SDK");
+    }
+  }
+
+  /** Returns a promise if the log must have the chunk before the page does. */
+  private send(chunk: UiChunk): Promise<void> | undefined {
+    if (typeof chunk?.type !== "string" || (chunk.type === "text-delta" && !("delta" in chunk))) {
+      const message = "`chat` must return the chunks of a page, as `toUIMessageStream()` does";
+      throw new TriadError("TRIAD_STEP_INVALID", message);
+    }
+    const recording = this.tools.noteChunk(chunk);
+    if (recording === undefined) {
+      this.output.add(chunk);
+    }
+    return recording?.then(() => this.output.add(chunk));
+  }
+
+  private fail(error: unknown): unknown {
+    // After Stop, the stream must reach its end, where the application may save the answer.
+    if (!this.controller.signal.aborted) {
+      this.output.close();
+      this.failure.reject(error);
+    }
+    return error;
+  }
+
+  private createTurn(): ChatTurn {
+    const { turn, signal, journal } = this.ports;
+    const effect: Turn["effect"] = (name, input, run, options) => {
+      if (options?.undo !== undefined || options?.onDoubt === "ask") {
+        throw this.fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
+      }
+      return turn.effect(name, input, run, options);
+    };
+    const own: Omit<ChatTurn, (typeof SHARED_WITH_TURN)[number]> = {
+      effect,
+      model: (model, options) => this.models.wrap(model, options),
+      tools: (tools, options) => this.tools.wrap(tools, options),
+      writer: this.writer.pageWriter,
+      // A call has a signal of its own, which also fires at its time limit.
+      get signal() {
+        return within.getStore() === journal ? turn.signal : signal;
+      },
+    };
+    const read = (_own: object, name: string | symbol): unknown => {
+      if (name in own || !(name in turn)) {
+        return Reflect.get(own, name);
+      }
+      if (!SHARED_WITH_TURN.includes(name as never)) {
+        throw this.fail(createUnofferedError(`\`turn.${String(name)}\``));
+      }
+      const value: unknown = Reflect.get(turn, name);
+      return typeof value === "function" ? value.bind(turn) : value;
+    };
+    return new Proxy(own, { get: read }) as ChatTurn;
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Runs a chat agent's tool as an effect. The AI SDK gets the tool's own result or error, and only a
+ * replay gets the recorded one.
+ */
+import { messageOf } from "@triad/protocol";
+import type { UiChunk } from "@triad/protocol/words";
+import type { ChatTurn } from "../authoring/chat-agent.ts";
+import { UnstorableValue, valueToText } from "../authoring/results/stored-value.ts";
+import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
+import { addDoubt } from "../effects/uncertain-outcome.ts";
+import { asJson } from "../tools/json-value.ts";
+import { callTool, readFinalResult } from "../tools/tool-call.ts";
+import { shortenToolName } from "../tools/tool-names.ts";
+import { isForModel, type ToolUse } from "../tools/tool-use.ts";
+import { type ChatPorts, type RunningTool, runningTool } from "./chat-ports.ts";
+import type { ChatWriter } from "./chat-writer.ts";
+
+export interface ToolRequest {
+  readonly name: string;
+  readonly tool: Tool;
+  readonly input: never;
+  readonly options: ToolCallOptions;
+}
+
+interface ToolRun extends ToolRequest {
+  readonly id: string;
+  readonly isApproved: boolean;
+  readonly writer: ChatWriter;
+  readonly turn: ChatTurn;
+  /** Gets each value that the tool yields. */
+  onValue(value: unknown): void;
+}
+
+/** A result has this field beside its `output`, if the tool has written chunks. */
+const CHUNKS = "triad:chunks";
+
+export async function runTool(run: ToolRun, { calls, fail, signal }: ChatPorts): Promise<unknown> {
+  const { tool, input, id } = run;
+  let live: { readonly output: unknown } | undefined;
+  let thrown: { readonly error: unknown } | undefined;
+  const execute = async (_input: never, given: ToolCallOptions): Promise<unknown> => {
+    const running: RunningTool = { id, chunks: [], merges: [] };
+    const fields = { ...Object.getOwnPropertyDescriptors(given), turn: { value: run.turn } };
+    const options = Object.defineProperties({}, fields) as ToolCallOptions;
+    try {
+      const output = await runningTool.run(running, () =>
+        readFinalResult(tool.execute?.(input, options), run.onValue),
+      );
+      await Promise.all(running.merges);
+      live = { output };
+      const kept = toStorable(output);
+      return running.chunks.length === 0 ? kept : { output: kept, [CHUNKS]: running.chunks };
+    } catch (error) {
+      thrown = { error };
+      throw error;
+    }
+  };
+
+  try {
+    const recorded = await callTool(describeUse(run, execute), calls);
+    return live === undefined ? readResult(recorded, run.writer) : live.output;
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!isForModel(error, tool, calls)) {
+      throw fail(error);
+    }
+    if (thrown === undefined) {
+      throw error;
+    }
+    throw saysUnknown(error) && !saysUnknown(thrown.error) ? addDoubt(thrown.error) : thrown.error;
+  }
+}
+
+/** Writes the recorded chunks again, and returns the output. */
+export function readResult(recorded: unknown, writer: ChatWriter): unknown {
+  const { [CHUNKS]: chunks, output } = Object(recorded);
+  if (!Array.isArray(chunks)) {
+    return recorded;
+  }
+  for (const chunk of chunks as UiChunk[]) {
+    writer.write(chunk);
+  }
+  return output;
+}
+
+const saysUnknown = (error: unknown): boolean => messageOf(error).includes("outcome is unknown");
+
+function describeUse(run: ToolRun, execute: NonNullable<Tool["execute"]>): ToolUse {
+  const { name, input, options, id } = run;
+  const { needsApproval: _asks, toModelOutput: _reads, id: _id, onDoubt, ...rest } = run.tool;
+  const use = { name: shortenToolName(name), input, options, id, toolCallId: options.toolCallId };
+  // Nobody can be asked during an answer, so `ask` means one try too.
+  if (run.isApproved || onDoubt === "ask") {
+    return { ...use, tool: { ...rest, execute }, isApproved: true };
+  }
+  return { ...use, tool: { ...rest, execute }, onDoubt };
+}
+
+/** The AI SDK takes a result with a function in it, because JSON leaves that out. */
+function toStorable(output: unknown): unknown {
+  try {
+    valueToText(output, "result");
+    return output;
+  } catch (error) {
+    if (!(error instanceof UnstorableValue)) {
+      throw error;
+    }
+    return asJson(output);
+  }
+}

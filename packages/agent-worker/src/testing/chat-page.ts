@@ -1,0 +1,121 @@
+/** Plays the page and the route of a chat agent in a test. It keeps the messages, as `useChat` does. */
+import { buildChatAgentOrder, readChatAnswer, type TaskRequest } from "@triad/coordinator/memory";
+import { type Json, TriadError } from "@triad/protocol";
+import { ChunkLines, type UiChunk } from "@triad/protocol/words";
+import type { UIMessage, UIMessageChunk } from "ai";
+import { describeUnoffered } from "../authoring/chat-agent.ts";
+import type { MessageOptions, Reply } from "./conversation-types.ts";
+import type { MemoryCluster } from "./memory-cluster.ts";
+
+const OPTIONS: readonly string[] = [
+  "to",
+  "user",
+  "runtimeContext",
+  "budgetUsd",
+  "files",
+  "body",
+  "messages",
+];
+
+export class ChatPage {
+  private readonly cluster: MemoryCluster;
+  private readonly conversation: string;
+  private readonly run: (request: TaskRequest) => Promise<Reply>;
+  private messages: UIMessage[] = [];
+  /** Those of the latest message. A click sends them again. */
+  private options: MessageOptions = {};
+  private reply: Reply | undefined;
+
+  constructor(cluster: MemoryCluster, conversation: string, run: ChatPage["run"]) {
+    this.cluster = cluster;
+    this.conversation = conversation;
+    this.run = run;
+  }
+
+  /** The first call that waits for an approval, or for the page's result. */
+  get openCall(): UiChunk | undefined {
+    const parts = (this.messages.at(-1)?.parts ?? []) as readonly UiChunk[];
+    return parts.find(
+      ({ state, providerExecuted }) =>
+        state === "approval-requested" || (state === "input-available" && !providerExecuted),
+    );
+  }
+
+  async say(text: string, options: MessageOptions): Promise<Reply> {
+    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+    if (unknown !== undefined) {
+      throw new TriadError("TRIAD_BAD_REQUEST", describeUnoffered(`\`${unknown}\``));
+    }
+
+    const { files = {}, messages = this.messages, ...lasting } = options;
+    const parts: UIMessage["parts"] = [];
+    for (const [name, content] of Object.entries(files)) {
+      const bytes = Buffer.from(content);
+      const { type } = await this.cluster.leader.files.add({ space: "", name, bytes: [bytes] });
+      const url = `data:${type};base64,${bytes.toString("base64")}`;
+      parts.push({ type: "file", filename: name, mediaType: type, url });
+    }
+    parts.push({ type: "text", text });
+    this.options = lasting;
+    this.messages = [
+      ...(messages as UIMessage[]),
+      { id: `message-${messages.length + 1}`, role: "user", parts },
+    ];
+    return this.send();
+  }
+
+  /** The page sends its messages once no call is open. */
+  async answer(call: UiChunk, value: Json): Promise<Reply> {
+    if (call["state"] === "input-available") {
+      Object.assign(call, { state: "output-available", output: value });
+    } else if (value === "yes" || value === "no" || typeof value === "boolean") {
+      const approval = { ...Object(call["approval"]), approved: value === "yes" || value === true };
+      Object.assign(call, { state: "approval-responded", approval });
+    } else {
+      throw new TriadError("TRIAD_ANSWER_INVALID", 'an approval takes "yes" or "no"');
+    }
+    return this.openCall === undefined ? this.send() : this.addQuestion(this.reply as Reply);
+  }
+
+  private async send(): Promise<Reply> {
+    const { cluster, conversation, messages } = this;
+    const { state } = cluster.leader;
+    const { to: agent, body, files: _, ...options } = this.options;
+    const request = { space: "", user: options.user, conversation, agent, messages, body };
+    const reply = await this.run({
+      ...options,
+      conversation,
+      ...buildChatAgentOrder(state, request),
+    });
+
+    const { lines } = await readChatAnswer(state, reply.task, async (one) => cluster.textOf(one));
+    const decoder = new ChunkLines();
+    const chunks = lines.flatMap((line) => decoder.decode(line) ?? []);
+    await this.show(chunks);
+    this.reply = { ...reply, chunks };
+    return this.addQuestion(this.reply);
+  }
+
+  private async show(chunks: readonly UiChunk[]): Promise<void> {
+    const { readUIMessageStream } = await import("ai");
+    const { messages } = this;
+    const at = messages.length - Number(messages.at(-1)?.role === "assistant");
+    const message = messages[at] ?? { id: `message-${at + 1}`, role: "assistant", parts: [] };
+    const stream = ReadableStream.from(structuredClone(chunks) as UIMessageChunk[]);
+    for await (const grown of readUIMessageStream({ message, stream })) {
+      messages[at] = grown;
+    }
+  }
+
+  private addQuestion(reply: Reply): Reply {
+    const call = this.openCall;
+    if (call === undefined || reply.status !== "completed") {
+      return reply;
+    }
+    const { type, state, input, toolName = type.slice("tool-".length) } = call;
+    const what = `the tool "${toolName}" with ${JSON.stringify(input)}`;
+    const question =
+      state === "input-available" ? `The page must run ${what}.` : `Approve ${what}?`;
+    return { ...reply, status: "waiting", question };
+  }
+}

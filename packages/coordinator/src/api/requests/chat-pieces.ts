@@ -1,0 +1,113 @@
+/**
+ * A page sends its whole chat with each request. This stores only what is new: the request is cut
+ * into pieces, and a piece that an earlier task has stored becomes a reference.
+ */
+import { hash } from "node:crypto";
+import { limits, TriadError } from "@triad/protocol";
+import { CHAT_PIECES_MAX, type ChatAgentRequest, type ChatSpan } from "@triad/protocol/internal";
+import { readChatRequestAt } from "../../rules/state/conversations/chat-agents.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+
+/** Each kind has its own packs. So a worker loads no old `body` with a message. */
+type Kind = "body" | "message" | "file";
+
+interface Piece {
+  readonly kind: Kind;
+  readonly text: string;
+}
+
+/** The bytes of a data URL, and a PNG, JPEG, GIF or WebP as tools return it. */
+const FILE_BYTES = /(?:;base64,|"(?=iVBOR|\/9j\/|R0lGOD|UklGR))[A-Za-z0-9+/=]+/g;
+const FILE_LENGTH_MIN = 1_024;
+/** A worker's thread caches a body up to this size. */
+const PACK_LENGTH_MAX = limits.VALUE_BYTES_MAX;
+const DIGEST_LENGTH = 22;
+const TASKS_SEARCHED = 2_048;
+
+/** @throws TriadError TRIAD_BODY_TOO_LARGE */
+export function packRequest(
+  state: StateReader,
+  conversation: string | undefined,
+  body: unknown,
+  messages: readonly object[],
+): Pick<ChatAgentRequest, "packs" | "spans"> {
+  const pieces = [...cut(body, "body"), ...messages.flatMap((one) => [...cut(one, "message")])];
+  checkSize(pieces);
+
+  const known = indexEarlierPieces(state, conversation ?? "");
+  const packs: { readonly kind: Kind; text: string; readonly index: string[] }[] = [];
+  const store = ({ kind, text }: Piece, digest: string): ChatSpan => {
+    let pack = packs.findLast((one) => one.kind === kind);
+    if (pack === undefined || pack.text.length + text.length > PACK_LENGTH_MAX) {
+      pack = { kind, text: "", index: [] };
+      packs.push(pack);
+    }
+    const from = pack.text.length;
+    pack.text += text;
+    pack.index.push(`${digest}:${text.length}`);
+    return { place: 0, pack: packs.indexOf(pack), from, to: pack.text.length };
+  };
+
+  const spans: ChatSpan[] = [];
+  for (const piece of pieces) {
+    const digest = hash("sha256", piece.text, "base64url").slice(0, DIGEST_LENGTH);
+    const span = known.get(digest) ?? store(piece, digest);
+    known.set(digest, span);
+    const last = spans.at(-1);
+    if (last?.place === span.place && last.pack === span.pack && last.to === span.from) {
+      spans[spans.length - 1] = { ...last, to: span.to };
+    } else {
+      spans.push(span);
+    }
+  }
+  return { spans, packs: packs.map(({ text, index }) => ({ text, index: index.join(" ") })) };
+}
+
+/** A file is a piece of its own, because the message around it may still grow. */
+function* cut(value: unknown, kind: Kind): Generator<Piece> {
+  const line = `${JSON.stringify(value)}\n`;
+  let at = 0;
+  for (const { 0: file, index } of line.matchAll(FILE_BYTES)) {
+    if (file.length < FILE_LENGTH_MIN) {
+      continue;
+    }
+    yield { kind, text: line.slice(at, index) };
+    for (let from = 0; from < file.length; from += PACK_LENGTH_MAX) {
+      yield { kind: "file", text: file.slice(from, from + PACK_LENGTH_MAX) };
+    }
+    at = index + file.length;
+  }
+  yield { kind, text: line.slice(at) };
+}
+
+function checkSize(pieces: readonly Piece[]): void {
+  const texts = pieces.filter(({ kind }) => kind !== "file");
+  const bytes = texts.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
+  const advice = "Leave out old messages in the route.";
+  const bytesMax = limits.VALUE_BYTES_MAX;
+  if (bytes > bytesMax) {
+    const message = `Without their files, \`messages\` and \`body\` have ${bytes} bytes; at most ${bytesMax} are allowed. ${advice}`;
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
+  }
+  if (pieces.length > CHAT_PIECES_MAX) {
+    const message = `A request may have ${CHAT_PIECES_MAX - 1} messages, and a file counts as two. ${advice}`;
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", message);
+  }
+}
+
+function indexEarlierPieces(state: StateReader, conversation: string): Map<string, ChatSpan> {
+  const known = new Map<string, ChatSpan>();
+  const newest = state.conversation(conversation)?.opened ?? 0;
+  for (let place = newest; place > Math.max(0, newest - TASKS_SEARCHED); place--) {
+    const { packs = [] } = readChatRequestAt(state, conversation, place) ?? {};
+    for (const [pack, { index }] of packs.entries()) {
+      let from = 0;
+      for (const entry of index.split(" ")) {
+        const to = from + Number(entry.slice(DIGEST_LENGTH + 1));
+        known.set(entry.slice(0, DIGEST_LENGTH), { place, pack, from, to });
+        from = to;
+      }
+    }
+  }
+  return known;
+}

@@ -1,0 +1,125 @@
+/**
+ * Follows the task of a chat agent, and sends its lines without reading them: live while it runs,
+ * and the rest from its record. The client joins several starts (client/src/run-chat.ts).
+ */
+import type { LiveEvent } from "@triad/protocol";
+import type { StreamEvent } from "../../../api/http/event-stream.ts";
+import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
+import { tasksOf } from "../../../api/streams/tasks-of-entry.ts";
+import { readChatAnswer } from "../../../api/views/chat-answer.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { PartPorts } from "../../parts/task-parts.ts";
+import { sendEvents } from "../../session/send-events.ts";
+import { LiveLines } from "./live-lines.ts";
+
+/** A worker is asked again for missing lines after this time. */
+const ASK_AGAIN_MS = 200;
+
+type Event = StreamEvent | string;
+
+/** @returns whether the reader got all of it */
+export function sendAnswer(ports: PartPorts, call: AdapterCall, task: string): Promise<boolean> {
+  const events = new AnswerFollower(ports, task).follow(call.signal);
+  return sendEvents(call, events, { "triad-chat-task": task });
+}
+
+class AnswerFollower {
+  private readonly ports: PartPorts;
+  private readonly id: string;
+  private task: TaskRecord | undefined;
+  private live = new LiveLines(0);
+  /** The start that the reader follows, and how many of its lines it has. */
+  private sent = { fence: 0, lines: 0 };
+  private changed = Promise.withResolvers<void>();
+  private cancelAsking: (() => void) | undefined;
+
+  constructor(ports: PartPorts, id: string) {
+    this.ports = ports;
+    this.id = id;
+  }
+
+  async *follow(signal: AbortSignal): AsyncGenerator<Event, void> {
+    const { messenger, onApplied } = this.ports;
+    const cleanUps = [
+      messenger.onLiveEvents(this.id, (event) => this.onLive(event)),
+      onApplied((notice) => {
+        if (notice.restored || tasksOf(notice).has(this.id)) {
+          this.readTask();
+        }
+      }),
+      () => this.cancelAsking?.(),
+    ];
+    signal.addEventListener("abort", () => this.changed.resolve(), { once: true });
+    try {
+      this.readTask();
+      while (!signal.aborted) {
+        this.changed = Promise.withResolvers();
+        const { task, live } = this;
+        yield* this.format(live.fence, live.take());
+        if (task === undefined || task.phase === "ended") {
+          return yield* this.end(task);
+        }
+        await this.changed.promise;
+      }
+    } finally {
+      for (const cleanUp of cleanUps) {
+        cleanUp();
+      }
+    }
+  }
+
+  /** A task that is gone was deleted with its chat. */
+  private async *end(task: TaskRecord | undefined): AsyncGenerator<Event, void> {
+    const { status = "cancelled", error } = task ?? {};
+    if (status !== "cancelled") {
+      const { fence, lines } = await readChatAnswer(this.ports.state, this.id, this.ports.readBody);
+      if (fence >= this.sent.fence) {
+        yield* this.format(fence, lines.slice(fence === this.sent.fence ? this.sent.lines : 0));
+      }
+    }
+    yield { event: "end", data: { status, code: error?.code, message: error?.message } };
+  }
+
+  private *format(fence: number, lines: readonly string[]): Generator<Event> {
+    if (lines.length === 0) {
+      return;
+    }
+    if (fence !== this.sent.fence) {
+      this.sent = { fence, lines: 0 };
+      yield { event: "start", data: fence };
+    }
+    this.sent.lines += lines.length;
+    yield `data: ${lines.join("\ndata: ")}\n\n`;
+  }
+
+  private readTask(): void {
+    this.task = this.ports.state.task(this.id);
+    const [member] = this.task?.step?.members ?? [];
+    if (member?.state === "assigned" && member.fence > this.live.fence) {
+      this.live = new LiveLines(member.fence);
+      this.askWorker();
+    }
+    this.changed.resolve();
+  }
+
+  /** Fences only grow. A worker may begin before this coordinator has applied its assignment. */
+  private onLive(event: LiveEvent): void {
+    if (event.fence > this.live.fence) {
+      this.live = new LiveLines(event.fence);
+    }
+    if (event.fence === this.live.fence && !this.live.add(event)) {
+      this.cancelAsking ??= this.ports.clock.schedule(ASK_AGAIN_MS, () => {
+        this.cancelAsking = undefined;
+        this.askWorker();
+      });
+    }
+    this.changed.resolve();
+  }
+
+  private askWorker(): void {
+    const [member] = this.task?.step?.members ?? [];
+    if (member?.state === "assigned") {
+      this.ports.messenger.toWorker(member.worker, { kind: "retell", fence: member.fence });
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * `POST /v1/run-chat`, the only way to a chat agent. Each request is the next task of a stored chat.
+ * That chat has no branches, because the route's messages are the whole history.
+ */
+import { type ChatPlace, limits, TriadError } from "@triad/protocol";
+import { z } from "zod";
+import { checkSpeakers } from "../../../api/access/chat-rules.ts";
+import { validateBounded } from "../../../api/http/body-bounds.ts";
+import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
+import { buildChatAgentOrder } from "../../../api/requests/chat-agent-order.ts";
+import { needsLevel } from "../../../rules/released/older-levels.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { readChatHeaders } from "../../chats/chat-request.ts";
+import { findTasksByDigest } from "../../chats/earlier-task.ts";
+import { Session } from "../../session/session.ts";
+import { checkIsServer } from "../server-request.ts";
+import { retryOnConflict, StoredChat } from "../stored-chat.ts";
+import { sendAnswer } from "./answer-events.ts";
+
+const id = z.string().min(1).max(limits.CHAT_ID_LENGTH_MAX);
+const message = z.object({
+  id: z.string().max(limits.CHAT_ID_LENGTH_MAX).optional(),
+  role: z.enum(["user", "assistant", "system"]),
+  parts: z.array(z.object({ type: z.string() })),
+});
+const requestSchema = z.strictObject({
+  id,
+  /** The same in each try of the client. */
+  request: id,
+  messages: z.array(message),
+  body: z.unknown().optional(),
+  agent: z.string().optional(),
+  budgetUsd: z.number().optional(),
+});
+type Request = z.infer<typeof requestSchema>;
+
+/** Follows a task again after a broken connection, or stops it. */
+const followSchema = z.strictObject({
+  id,
+  task: z.string().max(limits.FULL_ID_LENGTH_MAX),
+  stops: z.literal(true).optional(),
+});
+
+export async function runChat(ports: AdapterPorts, call: AdapterCall): Promise<void> {
+  const { caller, headers, body } = call.request;
+  checkIsServer(caller);
+  const sent = "task" in Object(body) ? check(followSchema, body) : check(requestSchema, body);
+  await ports.reads.current();
+  needsLevel(8, ports.level(), "A chat agent can answer");
+
+  const session = new Session(ports, caller);
+  const chat = new StoredChat(ports, caller, readChatHeaders(headers).user, sent.id);
+  const task =
+    "task" in sent
+      ? findTask(chat, sent.task)
+      : await retryOnConflict(ports, () => openTask(session, chat, sent));
+  if ("stops" in sent) {
+    await session.cancel(task);
+    await call.reply.code(204).send();
+  } else if (!(await sendAnswer(ports, call, task))) {
+    await session.cancelIfLeft(call, "ai-sdk", task);
+  }
+}
+
+/** Returns the body itself, because a parsed copy has its fields in another order. */
+function check<T>(schema: z.ZodType<T>, body: unknown): T {
+  const [issue] = validateBounded(schema, body).error?.issues ?? [];
+  if (issue !== undefined) {
+    const place = issue.path.join(".") || "the request";
+    throw new TriadError("TRIAD_BAD_REQUEST", `runChat: ${place}: ${issue.message}`);
+  }
+  return body as T;
+}
+
+function findTask(chat: StoredChat, id: string): string {
+  const task = chat.task(id);
+  if (task?.isForChatAgent !== true || !chat.shows(task)) {
+    throw new TriadError("TRIAD_CHAT_NOT_FOUND", "The chat was deleted during its answer.");
+  }
+  return id;
+}
+
+async function openTask(session: Session, chat: StoredChat, sent: Request): Promise<string> {
+  const { ports, caller } = session;
+  const { messages, agent, budgetUsd } = sent;
+  checkSpeakers(
+    caller,
+    messages.map(({ role }) => ({ by: role })),
+  );
+  const digest = session.digest("runChat", chat.key, sent.request);
+  const [tried] = findTasksByDigest(ports.state, digest);
+  if (tried !== undefined) {
+    return tried.id;
+  }
+
+  const head = chat.head();
+  const user = chat.user ?? caller.name;
+  const where = { space: caller.space, user, conversation: head?.conversation };
+  const { to, input, chatRequest } = buildChatAgentOrder(ports.state, { ...sent, ...where });
+  const place: ChatPlace = {
+    ...chat.names(input),
+    ...(head && { head: head.id }),
+    message: (messages.at(-1)?.id || sent.request).toWellFormed(),
+    form: JSON.stringify({ parts: [{ type: "text", text: input.length }] }),
+  };
+  const order = {
+    input,
+    ...(head && { conversation: head.conversation }),
+    ...(user !== undefined && { user }),
+    ...(agent !== undefined && { to: agent }),
+    ...(budgetUsd !== undefined && { budgetUsd }),
+  };
+  const newest = head && chat.leafOf(head.conversation);
+  const sender = { digest, chat: digest, place, ...(newest && { follows: newest.id }) };
+  return session.open(order, { ...sender, repeats: true }, { chatAgent: { to, chatRequest } });
+}

@@ -1,0 +1,57 @@
+/**
+ * The rules for the tasks of chat agents (docs/internals/chat-agents.md). Such an agent runs an
+ * application's own loop, and needs a route's request for that. From feature level 8 on.
+ */
+import { type CommandResult, type EffectIntended, isAgentsDeed, isSleep } from "@triad/protocol";
+import type { ChatAgentRequest } from "@triad/protocol/internal";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import { refuseCommand } from "../store/application.ts";
+import { hasInputGuardrails } from "../store/guardrail-state.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { findRootTask } from "../store/version-choice.ts";
+
+export function readChatRequestAt(
+  tx: StateReader,
+  conversation: string,
+  place: number,
+): ChatAgentRequest | undefined {
+  const listed = tx.get(keys.conversationTask(conversation, place));
+  return listed && tx.input(listed.task)?.chatRequest;
+}
+
+/** Returns why `client.runChat` can't reach this agent, or undefined if it can. */
+export function checkChatAgent(tx: StateReader, agent: string): string | undefined {
+  const manifest = tx.agent(agent)?.manifest;
+  if (manifest === undefined) {
+    return `the team has no agent "${agent}"`;
+  }
+  if (manifest.isChat !== true) {
+    return `"${agent}" is an agent of \`defineAgent\`, so call \`client.streamChat\``;
+  }
+  // No version of a team has both, but two versions may run together.
+  return hasInputGuardrails(tx)
+    ? "the team has guardrails, which only agents of `defineAgent` pass"
+    : undefined;
+}
+
+/** The page shows only the application's own chunks. So it would wait for ever for a question. */
+export function checkChatQuestion(
+  tx: StateReader,
+  task: TaskRecord,
+  intent: EffectIntended,
+): CommandResult | undefined {
+  if (intent.question === undefined || isSleep(intent) || task.undoing !== undefined) {
+    return undefined;
+  }
+  if (findRootTask(tx, task).isForChatAgent !== true) {
+    return undefined;
+  }
+  if (isAgentsDeed(intent)) {
+    const message = `the step ran again, and "${intent.name}" does not match its record; give that effect an \`id\``;
+    return refuseCommand("TRIAD_EFFECT_MISMATCH", message);
+  }
+  const message =
+    "nobody can be asked during the answer of a chat agent; for that, let an agent of `defineAgent` answer";
+  return refuseCommand("TRIAD_STEP_INVALID", message);
+}
