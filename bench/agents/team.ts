@@ -4,6 +4,7 @@
  */
 
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
+import type { ToolSet } from "ai";
 import { defineAgent, defineTeam, defineTool, type TeamOptions } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
@@ -22,15 +23,34 @@ const { support, coder } = AGENTS;
 const { BENCH_MODEL_URL: baseURL = "", BENCH_SHAPE: shape } = process.env;
 const settings = shape === "start-whole" && { settings: { stream: false } };
 
+const model = createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated");
+const tools = toolsOf(support);
+
+/** Earlier releases run this file too, and the other systems must not load more than they need. */
+async function createChatAgent(): Promise<TeamOptions["agents"][number]> {
+  const { defineChatAgent } = await import("triad");
+  const { convertToModelMessages, streamText } = await import("ai");
+  return defineChatAgent({
+    name: "support",
+    chat: async ({ messages, turn }) =>
+      streamText({
+        model: turn.model(model),
+        tools: turn.tools(tools as ToolSet),
+        abortSignal: turn.signal,
+        instructions: support.instructions,
+        messages: await convertToModelMessages(messages),
+      }).toUIMessageStream(),
+  });
+}
+
 export default defineTeam({
   name: "bench-agents",
   defaults: process.env["BENCH_DEFAULTS"] as NonNullable<TeamOptions["defaults"]>,
-  model:
-    shape === "start-object"
-      ? createOpenAICompatible({ name: "own", baseURL, includeUsage: true })("simulated")
-      : `openai-compatible:${baseURL}#simulated`,
+  model: shape === "start-object" ? model : `openai-compatible:${baseURL}#simulated`,
   agents: [
-    defineAgent({ name: "support", instructions: support.instructions, tools: toolsOf(support) }),
+    shape === "start-chat"
+      ? await createChatAgent()
+      : defineAgent({ name: "support", instructions: support.instructions, tools }),
     defineAgent({
       name: "coder",
       instructions: coder.instructions,

@@ -17,6 +17,7 @@ const SHAPES = {
   start: START,
   "start-whole": START,
   "start-object": START,
+  "start-chat": START,
   dev: { args: ["dev"], coordinators: 1, workers: 1 },
   cluster: { args: ["up", "--team"], coordinators: 3, workers: 2 },
 } as const;
@@ -102,7 +103,8 @@ export class TriadSystem extends System {
     const client = this.nextClient();
     const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: input }] }];
     const pieces: string[] = [];
-    for await (const chunk of await client.streamChat({ id: conversation, agent: to, messages })) {
+    const method = this.#name === "start-chat" ? "runChat" : "streamChat";
+    for await (const chunk of await client[method]({ id: conversation, agent: to, messages })) {
       if (chunk.type === "error") throw new Error(chunk.errorText);
       if (chunk.type === "text-delta") pieces.push(chunk.delta);
     }

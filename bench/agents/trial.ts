@@ -25,6 +25,7 @@ export const SYSTEM_TITLES = {
   start: "triad start",
   "start-whole": "triad start, no streaming",
   "start-object": "triad start, a model object",
+  "start-chat": "triad start, a chat agent",
   dev: "triad dev",
   cluster: "Triad cluster",
 } as const;

@@ -24,6 +24,12 @@ const START = { withinMs: 180_000 };
 
 export type Environment = Readonly<Record<string, string>>;
 
+/** For the tests of other teams. */
+interface Setup {
+  readonly team?: string;
+  readonly workers?: number;
+}
+
 export interface Deployment {
   readonly urls: readonly string[];
   /** Resolves when requests are served again. */
@@ -32,7 +38,10 @@ export interface Deployment {
   stop(): Promise<void>;
 }
 
-export async function startServer(env: Environment): Promise<Deployment> {
+export async function startServer(
+  env: Environment,
+  { team = TEAM }: Setup = {},
+): Promise<Deployment> {
   const port = await freePorts();
   const url = `http://127.0.0.1:${port}`;
   const folder = mkdtempSync(join(tmpdir(), "triad-stories-"));
@@ -49,7 +58,7 @@ export async function startServer(env: Environment): Promise<Deployment> {
   }
 
   async function start(): Promise<void> {
-    child = spawn(process.execPath, [FEWER_COLLECTIONS, MAIN, "start", TEAM, ...flags], {
+    child = spawn(process.execPath, [FEWER_COLLECTIONS, MAIN, "start", team, ...flags], {
       env: markedEnvironment(folder, {
         ...env,
         TRIAD_API_TOKEN: OWNER_TOKEN,
@@ -85,9 +94,10 @@ export async function startServer(env: Environment): Promise<Deployment> {
   };
 }
 
-export async function startCluster(env: Environment): Promise<Deployment> {
+export async function startCluster(env: Environment, setup: Setup = {}): Promise<Deployment> {
   const cluster = await TestCluster.start({
     team: TEAM,
+    ...setup,
     env: { ...env, TRIAD_API_TOKEN: OWNER_TOKEN, VERSION: "1", TRIAD_ELECTION_TIMEOUT_MS: "6000" },
   });
   const urls = cluster.info.http;

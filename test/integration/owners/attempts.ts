@@ -126,6 +126,12 @@ export const ATTEMPTS: Readonly<Record<string, Attempt>> = {
         facts: { city: "Oslo" },
       });
     }),
+  runChat: (who, { tasks }) =>
+    tasks.flatMap((task) =>
+      [{}, { stops: true }].map((more) =>
+        who.send("POST", "/v1/run-chat", { id: "stored", task, ...more }),
+      ),
+    ),
   stopChat: (who) => [who.send("POST", "/v1/chat/support/stop", {})],
   sendChatMessage: (who, { pageQuestion: toolCallId, files }) => [
     who.page("support", "", {

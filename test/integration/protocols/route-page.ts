@@ -12,19 +12,24 @@ import {
 
 export type Route = (request: Request) => Promise<Response>;
 
+export function createChatState(messages: UIMessage[]): ChatState<UIMessage> {
+  const state: ChatState<UIMessage> = {
+    status: "ready",
+    error: undefined,
+    messages: structuredClone(messages),
+    snapshot: (thing) => structuredClone(thing),
+    pushMessage: (message) => void state.messages.push(structuredClone(message)),
+    popMessage: () => void state.messages.pop(),
+    replaceMessage: (at, message) => void state.messages.splice(at, 1, structuredClone(message)),
+  };
+  return state;
+}
+
 export class RoutePage extends AbstractChat<UIMessage> {
   sendsByItself = false;
 
   constructor(route: Route, messages: UIMessage[] = []) {
-    const state: ChatState<UIMessage> = {
-      status: "ready",
-      error: undefined,
-      messages: structuredClone(messages),
-      snapshot: (thing) => structuredClone(thing),
-      pushMessage: (message) => void state.messages.push(structuredClone(message)),
-      popMessage: () => void state.messages.pop(),
-      replaceMessage: (at, message) => void state.messages.splice(at, 1, structuredClone(message)),
-    };
+    const state = createChatState(messages);
     const transport = new DefaultChatTransport({
       api: "http://127.0.0.1/api/chat",
       fetch: (url, init) => route(new Request(url, init)),

@@ -1,0 +1,96 @@
+/** The simulated providers, bank and database of teams/chat-app.ts. Each page has a world of its own. */
+import { once } from "node:events";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import type { UIMessage } from "ai";
+import { afterAll, beforeAll } from "vitest";
+import { FORMATS } from "./provider-events.ts";
+
+const worlds: World[] = [];
+const server = createServer(async (request, response) => {
+  const [, world, what = ""] = request.url?.split("/") ?? [];
+  await worlds[Number(world)]?.answer(what, await text(request), response);
+});
+
+/** Each test file calls this once. */
+export function serveWorlds(): void {
+  beforeAll(async () => void (await once(server.listen(0, "127.0.0.1"), "listening")));
+  afterAll(() => server.close().closeAllConnections());
+}
+
+export class World {
+  readonly url =
+    `http://127.0.0.1:${(server.address() as AddressInfo).port}/${worlds.push(this) - 1}`;
+  /** The next answers to requests with tools: a status, or names with "+". Then texts follow. */
+  plan: (number | string)[] = [];
+  /** Of the requests to models. */
+  readonly bodies: string[] = [];
+  readonly runs: { readonly name: string; readonly n: number; readonly key?: string }[] = [];
+  readonly saved: (UIMessage & { readonly isAborted: boolean })[] = [];
+  private holding: { readonly moment: string; reach(response: ServerResponse): void } | undefined;
+
+  /**
+   * Leaves one response unfinished, and returns it then.
+   * @param moment a tool's name, "save", or "text N" for the middle of the N-th answer
+   */
+  hold(moment: string): Promise<ServerResponse> {
+    return new Promise((reach) => {
+      this.holding = { moment, reach };
+    });
+  }
+
+  async answer(what: string, body: string, response: ServerResponse): Promise<void> {
+    if (what in FORMATS) {
+      return this.answerAsModel(what as keyof typeof FORMATS, body, response);
+    }
+    const sent = JSON.parse(body);
+    if (what !== "look") {
+      (what === "save" ? this.saved : this.runs).push(sent);
+    }
+    if (!this.holds(sent.name ?? what, response)) {
+      response.end(`receipt ${sent.n}`);
+    }
+  }
+
+  private answerAsModel(
+    format: keyof typeof FORMATS,
+    body: string,
+    response: ServerResponse,
+  ): void {
+    const id = this.bodies.push(body);
+    const next = (JSON.parse(body).tools && this.plan.shift()) ?? "";
+    if (typeof next === "number") {
+      response.writeHead(next, { "retry-after-ms": "1" }).end("{}");
+      return;
+    }
+
+    const calls = (next as string)
+      .split("+")
+      .filter(Boolean)
+      .map((name, n) =>
+        name === "unfit"
+          ? { name: "draw", input: { n: "one" } }
+          : { name, input: { n: 10 * id + n } },
+      );
+    const words = [`Answer ${id} `, "<think>so</think>", "is ", "here 🙂"];
+    response.writeHead(200, { "content-type": "text/event-stream" });
+    for (const event of FORMATS[format]({ id, words, calls })) {
+      const data = JSON.stringify(event);
+      if (data.includes("here") && this.holds(`text ${id}`, response)) {
+        return;
+      }
+      response.write(`data: ${data}\n\n`);
+    }
+    response.end();
+  }
+
+  private holds(moment: string, response: ServerResponse): boolean {
+    if (this.holding?.moment !== moment) {
+      return false;
+    }
+    this.holding.reach(response);
+    this.holding = undefined;
+    return true;
+  }
+}

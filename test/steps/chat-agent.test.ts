@@ -1,0 +1,261 @@
+/** A chat agent in the test kit: what it refuses, and what a second start gets. */
+import {
+  convertToModelMessages,
+  createUIMessageStream,
+  generateText,
+  isStepCount,
+  streamText,
+  type ToolSet,
+} from "ai";
+import { MockLanguageModelV3 } from "ai/test";
+import * as ai6 from "ai-6";
+import {
+  type ChatAgentOptions,
+  type ChatRequest,
+  type ChatTurn,
+  defineAgent,
+  defineChatAgent,
+  type Turn,
+} from "triad";
+import { type ConversationGiven, runStep, testConversation } from "triad/testing";
+import { describe, expect, it, vi } from "vitest";
+import { z } from "zod";
+import { manifestOf } from "../../packages/agent-worker/src/authoring/manifest.ts";
+import { tooEarly } from "../../packages/coordinator/src/rules/released/older-levels.ts";
+import { defineTestTeam } from "../test-team.ts";
+
+const model = new MockLanguageModelV3();
+const inputSchema = z.object({});
+const calling = (...names: string[]) => ({
+  calls: names.map((name, n) => ({ id: `call_${n}`, name })),
+});
+
+const expert = defineAgent({
+  name: "expert",
+  internal: true,
+  step: async (turn) =>
+    turn.finish({ output: turn.input === "ask" ? await turn.ask("Yes?") : "Because." }),
+});
+const createTeam = (chat: ChatAgentOptions["chat"], more: object = {}) =>
+  defineTestTeam({
+    name: "shop",
+    agents: [defineChatAgent({ name: "assistant", chat }), expert],
+    ...more,
+  });
+const open = (chat: ChatAgentOptions["chat"], script: ConversationGiven["model"] = () => "Hi.") =>
+  testConversation(createTeam(chat), { model: script });
+
+async function answer({ messages, turn }: ChatRequest, tools: object = {}) {
+  return streamText({
+    model: turn.model(model),
+    tools: turn.tools(tools as ToolSet),
+    messages: await convertToModelMessages(messages),
+    stopWhen: isStepCount(5),
+  }).toUIMessageStream();
+}
+
+/** The step waits for a subagent, and so starts again. */
+const restart = (turn: ChatTurn) => turn.call("expert", { input: "Why?" });
+
+it("plays approvals and the page's tools, with a model that uses its ids again", async () => {
+  const tools = {
+    pay: { inputSchema, needsApproval: true, execute: () => "paid" },
+    draw: { inputSchema },
+  };
+  const chat = open(
+    (request) => answer(request, tools),
+    [calling("pay", "draw"), "Done.", calling("pay"), "Again."],
+  );
+  expect(await chat.say("Pay.")).toMatchObject({
+    status: "waiting",
+    question: expect.stringContaining("pay"),
+  });
+  expect((await chat.answer("yes")).question).toContain("draw");
+  expect(await chat.answer("drawn")).toMatchObject({
+    output: "Done.",
+    toolCalls: [{ name: "pay" }],
+  });
+  await chat.say("Once more.");
+  expect(await chat.answer("yes")).toMatchObject({
+    output: "Again.",
+    toolCalls: [{ name: "pay" }],
+  });
+  expect(chat.warnings).toEqual([]);
+});
+
+it("gives `ai` 6 the script's answers, and the agent its body", async () => {
+  const chat = open(({ turn, body }) =>
+    ai6.streamText({ model: turn.model(model) as never, prompt: body.prompt }).toUIMessageStream(),
+  );
+  expect((await chat.say("Hello", { body: { prompt: "Greet." } })).output).toBe("Hi.");
+  expect(chat.modelRequests).toMatchObject([{ prompt: "Greet." }]);
+});
+
+it("gives the application's writer a tool's chunks again, and asks the tool's model once", async () => {
+  const onFinish = vi.fn();
+  const chat = open(
+    (request) => {
+      const { turn } = request;
+      const draft = async (): Promise<string> => {
+        const { text } = await generateText({ model: turn.model(model), prompt: "Write." });
+        turn.writer.write({ type: "data-draft", data: text });
+        return "written";
+      };
+      const tools = {
+        draft: { inputSchema, execute: draft },
+        wait: { inputSchema, effect: false, execute: () => restart(turn) },
+      };
+      return createUIMessageStream({
+        onFinish,
+        execute: ({ writer }) =>
+          writer.merge(
+            streamText({
+              model: turn.model(model),
+              tools: turn.tools(tools, { writer }),
+              prompt: "Go.",
+              stopWhen: isStepCount(5),
+            }).toUIMessageStream(),
+          ),
+      });
+    },
+    [calling("draft"), "A poem.", calling("wait"), "Done."],
+  );
+  expect((await chat.say("Hello")).output).toBe("Done.");
+  expect(onFinish.mock.lastCall?.[0].responseMessage.parts).toContainEqual({
+    type: "data-draft",
+    data: "A poem.",
+  });
+});
+
+it("shows the values of a wrapped generator, and takes a result with a function", async () => {
+  async function* count(): AsyncGenerator<object> {
+    yield* [{ n: 1 }, { n: 2, close: () => undefined }];
+  }
+  const chat = open(
+    (request) => answer(request, { count: { inputSchema, execute: () => count() } }),
+    [calling("count"), "Done."],
+  );
+  const { chunks = [] } = await chat.say("Count.");
+  expect(chunks.flatMap(({ output }) => output ?? [])).toEqual([{ n: 1 }, { n: 2 }, { n: 2 }]);
+});
+
+describe("a second start", () => {
+  const main = { system: "You are a helpful assistant. It is 10:00.", prompt: "Hello at 10:00:01" };
+  it.each([
+    [
+      undefined,
+      {
+        system: "You are a helpful assistant. It is 10:07. Orders: tea",
+        prompt: "Hello at 10:07:09",
+      },
+    ],
+    ["TRIAD_EFFECT_MISMATCH", { ...main, system: "You are a writer of short titles." }],
+    ["TRIAD_EFFECT_MISMATCH", { ...main, prompt: `A title for: ${main.prompt}` }],
+  ])("ends with %s after the call %j", async (code, first) => {
+    const calls = [first, main];
+    const chat = open(async (request) => {
+      await generateText({
+        model: request.turn.model(model, { id: "side" }),
+        ...(calls.shift() ?? main),
+      });
+      await restart(request.turn);
+      return answer(request);
+    });
+    expect((await chat.say("Hello")).error?.code).toBe(code);
+  });
+
+  it("asks nobody about an effect whose input has changed", async () => {
+    const inputs = ["tea", "coffee"];
+    const chat = open(async (request) => {
+      await request.turn.effect("order", inputs.shift(), () => 1);
+      await restart(request.turn);
+      return answer(request);
+    });
+    expect((await chat.say("Hello")).error?.code).toBe("TRIAD_EFFECT_MISMATCH");
+  });
+});
+
+describe("a chat agent refuses", () => {
+  const execute = (): number => 1;
+  it.each<[string, (turn: ChatTurn) => unknown, string]>([
+    ["a second model without an id", (turn) => turn.model(model), "needs an `id`"],
+    ["a model's name", (turn) => turn.model("openai/gpt-5"), "as an object"],
+    ["fallbacks", (turn) => turn.model(model, { fallbacks: [] } as object), "defineAgent"],
+    ["undo", (turn) => turn.tools({ a: { execute, undo: execute } }), "defineAgent"],
+    [
+      "the staff's approval",
+      (turn) => turn.tools({ a: { execute, answeredBy: "staff" } }),
+      "defineAgent",
+    ],
+    [
+      "an effect that asks",
+      (turn) => turn.effect("a", 1, execute, { onDoubt: "ask" }),
+      "defineAgent",
+    ],
+    ["a question", (turn) => (turn as Turn).ask("Yes?"), "defineAgent"],
+    ["a subagent's question", (turn) => turn.call("expert", { input: "ask" }), "defineAgent"],
+    [
+      "a call that no model has made",
+      (turn) => turn.tools({ a: { execute } }).a.execute(),
+      "did not run",
+    ],
+  ])("%s", async (_what, use, words) => {
+    const chat = open(async (request) => {
+      await use(request.turn);
+      return answer(request);
+    });
+    expect((await chat.say("Hello")).error?.message).toContain(words);
+  });
+
+  it.each([undefined, new Response("Hi"), new Response("Hi").body])(
+    "the answer %s",
+    async (wrong) => {
+      expect((await open(() => wrong as never).say("Hello")).error?.message).toContain(
+        "toUIMessageStream",
+      );
+    },
+  );
+
+  it.each([{ guardrails: [execute] }, { outputGuardrails: [execute] }, { entry: "assistant" }])(
+    "a team with %j",
+    (more) => {
+      expect(() => createTeam(answer, more)).toThrow("defineAgent");
+    },
+  );
+
+  it("the options and the test of a step", async () => {
+    expect(() => defineChatAgent({ name: "a", chat: answer, tools: {} } as never)).toThrow(
+      "defineAgent",
+    );
+    expect(
+      (await runStep(createTeam(answer), "assistant", { input: "Hi" })).error?.message,
+    ).toContain("testConversation");
+  });
+
+  it("a cluster below level 8", () => {
+    const manifest = manifestOf(createTeam(answer, { defaults: "0.8" }));
+    const codes = [7, 8].map(
+      (level) => tooEarly({ type: "RegisterTeam", manifest, digest: "" }, level)?.code,
+    );
+    expect(codes).toEqual(["TRIAD_NOT_AVAILABLE", undefined]);
+  });
+});
+
+it("passes the body of a refusal on as the page's error", async () => {
+  const reply = await open(() => Response.json({ error: "No." }, { status: 400 })).say("Hello");
+  expect(reply).toMatchObject({
+    status: "failed",
+    chunks: [{ type: "error", errorText: '{"error":"No."}' }],
+  });
+});
+
+it("warns of a tool that is not recorded", async () => {
+  const tools = { pay: { inputSchema, execute: () => 1 } };
+  const chat = open(
+    ({ turn }) =>
+      streamText({ model: turn.model(model), tools, prompt: "Pay." }).toUIMessageStream(),
+    [calling("pay")],
+  );
+  await chat.say("Hello");
+  expect(chat.warnings).toEqual([expect.stringContaining("turn.tools")]);
+});
