@@ -15,6 +15,11 @@ export const LIBRARY_PAGES: Readonly<Record<string, readonly Entry[]>> = {
     { name: "AgentOptions", title: "Options" },
     { name: "StepAgentOptions", title: "Options of a hand-written step" },
   ],
+  "define-chat-agent": [
+    { name: "defineChatAgent", title: "Usage" },
+    { name: "ChatAgentOptions", title: "Options" },
+    { name: "ChatTurn", title: "Its turn", receiver: "turn" },
+  ],
   "define-team": [
     { name: "defineTeam", title: "Usage" },
     { name: "TeamOptions", title: "Options" },

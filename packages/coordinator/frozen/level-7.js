@@ -1240,7 +1240,7 @@ var defineRow = (row) => row, ROWS = {
   routeOwnsHistory: defineRow({
     "0.8": [
       !0,
-      "with `streamChat`, [the route's messages are the history](../start/add-to-an-application.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed"
+      "with `streamChat`, [the route's messages are the history](../connect/stream-chat.md#shape-the-history). A call has one id, its input streams, a stop at a tool adds no text, and a fact that is `undefined` is removed"
     ],
     without: [
       !1,

@@ -1,6 +1,6 @@
 /**
  * A Next.js application with Drizzle and PostgreSQL (app/) adopts Triad from the packed tarball.
- * Its team and its new route are those of docs/start/add-to-an-application.md. Its model is simulated.
+ * Its team and its new route are those of docs/connect/stream-chat.md. Its model is simulated.
  */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -33,7 +33,7 @@ async function adopt(root: string, machine: Machine): Promise<void> {
     root,
   );
   await machine.run("npm install ../triad-*.tgz && npx triad init && npm run triad:test");
-  const page = readFileSync(join(root, "docs/start/add-to-an-application.md"), "utf8");
+  const page = readFileSync(join(root, "docs/connect/stream-chat.md"), "utf8");
   for (const [, path = "", code = ""] of page.matchAll(
     /^```typescript\n\/\/ (\S+)\n(.*?)^```/gms,
   )) {
