@@ -210,14 +210,17 @@ function describeFailure(thrown: unknown, { label, key }: ChosenModel): Error {
   const { statusCode, isRetryable, responseHeaders } = Object(thrown);
   const service = nameService(label);
   const ownKey = OF_THE_ACCOUNT.includes(statusCode) && key?.owner !== "shared" ? key : undefined;
-  if (ownKey?.owner === "customer") {
-    pickedModelErrors.set(error, { fallback: service, isCustomersFault: true });
+  const isCustomersFault = ownKey?.owner === "customer";
+  if (isCustomersFault) {
+    Object.assign(error, { details: { isCustomersFault } });
+    pickedModelErrors.set(error, { fallback: service, isCustomersFault });
   }
   if (isRetryable !== true) {
     return error;
   }
   return markOutage(error, {
     kind: "model",
+    ...(isCustomersFault && { isCustomersFault }),
     services: [ownKey?.service ?? service],
     reached: statusCode === undefined ? [] : [service],
     retryAfterMs: Math.max(0, Math.ceil(1_000 * Number(responseHeaders?.["retry-after"])) || 0),
