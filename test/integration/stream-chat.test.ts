@@ -181,6 +181,63 @@ it("lets a user change arguments only with `userMayEdit`", async () => {
   await expect.poll(() => readRuns(edit.arguments.log)).toEqual(["SENT"]);
 });
 
+describe("a call of the page that the route's messages no longer have", () => {
+  it("does not get the first message of a new chat, and undoes nothing", async () => {
+    const [page, log] = await begin(ownRoute, "hold+pickDay");
+    page.messages = [];
+    await page.sendMessage({ text: "hello" });
+    expect([page.text, await listStatuses(log), readRuns(log)]).toEqual([
+      "system Help.\nuser hello",
+      ["cancelled"],
+      ["HELD"],
+    ]);
+  });
+
+  it.each([
+    ["pickDay", ["waiting", "cancelled"]],
+    ["hold+pickDay", ["waiting"]],
+  ])("is regenerated only if %s has not acted", async (wish, statuses) => {
+    const [page, log] = await begin(ownRoute, wish);
+    await page.regenerate();
+    expect([page.states["pickDay"], await listStatuses(log)]).toEqual([
+      "input-available",
+      statuses,
+    ]);
+  });
+
+  it("is undone by an edit", async () => {
+    const [page, log] = await begin(ownRoute, "hold+pickDay");
+    await page.rewrite(0, "hello");
+    await expect.poll(() => readRuns(log)).toEqual(["HELD", "RELEASED"]);
+  });
+});
+
+it("lets no page run a call that does not fit its schema", async () => {
+  const stream = await house.owner.streamChat({
+    id: house.input(),
+    messages: [say("a", "pickDay unfit")],
+  });
+  const types = (await Array.fromAsync(stream)).map(({ type }) => type);
+  expect(types).toContain("tool-output-error");
+  expect(types).not.toContain("tool-input-available");
+});
+
+it("warns of a changed fact that comes with a result", async () => {
+  const [page] = await begin(ownRoute, "pickDay");
+  await page.pickDay();
+  const warnings: string[] = [];
+  const sent = {
+    id: page.id,
+    user,
+    messages: page.messages,
+    facts: { model: undefined, shapes: 1 },
+  };
+  await Array.fromAsync(
+    await house.owner.streamChat({ ...sent, onWarning: (text) => warnings.push(text) }),
+  );
+  expect(warnings).toEqual([expect.stringContaining('fact "shapes" is ignored')]);
+});
+
 describe("a route that shapes its history", () => testShapedHistories(house));
 
 describe("streamChat", () => {

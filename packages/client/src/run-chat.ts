@@ -17,6 +17,7 @@ import { EMPTY_STREAMS_MAX } from "./event-stream.ts";
 import { pause } from "./pause.ts";
 import type { Opened, RequestSender } from "./request-sender.ts";
 import { StartJoiner } from "./start-joiner.ts";
+import { createTryHeader, type TryHeader } from "./try-header.ts";
 
 export interface RunChatOptions {
   /** The id of the chat. Its requests run one after the other. */
@@ -79,9 +80,17 @@ export async function runChat(
   const sent = {
     headers: { ...toUserHeader(user), ...toContextHeader(runtimeContext) },
     body: { id, request: crypto.randomUUID(), messages, body, agent, budgetUsd },
+    isSpread: true,
+    tryHeader: createTryHeader(),
     signal: AbortSignal.any([closing.signal, options.signal ?? []].flat()),
   };
-  return followChatAgent(requests, await requests.open(PATH, sent, "POST"), options, closing);
+  return followChatAgent(
+    requests,
+    await requests.open(PATH, sent, "POST"),
+    options,
+    closing,
+    sent.tryHeader,
+  );
 }
 
 /** @param closing ends the request that has opened `first` */
@@ -90,13 +99,20 @@ export function followChatAgent(
   first: Opened,
   reader: Reader,
   closing: AbortController,
+  tryHeader: TryHeader = createTryHeader(),
 ): ChatStream {
   const task = first.response.headers.get(TASK_HEADER);
   if (task === null) {
     throw notCoordinator("the answer names no task", first.response);
   }
   const signal = AbortSignal.any([closing.signal, reader.signal ?? []].flat());
-  const again = { headers: toUserHeader(reader.user), body: { id: reader.id, task }, signal };
+  const again = {
+    headers: toUserHeader(reader.user),
+    body: { id: reader.id, task },
+    signal,
+    isSpread: true,
+    tryHeader,
+  };
   const open = (): Promise<Opened> => reopen(() => requests.open(PATH, again, "POST"), signal);
   const decoder = new AnswerDecoder(reader.onError);
   const batches = readBatches(first, open, signal, decoder);

@@ -65,7 +65,7 @@ export const createModel = (modelId: string): MockLanguageModelV4 =>
               type: "tool-call",
               toolCallId: crypto.randomUUID(),
               toolName,
-              input: JSON.stringify({ log }),
+              input: JSON.stringify({ log: log === "unfit" ? 7 : log }),
             }) as const,
         );
       const search = {
@@ -188,6 +188,12 @@ const approved = {
   answeredBy: "user",
 } as const;
 const ofTriad = {
+  hold: defineTool({
+    description: "Holds a table.",
+    inputSchema,
+    execute: (input, call) => ({ ...input, said: run("HELD")(input, call) }),
+    undo: (held, key) => run("RELEASED")(held, { key }),
+  }),
   order: defineTool({ ...approved, execute: run("ORDERED") }),
   letter: defineTool({ ...approved, userMayEdit: true, execute: run("SENT") }),
   unrecorded: defineTool({ ...approved, effect: false, execute: () => "DONE" }),

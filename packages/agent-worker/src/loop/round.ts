@@ -38,6 +38,7 @@ import { type BuildRequest, createRequestBuilder, type RequestPlan } from "./bui
 import { decide } from "./decide.ts";
 import { listFoundTools } from "./found-tools.ts";
 import { parseStopResult, runStopWhen } from "./hooks.ts";
+import { warnOfImportedResults } from "./imported-results.ts";
 import { callRoundModel, isStreamed, type ModelCallResult } from "./model-call.ts";
 import { findOwnRounds } from "./own-rounds.ts";
 import { detectRepeats } from "./repeats.ts";
@@ -81,6 +82,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   // 1. Build the request. This runs only if no response is recorded.
   const prepareRequest = async (): Promise<BuildRequest> => {
     const [instructions, history] = await Promise.all([context.loadInstructions(), loadHistory()]);
+    if (dispatch.rounds === undefined) warnOfImportedResults(turn, history, ownTools);
     return createRequestBuilder({
       dispatch,
       agent,

@@ -6,10 +6,12 @@ import { cutWithMark, getDefaults, type Json, limits, TriadError } from "@triad/
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
+import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listQuestions } from "../chats/asked-before.ts";
+import { hasActed } from "../chats/regenerated.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
 import { createPortableId, readMark, removeMark } from "./page-ids.ts";
@@ -107,6 +109,52 @@ export class PageAnswers {
     }
   }
 
+  /**
+   * Ends each task that waits for a call of the page which the messages no longer have, as after New
+   * chat. No model is asked, and nothing is undone. A question for somebody else keeps its task.
+   * @returns whether a task has ended
+   */
+  async endDroppedWaits(): Promise<boolean> {
+    const { state, commands, level } = this.session.ports;
+    // Level 7 undoes the work of each cancelled task.
+    const canKeepWork = level() >= 8;
+    const dropped = this.tasks.filter(
+      (task) => this.isDropped(task) && (canKeepWork || !hasActed(state, task)),
+    );
+    for (const { id } of dropped) {
+      await commands.write({
+        type: "EndTask",
+        task: id,
+        status: "cancelled",
+        error: {
+          code: "TRIAD_INTERRUPTED",
+          message: "the page no longer has the call that it was to run",
+        },
+        ...(canKeepWork && { keepsWork: true }),
+        assign: [],
+      });
+    }
+    return dropped.length > 0;
+  }
+
+  private isDropped(task: TaskRecord): boolean {
+    const { session, user, asked } = this;
+    const { state } = session.ports;
+    const open = listOpenQuestions(state, task);
+    if (!open.some((question) => isPageCall(state, question)) || !waitsForPeople(state, task)) {
+      return false;
+    }
+    const shown = new Set(
+      asked.messages.flatMap(({ parts }) => parts.map((part) => removeMark(part.toolCallId ?? ""))),
+    );
+    return open.every(
+      (question) =>
+        isAboutCall(state, question) &&
+        session.mayAnswer(question, user) &&
+        !listPageIds(state, task, question).some((id) => shown.has(id)),
+    );
+  }
+
   private match(
     messages: readonly SentMessage[],
     list: (task: TaskRecord) => readonly Question[],
@@ -115,10 +163,9 @@ export class PageAnswers {
     if (answers.size === 0) return [];
     return this.tasks.flatMap((task) =>
       list(task).flatMap((question) => {
-        const given =
-          answers.get(question.id) ??
-          answers.get(createPortableId(task.id, question.id)) ??
-          answers.get(findSharedId(this.session.ports.state, task, question));
+        const [given] = listPageIds(this.session.ports.state, task, question).flatMap(
+          (id) => answers.get(id) ?? [],
+        );
         return given === undefined ? [] : [{ task: task.id, question, given }];
       }),
     );
@@ -139,6 +186,17 @@ export function isAboutCall(state: StateReader, question: Question): boolean {
   const { toolCall } = state.effect(task, asked, member, n) ?? {};
   return toolCall !== undefined && (isApproval(state, question) || isPageCall(state, question));
 }
+
+/** The ids by which a page may know a question. */
+const listPageIds = (
+  state: StateReader,
+  task: TaskRecord,
+  question: Question,
+): readonly string[] => [
+  question.id,
+  createPortableId(task.id, question.id),
+  findSharedId(state, task, question),
+];
 
 /** A route's page knows the call of its own tool by the model's id. */
 function findSharedId(state: StateReader, task: TaskRecord, question: Question): string {

@@ -4,12 +4,16 @@
  *
  * The header `Triad-Try` has the request's id, and the milliseconds since its first try.
  */
-import { TriadError } from "@triad/protocol";
+import { pause, TriadError } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
+import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { Session } from "../session/session.ts";
+
+/** How long the next try of a request may take to arrive. */
+const NEXT_TRY_MS = 3_000;
 
 export class RequestTry {
   /** The same for all tries of the request. */
@@ -76,4 +80,38 @@ export class RequestTry {
       shown: `${afterMs}`,
     });
   }
+}
+
+/**
+ * Sends the answer. If its client leaves, the task is cancelled where the team wants that.
+ * @param send returns whether the client got all of it
+ * @returns whether the client has left its task. One that has moved to another coordinator has not
+ */
+export async function answerTry(
+  ports: AdapterPorts,
+  call: AdapterCall,
+  { task, tried }: { readonly task: string; readonly tried: RequestTry | undefined },
+  send: () => Promise<boolean>,
+): Promise<boolean> {
+  if (tried?.isRepeat) {
+    await tried.note(task);
+  }
+  const mayTryAgain = call.hasLeft();
+  if (await send()) {
+    return false;
+  }
+
+  const session = new Session(ports, call.request.caller);
+  const { cancelOnDisconnect = [] } = session.team(ports.state.task(task));
+  if (tried !== undefined && call.hasLeft() && cancelOnDisconnect.includes("ai-sdk")) {
+    if (mayTryAgain) {
+      await pause(ports.clock, NEXT_TRY_MS);
+    }
+    await ports.reads.current();
+    if (tried.isOvertaken) {
+      return false;
+    }
+  }
+  await session.cancelIfLeft(call, "ai-sdk", task);
+  return true;
 }

@@ -35,7 +35,7 @@ import {
   wasTold,
   wrapImported,
 } from "../chats/history.ts";
-import { planRegeneration } from "../chats/regenerated.ts";
+import { hasWorked, planRegeneration } from "../chats/regenerated.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
@@ -228,6 +228,18 @@ class StoredMessage {
     if (tried !== undefined) return this.repeat(tried, []);
     if (hasBegun)
       throw new TriadError("TRIAD_CHAT_NOT_FOUND", "The chat was deleted during its answer.");
+
+    // An edit cancels what it replaces. Without `route`, other messages begin a branch of their own.
+    const leavesHead =
+      repeated === undefined
+        ? route !== undefined
+        : repeated.id !== head?.id || !hasWorked(state, repeated);
+    if (head !== undefined && leavesHead && !isEdit) {
+      const hasEnded = await new PageAnswers(session, chat.user, [head], asked).endDroppedWaits();
+      if (hasEnded) {
+        return new StoredMessage(ports, this.caller, chat, asked).takeFromRoute({ request });
+      }
+    }
 
     const { task: same, notice } = planRegeneration(
       state,

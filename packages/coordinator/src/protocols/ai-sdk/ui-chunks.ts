@@ -5,8 +5,8 @@
  * again after it.
  * U2: A page runs and answers only the calls that lack `providerExecuted`. So `chatHandler` marks
  * the tools of agents. A route saves its messages for the plain SDK, and gets no such mark.
- * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer
- * comes in other chunks, which make the same part.
+ * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer,
+ * or that Triad has refused, comes in other chunks, which make the same part.
  */
 
 import {
@@ -112,7 +112,7 @@ export class UiChunks {
         };
         return;
       case "call":
-        yield* this.add({ ...toCallChunk(part), ...this.describeRunner(part) });
+        yield* this.showCall(part);
         return yield* this.showVerdict(part);
       case "result":
         return yield* this.add(this.toResultChunk(part));
@@ -130,6 +130,20 @@ export class UiChunks {
       case "waits":
       case "end":
         yield* this.end(part);
+    }
+  }
+
+  private *showCall(call: PageCall): Generator<UIMessageChunk> {
+    const { id, tool, input, dynamic, isRefused } = call;
+    const about = {
+      toolCallId: id,
+      toolName: tool,
+      ...(dynamic && { dynamic }),
+      ...this.describeRunner(call),
+    };
+    const mustNotRun = isRefused === true && !about.providerExecuted;
+    for (const chunk of toCallChunks(about, input, mustNotRun)) {
+      yield* this.add(chunk);
     }
   }
 
@@ -282,14 +296,23 @@ export class UiChunks {
   }
 }
 
-function toCallChunk({ id, tool, input, dynamic }: PageCall): UIMessageChunk {
-  return {
-    type: "tool-input-available",
-    toolCallId: id,
-    toolName: tool,
-    input,
-    ...(dynamic && { dynamic }),
-  };
+/** Follows U3. */
+function toCallChunks(
+  about: { readonly toolCallId: string; readonly toolName: string },
+  input: unknown,
+  mustNotRun: boolean,
+): readonly UIMessageChunk[] {
+  if (!mustNotRun) {
+    return [{ type: "tool-input-available", ...about, input }];
+  }
+  return [
+    { type: "tool-input-start", ...about },
+    {
+      type: "tool-input-delta",
+      toolCallId: about.toolCallId,
+      inputTextDelta: JSON.stringify(input),
+    },
+  ];
 }
 
 function toQuestionChunks(
@@ -316,13 +339,7 @@ function toQuestionChunks(
     };
     return [{ type: "tool-input-available", toolCallId: id, toolName: ASK, input }];
   }
-  const about = { toolCallId: id, toolName: tool.name };
-  if (tool.isOver !== true) return [{ type: "tool-input-available", ...about, input: tool.input }];
-  // Follows U3.
-  return [
-    { type: "tool-input-start", ...about },
-    { type: "tool-input-delta", toolCallId: id, inputTextDelta: JSON.stringify(tool.input) },
-  ];
+  return toCallChunks({ toolCallId: id, toolName: tool.name }, tool.input, tool.isOver === true);
 }
 
 function toDecisionChunk({ id, answer }: AnswerPart): UIMessageChunk {

@@ -23,6 +23,8 @@ export interface SharedId {
 
 export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider, SharedId {
   readonly needsApproval?: true;
+  /** Triad has refused it, so the page must not run it. */
+  readonly isRefused?: true;
   /** Among the calls of its step, in the model's order. They may begin in another one. */
   readonly place?: number;
   readonly dynamic?: true;

@@ -13,6 +13,7 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { readChatHeaders } from "../../chats/chat-request.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
 import { Session } from "../../session/session.ts";
+import { answerTry, RequestTry } from "../request-try.ts";
 import { checkIsServer } from "../server-request.ts";
 import { retryOnConflict, StoredChat } from "../stored-chat.ts";
 import { sendAnswer } from "./answer-events.ts";
@@ -45,6 +46,7 @@ export async function runChat(ports: AdapterPorts, call: AdapterCall): Promise<v
   const { caller, headers, body } = call.request;
   checkIsServer(caller);
   const sent = "task" in Object(body) ? check(followSchema, body) : check(requestSchema, body);
+  const tried = RequestTry.read(ports, call.request, sent.id);
   await ports.reads.current();
   needsLevel(8, ports.level(), "A chat agent can answer");
 
@@ -57,8 +59,8 @@ export async function runChat(ports: AdapterPorts, call: AdapterCall): Promise<v
   if ("stops" in sent) {
     await session.cancel(task);
     await call.reply.code(204).send();
-  } else if (!(await sendAnswer(ports, call, task))) {
-    await session.cancelIfLeft(call, "ai-sdk", task);
+  } else {
+    await answerTry(ports, call, { task, tried }, () => sendAnswer(ports, call, task));
   }
 }
 

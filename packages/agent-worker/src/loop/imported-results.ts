@@ -1,0 +1,23 @@
+/** A coordinator imports the calls of an old chat without the tools, so it skips `toModelOutput`. */
+import { CLUSTER_VOICE, findParts } from "@triad/protocol";
+import type { Turn } from "../authoring/turn.ts";
+import type { History } from "./history.ts";
+import type { ToolSet } from "./round-context.ts";
+
+/** Only the task that has brought the calls warns. */
+export function warnOfImportedResults(turn: Turn, { entries }: History, tools: ToolSet): void {
+  const imported = entries.filter(({ task, by }) => task === turn.task && by === CLUSTER_VOICE);
+  const results = imported.flatMap(({ messages }) =>
+    findParts(
+      messages.filter(({ by }) => by === "assistant"),
+      "tool-result",
+    ),
+  );
+  for (const name of new Set(results.map(({ toolName }) => toolName))) {
+    if (tools[name]?.toModelOutput !== undefined) {
+      turn.log.warn(
+        `an imported result of "${name}" has skipped \`toModelOutput\`, so the model reads all of it; shorten it in the route, or use \`defineChatAgent\``,
+      );
+    }
+  }
+}
