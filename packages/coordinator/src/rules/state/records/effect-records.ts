@@ -134,6 +134,8 @@ export interface EffectRecord {
   readonly promisedKeys?: readonly string[];
   /** Its `key` is that of a call that may have happened. From level 8 on, like the fields below. */
   readonly sharesKey?: true;
+  /** The other outermost tasks whose failed calls have had its `key` before. */
+  readonly keyOrigins?: readonly string[];
   /** The effect of this step that has taken over its key (repeated-effects.ts). */
   readonly keyHeir?: number;
   /** So many tries in place have failed, and the call has not ended (call-tries.ts). */

@@ -27,7 +27,7 @@ import {
 } from "./call-lists.ts";
 import { formatResult } from "./call-results.ts";
 import { isStanding } from "./call-states.ts";
-import { findKeyHolder, listKeys, usesKey } from "./idempotency-keys.ts";
+import { findKeyBorrower, findKeyHolder, listKeys, usesKey } from "./idempotency-keys.ts";
 import {
   compareStarts,
   type ListedCall,
@@ -133,7 +133,9 @@ function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): E
   const usesPromisedKey = (call: ListedCall): boolean =>
     usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
   const holder =
-    findKeyHolder(tx, asked, equal) ?? (promisedKeys && equal.findLast(usesPromisedKey));
+    findKeyHolder(tx, asked, equal) ??
+    findKeyBorrower(tx, asked, equal) ??
+    (promisedKeys && equal.findLast(usesPromisedKey));
   const standing = equal.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
 
   const toolList = getToolList(approvedCall(approval)?.name ?? "");

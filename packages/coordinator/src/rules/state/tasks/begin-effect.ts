@@ -41,7 +41,7 @@ import { addressRepairQuestion } from "./undo-by-hand.ts";
  * - `undoes`: it is a part of an undo, of one "call" or of a whole "step".
  * - `equality`: the digest of its tool and input, by which equal calls are found.
  * - `key`: the idempotency key that it has taken over from an equal call.
- * - `keyUse`, `writes`, `isWatchDoubt` and `sharesKey`: what was done with that key.
+ * - `keyUse`, `writes`, `isWatchDoubt`, `sharesKey` and `keyOrigins`: what was done with that key.
  * - `failedTries` and `tries`: its tries in place.
  */
 type LastingFields = Pick<
@@ -55,6 +55,7 @@ type LastingFields = Pick<
   | "writes"
   | "isWatchDoubt"
   | "sharesKey"
+  | "keyOrigins"
   | "failedTries"
   | "tries"
 >;

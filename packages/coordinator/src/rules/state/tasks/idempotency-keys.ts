@@ -9,6 +9,8 @@
  * - K3: A key belongs to its arguments. If a person sets others, the call gets a new one.
  * - K4: An approval that has said "the same key" keeps its word, also if another repeat is approved
  *   first.
+ * - K5: While a task waits, another message may take over the key of its failed call. Its model does
+ *   not know that, so its own repeat still gets that key.
  */
 import { type EffectDone, encodeEffectKey, kindOf } from "@triad/protocol";
 import { addTry, isQuestionOutcome, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
@@ -22,6 +24,7 @@ import type { ListedCall } from "./listed-calls.ts";
 
 const INHERITANCE_MS = 24 * 3_600_000;
 const PROMISED_KEYS_MAX = 64;
+const KEY_ORIGINS_MAX = 16;
 
 /** @param others the equal calls in all versions of the chat, the oldest first */
 export function chooseKey(
@@ -57,15 +60,41 @@ export function chooseKey(
   const fitting = effect.round > 0 ? [] : others.filter(fitsEdit);
   if (fitting.length === 0) return effect;
   const holder = findKeyHolder(app.tx, begun, fitting);
-  if (holder !== undefined) return takeOverKey(app, effect, holder);
+  if (holder !== undefined) return takeOverKey(app, begun, holder);
 
-  // Only a tool that may need an approval is worth the search.
-  if (!effect.equality?.mayNeedApproval && effect.inTool?.digest === undefined) return effect;
-  const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
-  const user = fitting.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
+  const user = findKeyBorrower(app.tx, begun, fitting) ?? findPromisedCall(app, begun, fitting);
   if (user === undefined) return effect;
   const sharing: EffectRecord = { ...effect, key: getKey(app, user), sharesKey: true };
-  return shareKey(app, { ...begun, effect: sharing }, user); // K4
+  return shareKey(app, { ...begun, effect: sharing }, user);
+}
+
+/** K4 */
+function findPromisedCall(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  const { equality, inTool } = begun.effect;
+  // Only a tool that may need an approval is worth the search.
+  if (!equality?.mayNeedApproval && inTool?.digest === undefined) return undefined;
+  const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
+  return others.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
+}
+
+/** K5: the call of another task that has this task's key, unless this task has used it since. */
+export function findKeyBorrower(
+  tx: StateReader,
+  repeat: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  const root = findRootTask(tx, repeat.task).id;
+  const isUsedSince = (key: string | undefined): boolean =>
+    others.some((call) => call.effect.key === key && hasSameRoot(tx, call, repeat));
+  return others.findLast((call) => {
+    const key = getInheritedKey(call.effect);
+    const isBorrowed = key !== undefined && call.effect.keyOrigins?.includes(root) === true;
+    return isBorrowed && usesKey(call) && !isUsedSince(key);
+  });
 }
 
 /** False if the provider would replay an error, or a payment that was taken back. */
@@ -130,7 +159,7 @@ function keepOwnKey(
     (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
   );
   if (repeat === undefined) return effect;
-  if (repeat.holdsKey) return takeOverKey(app, effect, repeat);
+  if (repeat.holdsKey) return takeOverKey(app, begun, repeat);
   if (usesKey(repeat)) return shareKey(app, begun, repeat);
   const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
   return { ...fresh, round: effect.round + 1 };
@@ -150,35 +179,39 @@ export const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord =>
   isSuperseded: true,
 });
 
-function takeOverKey(app: Application, repeat: EffectRecord, holder: ListedCall): EffectRecord {
+function takeOverKey(app: Application, repeat: PlacedEffect, holder: ListedCall): EffectRecord {
   const { effect, state } = holder;
+  const mayHaveHappened = state !== "failed" || effect.writes !== undefined;
+  const isBorrowed = mayHaveHappened && !hasSameRoot(app.tx, holder, repeat);
+  const origins = [...(effect.keyOrigins ?? []), findRootTask(app.tx, holder.task).id];
   putEffect(app, { ...holder, effect: supersede(effect) });
   const keyUse: KeyUse = effect.outcome?.kind === "threw" ? (effect.keyUse ?? "used") : "used";
   return {
     ...(effect.edit && { edit: effect.edit }),
-    ...repeat,
+    ...repeat.effect,
     ...readKeyHistory(effect),
     key: getKey(app, holder),
     keyUse,
     ...(state !== "failed" && { doubt: true }),
-    ...((state !== "failed" || effect.writes !== undefined) && { sharesKey: true }),
+    ...(mayHaveHappened && { sharesKey: true }),
+    ...(isBorrowed && { keyOrigins: origins.slice(-KEY_ORIGINS_MAX) }),
   };
 }
 
-type KeyHistory = Pick<EffectRecord, "keyUse" | "writes" | "isWatchDoubt" | "sharesKey">;
+type KeyHistory = Pick<
+  EffectRecord,
+  "keyUse" | "writes" | "isWatchDoubt" | "sharesKey" | "keyOrigins"
+>;
 
 /** What the earlier tries with a key have done. It goes with that key. */
-export function readKeyHistory({
-  keyUse,
-  writes,
-  isWatchDoubt,
-  sharesKey,
-}: KeyHistory): KeyHistory {
+export function readKeyHistory(history: KeyHistory): KeyHistory {
+  const { keyUse, writes, isWatchDoubt, sharesKey, keyOrigins } = history;
   return {
     ...(keyUse && { keyUse }),
     ...(writes && { writes }),
     ...(isWatchDoubt && { isWatchDoubt }),
     ...(sharesKey && { sharesKey }),
+    ...(keyOrigins && { keyOrigins }),
   };
 }
 
