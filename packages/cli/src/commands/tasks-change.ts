@@ -17,6 +17,7 @@ import { parseWhole } from "../settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
+import { readKeptCalls } from "./kept-calls.ts";
 import { eachTask, filterOf, type ListFlags, withoutOldChats } from "./tasks-list.ts";
 
 /**
@@ -92,7 +93,13 @@ export async function runTasksChange(
     );
   if (isAll) return changeAll(change, filter, flags);
   const client = await connectCluster(flags);
-  return eachOf(ids, flags, (id) => client[change](id));
+  if (change !== "retry") return eachOf(ids, flags, (id) => client[change](id));
+  return eachOf(ids, flags, async (id) => {
+    const keptCalls = await readKeptCalls(client, id);
+    const task = await client.retry(id);
+    if (keptCalls !== undefined) note(keptCalls);
+    return task;
+  });
 }
 
 /** Finds all tasks first, so that one that fails again is not retried again. */
@@ -105,6 +112,7 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
     );
   const client = await connectCluster(flags);
   const tasks: ChangedTask[] = [];
+  const keptCalls = new Map<string, string>();
   await withProgress(`${change} all tasks that match`, async (say) => {
     const rows: TaskRow[] = [];
     await eachTask(
@@ -114,10 +122,18 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
     );
     const ids = withoutCalled(rows);
     for (const batch of batchesOf(ids)) {
+      for (const id of change === "retry" ? batch : []) {
+        const lines = await readKeptCalls(client, id);
+        if (lines !== undefined) keptCalls.set(id, lines);
+      }
       tasks.push(...(await client.changeTasks(change, batch)));
       say(`${whole(tasks.length)} of ${whole(ids.length)}`);
     }
   });
+  for (const { task, error } of tasks) {
+    const lines = keptCalls.get(task);
+    if (lines !== undefined && error === undefined) note(lines);
+  }
   const refusals = tasks.flatMap(({ error }) => error ?? []);
   for (const { code, message } of refusals) note(`${code}: ${message}`);
   if (flags.json === true) json({ tasks });
