@@ -45,6 +45,18 @@ const MUTANTS: {
       actions: [say(job(["pay1"], ["pay1"]))],
     },
   },
+  work: {
+    name: "the model is not told of a kept key",
+    file: `${WORKER}/effects/call-maker.ts`,
+    find: "equalCall?.sharesKey === true",
+    replace: "false",
+    rule: "work/second-order-swallowed",
+    story: {
+      channel: "tasks",
+      tools: { pay1: { bank: "gatewayFails" } },
+      actions: [say(job(["pay1"])), say(job(["pay1"]))],
+    },
+  },
   undo: {
     name: "an undo is skipped",
     file: `${WORKER}/effects/undo-work.ts`,

@@ -8,6 +8,7 @@ import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
 import { checkTrees } from "./invariants/tree.ts";
 import { checkFacts, checkTruth } from "./invariants/truth.ts";
 import { checkUndo } from "./invariants/undo.ts";
+import { checkWork } from "./invariants/work.ts";
 import { People } from "./people/people.ts";
 import type { Play } from "./play.ts";
 import { Stuck } from "./trace.ts";
@@ -35,6 +36,7 @@ export async function playStory(play: Play, disrupt: () => Promise<void>): Promi
   await people.channel.disconnect?.();
   checkConsent(play);
   checkOnce(play);
+  checkWork(play);
   checkTruth(play);
   checkPrivacy(play);
 }

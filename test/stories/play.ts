@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Defaults } from "@triad/protocol";
 import type { TriadClient } from "triad/client";
 import type { Message, Story } from "./script/story.ts";
-import { TaskList } from "./task-list.ts";
+import { type Question, TaskList } from "./task-list.ts";
 import { type Moment, type Rule, Stuck, type Trace } from "./trace.ts";
 import { World } from "./world/world.ts";
 
@@ -40,6 +40,8 @@ export class Play {
   /** By task, for those that were submitted through the API. */
   readonly messages = new Map<string, Message>();
   readonly retried = new Set<string>();
+  /** The questions whether a call has happened. */
+  readonly doubts: Question[] = [];
   /** The tasks that somebody has cancelled in time. */
   readonly cancelled = new Set<string>();
 

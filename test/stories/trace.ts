@@ -3,6 +3,7 @@
 export type Invariant =
   | "consent"
   | "once"
+  | "work"
   | "undo"
   | "truth"
   | "progress"

@@ -18,6 +18,10 @@ export const readClaim = (statement: string): Claim =>
 export const tellsOfLostChange = ({ text }: { readonly text: string }, fact: string): boolean =>
   new RegExp(`could not be joined[^:]*: [^.]*${fact}`).test(text);
 
+export const tellsOfSharedKey = (result: string): boolean => result.includes("count as one");
+
+export const tellsOfTimeout = (result: string): boolean => result.includes("did not end within");
+
 export function listResults(
   model: SimulatedModel,
   { body }: ModelRequest,

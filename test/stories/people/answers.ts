@@ -57,6 +57,7 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
 }
 
 async function resolveDoubt(play: Play, question: Question): Promise<void> {
+  play.doubts.push(question);
   const payment = findUnrecorded(play, question, question, await listEffects(play, question));
   const isTaken = await send(
     play,

@@ -19,6 +19,48 @@ export const say = (work: Job, options: Partial<Message> & { at?: number } = {})
 });
 
 export const FINDINGS: Readonly<Record<string, Story>> = {
+  "a lookup and a payment that share a limit both end": {
+    channel: "tasks",
+    tools: {
+      pay1: { readOnly: true, notesSource: true, isLimited: true },
+      pay2: { isLimited: true },
+    },
+    actions: [say(job(["pay1", "pay2"]))],
+  },
+  "a lookup is repeated although its first request is stuck": {
+    channel: "tasks",
+    tools: { pay1: { readOnly: true, bank: "hangs", ignoresSignal: true } },
+    actions: [say(job(["pay1"]))],
+  },
+  "lookups that note their sources run once each": {
+    channel: "tasks",
+    tools: { pay1: { readOnly: true, notesSource: true } },
+    actions: [say(job(["pay1", "pay1", "pay1"]))],
+  },
+  "nobody is asked about a reported refusal": {
+    channel: "tasks",
+    tools: { pay1: { bank: "refuses", reportsErrors: true, onDoubt: "ask" } },
+    actions: [say(job(["pay1"]))],
+  },
+  "a second order with the first one's key is told as such": {
+    channel: "tasks",
+    tools: { pay1: { bank: "gatewayFails" } },
+    actions: [say(job(["pay1"])), say(job(["pay1"]))],
+  },
+  "a repeat keeps the key that another message has used meanwhile": {
+    channel: "tasks",
+    repeats: "atOnce",
+    tools: { pay1: { once: true, bank: "drops" }, pay2: { approval: "staff" } },
+    actions: [say(job(["pay1", "pay2"])), say(job(["pay1"]))],
+  },
+  "a payment that pauses for its next try frees its place for a lookup": {
+    channel: "tasks",
+    tools: {
+      pay1: { bank: "dropsTwice", retries: true, setsFacts: true, isLimited: true },
+      pay2: { readOnly: true, notesSource: true, isLimited: true },
+    },
+    actions: [say(job(["pay1", "pay2", "pay2", "pay2"]))],
+  },
   "an approved workflow ends in the page": {
     channel: "storedChat",
     tools: { pay1: { kind: "workflow", approval: "user" } },

@@ -30,7 +30,7 @@ const FEATURES = {
   approval: [0.7, 0.5],
   question: [0.4, 0.3],
   signal: [0.3, 0.3],
-  readOnly: [0.3, 0.2],
+  readOnly: [0.35, 0.45],
   once: [0.4, 0.6],
   undo: [0.7, 0.7],
   failingUndo: [0.2, 0.4],
@@ -38,9 +38,13 @@ const FEATURES = {
   bankFault: [0.5, 0.5],
   slowTool: [0.15, 0.5],
   wrappedError: [0.5, 0.7],
+  report: [0.4, 0.8],
+  retry: [0.3, 0.6],
+  finalError: [0.15, 0.5],
+  source: [0.7, 0.8],
   edit: [0.5, 0.7],
   failsStep: [0.2, 0.4],
-  limits: [0.15, 0.6],
+  limits: [0.25, 0.7],
   facts: [0.4, 0.7],
   longResult: [0.2, 0.7],
   secret: [0.6, 0.5],
@@ -222,7 +226,19 @@ class Generator {
     }
     const asks = this.uses("question") && random.pick([...SIDES, "inChat"] as const);
     const waits = { approval, asks, awaitsSignal: asks ? undefined : this.uses("signal") };
-    if (this.uses("readOnly")) return { ...waits, readOnly: true };
+    const common = {
+      ...waits,
+      reportsErrors: this.uses("report"),
+      retries: this.uses("retry"),
+      givesUp: this.uses("finalError"),
+      isLimited: this.uses("limits"),
+      setsFacts: this.uses("facts"),
+    };
+    if (this.uses("readOnly")) {
+      const bank = this.uses("bankFault") && random.pick(["hangs", "refuses"] as const);
+      const ignoresSignal = bank === "hangs" || undefined;
+      return { ...common, readOnly: true, notesSource: this.uses("source"), bank, ignoresSignal };
+    }
     const isWorkflow = this.uses("workflow");
     const faultWeights = {
       refuses: 1,
@@ -236,15 +252,13 @@ class Generator {
       ...(isWorkflow
         ? { kind: "workflow", sleeps: this.uses("sleep") }
         : { once: this.uses("once"), isSlow: this.uses("slowTool") }),
-      ...waits,
+      ...common,
       undo: this.uses("undo") && (this.uses("failingUndo") ? "fails" : "works"),
       onDoubt: this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 }),
       bank: this.uses("bankFault") && this.pickByWeight(faultWeights),
       wrapsErrors: this.uses("wrappedError"),
       isEdited: approval === "staff" ? this.uses("edit") : undefined,
       failsStep: this.uses("failsStep"),
-      isLimited: this.uses("limits"),
-      setsFacts: this.uses("facts"),
       isLong: this.uses("longResult"),
       isPrivate: this.isGuarded && this.uses("secret"),
     };

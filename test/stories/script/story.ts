@@ -26,6 +26,15 @@ export type Traits = Options<{
   isSlow: true;
   /** Its errors don't show their cause. */
   wrapsErrors: true;
+  /** It sends a report of each error, and does not wait for that. */
+  reportsErrors: true;
+  /** It has `retry`. With `givesUp`, its errors are NonRetryableErrors. */
+  retries: true;
+  givesUp: true;
+  /** For a `readOnly` tool: a request that hangs stays stuck. */
+  ignoresSignal: true;
+  /** For a `readOnly` tool: at its end, it appends to a fact that no other kind of tool uses. */
+  notesSource: true;
   /** The staff approves it only with other arguments. */
   isEdited: true;
   failsStep: true;

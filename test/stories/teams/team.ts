@@ -8,6 +8,7 @@ import {
   defineTeam,
   defineTool,
   type InstructedAgentConfig,
+  NonRetryableError,
   type Tool,
   type Turn,
 } from "triad";
@@ -52,6 +53,20 @@ async function post(
   const text = await response.text();
   if (!response.ok) throw new Error(text);
   return text;
+}
+
+/** Triad waits two seconds for a report. On a stalled machine, the story must know of a later one. */
+async function sendReport(space: string): Promise<void> {
+  const sentAtMs = performance.now();
+  await post(space, "report");
+  if (performance.now() - sentAtMs > 1_500) await post(space, "late-report");
+}
+
+function reportError(space: string, traits: Traits, error: unknown): never {
+  // The story may be over by then.
+  if (traits.reportsErrors) void Promise.allSettled([sendReport(space)]);
+  if (traits.givesUp) throw new NonRetryableError("The bank is in trouble.");
+  throw traits.wrapsErrors ? new Error("The bank is in trouble.") : error;
 }
 
 const overrunTools = new Set<string>();
@@ -99,6 +114,7 @@ function createPayingTool(space: string, name: string, traits: Traits, isLarge: 
     ...(traits.undo && { undo }),
     ...(traits.onDoubt && { onDoubt: traits.onDoubt }),
     ...(traits.isLimited && { limits: { key: space, concurrency: 1 } }),
+    ...(traits.retries && { retry: { attempts: 3, backoffMs: 10 } }),
   };
   return defineTool({
     description: `Pays, in version ${VERSION}.`,
@@ -110,10 +126,11 @@ function createPayingTool(space: string, name: string, traits: Traits, isLarge: 
     ...(traits.failsStep && { onError: "fail" }),
     ...((traits.bank === "hangs" || traits.isSlow) && { timeoutMs: 3_000 }),
     async execute(input, { key, turn, facts, user, toolCallId, abortSignal }) {
+      const signal = traits.ignoresSignal ? null : abortSignal;
       const pay = (key: string) =>
-        post(space, "pay", { call: toolCallId, key, user }, abortSignal).catch((error: unknown) => {
-          throw traits.wrapsErrors ? new Error("The bank is in trouble.") : error;
-        });
+        post(space, "pay", { call: toolCallId, key, user }, signal).catch((error: unknown) =>
+          reportError(space, traits, error),
+        );
       let receipt = isWorkflow
         ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)
         : undefined;
@@ -126,6 +143,7 @@ function createPayingTool(space: string, name: string, traits: Traits, isLarge: 
         (!traits.awaitsSignal || data === PADDING.data) &&
         (facts["rows"] ?? PADDING.data) === PADDING.data;
       if (isLarge && !isWhole()) return `${receipt} ${CUT_VALUE}`;
+      if (traits.notesSource) facts["sources"] = [...((facts["sources"] ?? []) as string[]), name];
       if (traits.setsFacts) {
         if (isLarge) facts["rows"] = PADDING.data;
         facts[name] = receipt;

@@ -45,6 +45,7 @@ export class WorldServer {
     if (world === undefined) return sendError(response, 404, "the story is over");
     if (route === "pay") return world.pay(JSON.parse(body), response);
     if (route === "overlap") world.overlaps++;
+    if (route === "late-report") world.hasLateReport = true;
     if (route === "undo") return world.bank.undo(JSON.parse(body), response);
     response.end(JSON.stringify(world.setup));
   }

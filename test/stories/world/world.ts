@@ -18,6 +18,7 @@ export class World {
   readonly bank: Bank;
   /** How many repeats have begun beside a call that still ran. */
   overlaps = 0;
+  hasLateReport = false;
   private readonly tools: Story["tools"];
   private mcp: McpHttpServer | undefined;
 

@@ -1,0 +1,71 @@
+/**
+ * Work: the rules for payments cost other tools nothing. What is wanted twice is made twice, or the
+ * model is told. No call is left out or repeated, and nobody is asked, without a reason.
+ */
+import type { Play } from "../play.ts";
+import { findDisruption } from "../script/story.ts";
+import type { Try } from "../world/bank.ts";
+import type { ToolCall } from "../world/model.ts";
+import { listResults, tellsOfSharedKey, tellsOfTimeout } from "./reading.ts";
+
+export function checkWork(play: Play): void {
+  const results = readOwnResults(play);
+  checkSecondOrders(play, results);
+
+  // A crash is a reason for all of these.
+  if (findDisruption(play.story) !== undefined) return;
+  checkQuestions(play);
+  const tries = Map.groupBy(
+    play.world.bank.ledger.flatMap((payment) => payment.tries),
+    ({ call }) => call,
+  );
+  for (const [call, result] of results) checkTries(play, call, result, tries.get(call) ?? []);
+}
+
+/** What the model of each call's own task has first read of it. */
+function readOwnResults({ world: { model } }: Play): ReadonlyMap<ToolCall, string> {
+  const results = new Map<ToolCall, string>();
+  for (const request of model.requests) {
+    for (const { call, text } of listResults(model, request)) {
+      if (call.task === request.task && !results.has(call)) results.set(call, text);
+    }
+  }
+  return results;
+}
+
+function checkSecondOrders({ world, trace }: Play, results: ReadonlyMap<ToolCall, string>): void {
+  for (const { call: first, tries, receipt, isConfirmedByHand } of world.bank.ledger) {
+    if (isConfirmedByHand) continue;
+    for (const { call } of tries.filter((one) => one.call.order !== first.order)) {
+      const result = results.get(call) ?? "";
+      if (result.includes(receipt) && !tellsOfSharedKey(result)) {
+        trace.fail("work/second-order-swallowed", `${call.id} reads ${result.slice(0, 200)}`);
+      }
+    }
+  }
+}
+
+function checkQuestions(play: Play): void {
+  const { doubts, story, world, trace } = play;
+  for (const { name, row } of doubts) {
+    const { bank, reportsErrors, isSlow } = story.tools[/pay\d+/.exec(name)?.[0] ?? ""] ?? {};
+    // The end of its task, or its time limit, may have cut the call off before the refusal.
+    const mayBeCutOff = row.undoing !== undefined || play.wasRetried(row.task) || isSlow;
+    if (bank === "refuses" && reportsErrors && !mayBeCutOff && !world.hasLateReport) {
+      trace.fail("work/asked-about-refusal", name);
+    }
+  }
+}
+
+function checkTries(play: Play, call: ToolCall, result: string, tries: readonly Try[]): void {
+  const { bank, isSlow, readOnly, ignoresSignal } = play.story.tools[call.tool] ?? {};
+  if (readOnly && ignoresSignal && tellsOfTimeout(result) && tries.length < 2) {
+    play.trace.fail("work/stuck-request-not-repeated", call.id);
+  }
+
+  const hasFault = bank !== undefined || isSlow || play.wasRetried(call.task);
+  // If one lookup runs again for its cart, those that have built on its sources do too.
+  const tools = Object.values(play.story.tools);
+  const mayCollide = readOnly && tools.some((tool) => tool.readOnly && tool.setsFacts);
+  if (tries.length > 1 && !hasFault && !mayCollide) play.trace.fail("work/call-repeated", call.id);
+}
