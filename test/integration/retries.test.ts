@@ -1,0 +1,109 @@
+/**
+ * Jobs outlive the passing errors of a simulated service, in a cluster that loses a worker and its
+ * leader meanwhile. `SEED=7` tries other jobs and faults, and `COUNT` more of them.
+ */
+import { SeededRandom, TestCluster } from "@triad/testkit";
+import { TriadClient } from "triad/client";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { FlakyService } from "./support/flaky-service.ts";
+import { type JobPlan, PARTS, runPlainly } from "./support/job-parts.ts";
+import { START_MS, teamFile } from "./support/orders-cluster.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
+const COUNT = Number(process.env["COUNT"] ?? 40);
+const PATIENCE = { timeout: 300_000 };
+
+const service = new FlakyService(SEED);
+let cluster: TestCluster;
+let client: TriadClient;
+
+beforeAll(async () => {
+  const env = { SERVICE_URL: await service.start() };
+  cluster = await TestCluster.start({ team: teamFile("retries"), env });
+  await cluster.steady();
+  client = await TriadClient.connect({ urls: cluster.info.http });
+}, START_MS);
+afterAll(async () => {
+  await client?.close();
+  await cluster?.[Symbol.asyncDispose]();
+  service.stop();
+}, START_MS);
+
+it("a start that will never go on frees its locks, unlike one that waits", PATIENCE, async () => {
+  const inputs = ["waits", "throws", "returns", "outage"];
+  const tasks = await Promise.all(inputs.map((input) => client.submit({ to: "holder", input })));
+  const listFreed = (): string[] =>
+    inputs.filter((input) => service.requests.includes(`/unlock/${input}`));
+  await expect.poll(listFreed, PATIENCE).toEqual(inputs.slice(1));
+  await client.cancel(tasks.at(-1)!.id);
+});
+
+it("a pause stands in the tree and the metrics, and a cancellation ends it", PATIENCE, async () => {
+  const { id } = await client.submit({ to: "patient", input: "Read." });
+  await expect
+    .poll(async () => (await client.tree(id)).rows.slice(2, 4), PATIENCE)
+    .toMatchObject([
+      { name: "read", state: "running" },
+      { name: "try 1", text: "503 /down", note: expect.stringContaining("next try at") },
+    ]);
+  const readMetrics = async (): Promise<string> =>
+    (await fetch(`${cluster.info.http[0]}/metrics`)).text();
+  await expect
+    .poll(readMetrics, PATIENCE)
+    .toMatch(/triad_call_retries_total\{agent="patient".*\} [1-9]/);
+
+  await client.cancel(id);
+  expect((await cluster.outcome(id)).status).toBe("cancelled");
+  expect((await client.tree(id)).rows[2]).toMatchObject({ name: "read", state: "failed" });
+});
+
+it("`triad tasks retry` lists the calls that stay done after an undo", PATIENCE, async () => {
+  const { id } = await client.submit({ to: "converter", input: "Convert." });
+  for (const which of [[id], ["--all", "--find", "upload"]]) {
+    await cluster.outcome(id);
+    const { stderr } = await cluster.cli([
+      "tasks",
+      "retry",
+      ...which,
+      "--data-dir",
+      cluster.dataDir,
+    ]);
+    expect(stderr).toMatch(/stay done.*\n {2}convert \(2 calls\)\n.*empty `undo`/);
+  }
+});
+
+it(`random jobs end as without faults and crashes, with seed ${SEED}`, PATIENCE, async () => {
+  const random = new SeededRandom(SEED);
+  const drawPart = (): JobPlan["parts"][number] => ({
+    kind: random.pick(Object.keys(PARTS)),
+    size: random.integer(2, 12),
+  });
+  const plans = Array.from(
+    { length: COUNT },
+    (_, n): JobPlan => ({
+      path: `/job${n}`,
+      parts: Array.from({ length: random.integer(1, 3) }, drawPart),
+    }),
+  );
+
+  // By the number of the request whose response waits for it.
+  const crashes = new Map([
+    [random.integer(2 * COUNT, 4 * COUNT), () => cluster.killWorker()],
+    [random.integer(6 * COUNT, 9 * COUNT), () => cluster.killLeader()],
+  ]);
+  let requests = 0;
+  service.beforeResponse = () => crashes.get(++requests)?.();
+
+  const ends = await Promise.all(
+    plans.map(async (plan) => {
+      const { id } = await client.submit({ to: "job", input: JSON.stringify(plan) });
+      const { status, output } = await cluster.outcome(id, PATIENCE.timeout);
+      return status === "completed" ? output : status;
+    }),
+  );
+  for (const [n, plan] of plans.entries()) {
+    const acts = service.acts.filter((path) => path.startsWith(`${plan.path}/`)).sort();
+    expect({ end: ends[n], acts }, JSON.stringify(plan)).toEqual(await runPlainly(plan));
+  }
+  expect(requests).toBeGreaterThan(Math.max(...crashes.keys()));
+});

@@ -1,0 +1,73 @@
+/** Jobs whose service has passing faults (support/flaky-service.ts). */
+import { defineAgent, NonRetryableError, type Turn } from "triad";
+import { defineTestTeam } from "../../test-team.ts";
+import { type JobPorts, runJob } from "../support/job-parts.ts";
+
+const { SERVICE_URL } = process.env;
+
+async function send(path: string, init?: RequestInit): Promise<string> {
+  const response = await fetch(SERVICE_URL + path, init);
+  const text = await response.text();
+  if (!response.ok || text === "deadlock") throw new Error(`${response.status} ${text}`);
+  return text;
+}
+
+const post = (path: string, key: string): Promise<string> =>
+  send(path, { method: "POST", headers: { "Idempotency-Key": key } });
+
+function createPorts(turn: Turn): JobPorts {
+  return {
+    call(verb, path) {
+      const run = (key: string): Promise<string> => {
+        if (verb === "read") return send(path);
+        const hasHeader = verb === "write" || verb === "book";
+        return hasHeader ? post(path, key) : send(`${path}?${key}`, { method: "POST" });
+      };
+      const undo = (_result: string, key: string): Promise<string> => post(`${path}/undo`, key);
+      return turn.effect(verb, path, run, verb === "book" ? { undo } : {});
+    },
+    sleep: () => turn.sleep(20),
+    delegate: async (plan) => (await turn.call("job", { input: JSON.stringify(plan) })).output,
+  };
+}
+
+const job = defineAgent({
+  name: "job",
+  retry: { backoffMs: 40 },
+  concurrency: 256,
+  step: async (turn) =>
+    turn.finish({ output: await runJob(JSON.parse(turn.input), createPorts(turn)) }),
+});
+
+/** Its input says how it ends, while another branch holds a lock. */
+const holder = defineAgent({
+  name: "holder",
+  model: `openai-compatible:${SERVICE_URL}/down#simulated`,
+  async step(turn) {
+    const holding = turn.sleep("1h").finally(() => send(`/unlock/${turn.input}`));
+    await turn.effect("begin", {}, () => null);
+    if (turn.input === "throws") throw new NonRetryableError("a bad row");
+    if (turn.input === "outage") await turn.generate({ prompt: "Hello." });
+    if (turn.input === "waits") await holding;
+    return turn.finish();
+  },
+});
+
+const patient = defineAgent({
+  name: "patient",
+  async step(turn) {
+    const retry = { attempts: 100, backoffMs: 30_000 };
+    return turn.finish({ output: await turn.effect("read", {}, () => send("/down"), { retry }) });
+  },
+});
+
+const converter = defineAgent({
+  name: "converter",
+  async step(turn) {
+    await turn.effect("folder", {}, () => null, { undo: () => undefined });
+    for (const clip of [1, 2]) await turn.effect("convert", clip, () => null);
+    throw new NonRetryableError("the upload is refused");
+  },
+});
+
+export default defineTestTeam({ name: "retries", agents: [job, holder, patient, converter] });
