@@ -19,7 +19,7 @@ type Booking = z.infer<typeof booking>;
 async function send(
   method: "POST" | "DELETE",
   path: string,
-  key: string,
+  { key, signal }: { readonly key: string; readonly signal: AbortSignal },
   body: object = {},
 ): Promise<unknown> {
   const headers = { "content-type": "application/json", "idempotency-key": key };
@@ -27,6 +27,7 @@ async function send(
     method,
     headers,
     body: JSON.stringify(body),
+    signal,
   });
   if (!response.ok) throw new Error(`${method} /${path}: the answer has status ${response.status}`);
   return response.json();
@@ -34,9 +35,14 @@ async function send(
 
 /** Books something. If the journey fails or is cancelled, the booking is given back. */
 const book = (turn: Turn, what: string, order: object): Promise<Booking> =>
-  turn.effect(what, order, async (key) => booking.parse(await send("POST", what, key, order)), {
-    undo: ({ id }: Booking, key) => send("DELETE", `${what}/${id}`, key),
-  });
+  turn.effect(
+    what,
+    order,
+    async (key) => booking.parse(await send("POST", what, { key, signal: turn.signal }, order)),
+    {
+      undo: ({ id }: Booking, key) => send("DELETE", `${what}/${id}`, { key, signal: turn.signal }),
+    },
+  );
 
 const seller = (name: "flights" | "hotels") =>
   defineAgent({

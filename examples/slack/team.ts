@@ -11,13 +11,14 @@ const refund = defineTool({
   // The bank pays once for each key, so a call that was cut off needs no second approval.
   onDoubt: "sameKey",
   answeredBy: "staff",
-  async execute({ order }, { key }) {
+  async execute({ order }, { key, abortSignal }) {
     if (BANK_URL === undefined) return `Order ${order} would be paid back, but there is no bank.`;
     const headers = { "content-type": "application/json", "idempotency-key": key };
     const response = await fetch(BANK_URL, {
       method: "POST",
       headers,
       body: JSON.stringify({ order }),
+      signal: abortSignal,
     });
     if (!response.ok) throw new Error(`The bank answered ${response.status}.`);
     return `Order ${order} is paid back.`;
