@@ -57,8 +57,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "second outcome of an effect accepted",
     file: `${STATE}/tasks/effect-done.ts`,
-    find: 'if (!isOpen) return { outcome: "duplicate", task: command.task };',
-    replace: "",
+    find: "!isOpen || isKnownTry(before, command)",
+    replace: "false",
   },
   {
     name: "outcome of an effect from another start accepted",

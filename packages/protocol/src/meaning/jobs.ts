@@ -6,7 +6,7 @@
  * - J2: Agents with one description, but not one job, are told apart by their instructions.
  */
 import { guessSharedJobs } from "../compat/guessed-jobs.ts";
-import type { Defaults } from "../team/defaults.ts";
+import type { ReleasedDefaults } from "../compat/released-defaults.ts";
 import {
   type Described,
   describeDeclaredJob,
@@ -27,7 +27,7 @@ export interface TeamJobs {
 
 export function findSharedJobs(
   agents: readonly Described[],
-  defaults?: Pick<Defaults, "jobsAreSkills">,
+  defaults?: ReleasedDefaults,
 ): SharedJobs {
   return defaults?.jobsAreSkills
     ? groupByJob(agents, describeDeclaredJob)
@@ -35,10 +35,7 @@ export function findSharedJobs(
 }
 
 /** @param agents those that take texts */
-export function describeJobs(
-  agents: readonly Described[],
-  defaults: Pick<Defaults, "jobsAreSkills" | "drawsAmongAgents">,
-): TeamJobs {
+export function describeJobs(agents: readonly Described[], defaults: ReleasedDefaults): TeamJobs {
   const shared = findSharedJobs(defaults.drawsAmongAgents ? agents : [], defaults);
   if (!defaults.jobsAreSkills)
     return { shared, purposes: purposesOf(agents, shared), spares: new Set() };
