@@ -46,6 +46,7 @@ import { PrometheusMetrics } from "./process/http/worker-metrics.ts";
 import { type NatsCredentials, readCredentials } from "./process/nats/credentials.ts";
 import { NatsBus } from "./process/nats/nats-bus.ts";
 import { AgentPool } from "./process/pool/agent-pool.ts";
+import type { CheckModels } from "./process/pool/checked-registration.ts";
 import { FullAgents } from "./process/pool/full-agents.ts";
 import { createStepSettler } from "./process/pool/step-settler.ts";
 import { WorkerSession } from "./process/pool/worker-session.ts";
@@ -72,6 +73,8 @@ export interface WorkerOptions {
   readonly code?: TeamCode;
   /** Share of the tasks, in (0, 1], that a new version of the team gets. Default: all. */
   readonly share?: number;
+  /** Joins a rollout without a test of the new models. */
+  readonly skipModelCheck?: boolean;
   /** The pools whose agents it runs. Without this, it runs the agents that name no pool. */
   readonly pools?: readonly string[] | "all";
   /**
@@ -456,9 +459,16 @@ interface SessionParts {
 
 function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
   const { loaded, threads, lag, ...rest } = parts;
+  const pools = choosePools(options, loaded.manifest, parts.log);
+  const { checksNewModels } = getDefaults(loaded.manifest);
+  const checkModels: CheckModels = (labels) =>
+    threads.checkModels({ labels, ...(pools && { pools }) });
+
   return new WorkerSession({
     ...rest,
-    pools: choosePools(options, loaded.manifest, parts.log),
+    pools,
+    models: checksNewModels ? loaded.models : undefined,
+    checkModels: checksNewModels && !options.skipModelCheck ? checkModels : undefined,
     worker: options.id,
     bootId: mintId("boot", randomBytes),
     pid: process.pid,

@@ -303,6 +303,7 @@ function addChangeCommands(program: Command, done: Done): void {
       "--share <part>",
       "the new version's share of new conversations, such as 10%; deploy again to raise it, up to 100%",
     )
+    .option("--skip-model-check", "let the new version in without a test of its new models")
     .option("--back", "return to the previous version")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
@@ -595,6 +596,7 @@ function addProcessCommands(program: Command, done: Done): void {
       "--share <part>",
       "share of new conversations for a new version of the team, such as 10% (default: all)",
     )
+    .option("--skip-model-check", "let the new version in without a test of its new models")
     .option(
       "--http-host <address>",
       "address that serves /metrics and /healthz (default: 127.0.0.1)",

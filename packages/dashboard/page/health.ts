@@ -4,6 +4,7 @@ import {
   clusterHealth,
   describeCallFailures,
   describeUnreadTexts,
+  describeVersionFaults,
   type HealthState,
   type HistoryEntry,
   listStorageWarnings,
@@ -157,6 +158,7 @@ export function faultsOf(view: OverviewView): readonly Need[] {
   };
   return [
     ...clusterFaults(view.cluster, view.sample.at),
+    ...describeVersionFaults(view.cluster),
     ...listStorageWarnings(view.cluster),
     ...(differ.length === 0 ? [] : [diverged]),
     ...(unreadTexts === undefined

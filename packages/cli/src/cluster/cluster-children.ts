@@ -165,6 +165,7 @@ export interface WorkersOf {
   readonly team: string;
   readonly version?: string | undefined;
   readonly share?: number;
+  readonly skipModelCheck?: boolean;
   readonly pool?: string;
   readonly workers: number;
 }
@@ -184,7 +185,7 @@ export function workerChild(
   plan: ClusterPlan,
   files: ClusterFiles,
   id: string,
-  { team, version, share, pool = DEFAULT_POOL }: WorkersOf,
+  { team, version, share, skipModelCheck, pool = DEFAULT_POOL }: WorkersOf,
 ): ChildSpec {
   return {
     name: id,
@@ -199,6 +200,7 @@ export function workerChild(
       ...["--id", id],
       ...["--team", team],
       ...(share === undefined ? [] : ["--share", String(share)]),
+      ...(skipModelCheck ? ["--skip-model-check"] : []),
       ...["--cluster", plan.identity.cluster],
       ...["--http-port", "0"],
       ...(plan.threads === undefined ? [] : ["--threads", String(plan.threads)]),

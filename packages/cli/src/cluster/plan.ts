@@ -50,6 +50,7 @@ export interface NextVersion {
   readonly version: string;
   readonly workers: number;
   readonly share: number;
+  readonly skipModelCheck?: boolean;
 }
 
 /** The number of workers in each pool: of the plan's own version, or of the next one. */

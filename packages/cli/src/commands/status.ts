@@ -6,6 +6,7 @@ import {
   clusterHealth,
   describeBottleneck,
   describeBusyRatio,
+  describeVersionFaults,
   type HealthState,
   listStorageWarnings,
   messageOf,
@@ -60,7 +61,7 @@ export async function runStatus(
   data(`tasks: ${running} open, ${completed} completed, ${failed} failed`);
   data(`limited by: ${shown(describeBottleneck(view))}\n`);
   const faults = clusterFaults(withLogs(view, await dataFiles(flags)), Date.now());
-  for (const fault of [...faults, ...listStorageWarnings(view)]) {
+  for (const fault of [...faults, ...describeVersionFaults(view), ...listStorageWarnings(view)]) {
     data(`${styled(STYLES[fault.state], fault.title)}\n  ${fault.what}\n  → ${fault.next}\n`);
   }
   data(

@@ -8,7 +8,15 @@ import { CODE_FILE, isSupervised } from "../cluster/cluster-children.ts";
 import { readKept } from "../cluster/kept-versions.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { readConfigFile, resolveSettings } from "../settings/configuration.ts";
-import { defaultTeamFile, drain, logLevel, nats, team, threads } from "../settings/settings.ts";
+import {
+  defaultTeamFile,
+  drain,
+  logLevel,
+  nats,
+  skipModelCheck,
+  team,
+  threads,
+} from "../settings/settings.ts";
 import { parsePart } from "../settings/values.ts";
 import { workerHost, workerPools, workerPort } from "../settings/worker-settings.ts";
 import { supervisedExitCodeOf, withFinalExit } from "../terminal/exit-code.ts";
@@ -24,6 +32,7 @@ export interface WorkerFlags {
   readonly logLevel?: string;
   readonly share?: string;
   readonly pool?: string;
+  readonly skipModelCheck?: boolean;
   readonly drain?: string;
 }
 
@@ -46,6 +55,7 @@ async function work(flags: WorkerFlags): Promise<number> {
       httpPort: workerPort,
       pool: workerPools,
       drain,
+      skipModelCheck,
       logLevel,
     },
     layers,
@@ -78,6 +88,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     team: teamFile,
     id,
     log: settings.logLevel,
+    skipModelCheck: settings.skipModelCheck,
     http: { host: settings.httpHost, port: settings.httpPort },
     ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),

@@ -110,6 +110,7 @@ const CONFIG_KEYS: ReadonlySet<string> = new Set([
   "retention",
   "keyTtl",
   "holdLevel",
+  "skipModelCheck",
   "queueWait",
   "drain",
 ]);

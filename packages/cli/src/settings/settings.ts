@@ -182,6 +182,14 @@ export const holdLevel: Setting<boolean> = {
   parse: parseSwitch,
 };
 
+export const skipModelCheck: Setting<boolean> = {
+  flag: "--skip-model-check",
+  env: "TRIAD_SKIP_MODEL_CHECK",
+  key: "skipModelCheck",
+  fallback: false,
+  parse: parseSwitch,
+};
+
 export const logLevel: Setting<LogLevel> = {
   flag: "--log-level",
   env: "TRIAD_LOG_LEVEL",

@@ -23,6 +23,15 @@ export const registerTeam = z.object({
   version: optional(token),
   /** Share of the tasks for a new version. If absent: all. */
   share: optional(shareOfTasks),
+  /** The labels of the team's declared models. From feature level 8, like `modelCheck`. */
+  models: optional(z.array(z.string()).readonly()),
+  /** `open`: the worker would test new models first. `refused`: it has, and one has refused. */
+  modelCheck: optional(
+    z.discriminatedUnion("state", [
+      z.object({ state: z.literal("open") }),
+      z.object({ state: z.literal("refused"), reason: z.string().max(1_024) }),
+    ]),
+  ),
 });
 export interface RegisterTeam extends Shape<typeof registerTeam> {}
 

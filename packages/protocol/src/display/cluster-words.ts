@@ -6,6 +6,7 @@
 import type { ClusterView, CoordinatorView } from "../api/api-types.ts";
 import { plural } from "./figures.ts";
 import { shellWord } from "./shell-word.ts";
+import type { VersionFault } from "./version-words.ts";
 
 export type HealthState = "ok" | "warn" | "bad";
 
@@ -256,8 +257,15 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
 }
 
 export interface Fault {
-  readonly kind: ClusterFault["key"] | "pool" | "outage" | "tool" | "model" | "language";
-  /** The pool, service, tool, model or process. Empty if the fault is the whole cluster's. */
+  readonly kind:
+    | ClusterFault["key"]
+    | "pool"
+    | "outage"
+    | "tool"
+    | "model"
+    | "language"
+    | VersionFault["kind"];
+  /** The pool, service, tool, model, version, agent or process. Empty if the fault is the whole cluster's. */
   readonly name: string;
 }
 
@@ -270,9 +278,10 @@ export function listFaults(view: ClusterView, now: number): readonly Fault[] {
     if (key === "workers" && emptyPools.length > 0) return nameEach("pool", emptyPools);
     return key === "workers" || key === "leader" ? nameEach(key) : nameEach(key, logs);
   });
-  const { outages = [], callFailures = [], unreadTexts } = view;
+  const { outages = [], callFailures = [], unreadTexts, versionFaults = [] } = view;
   return [
     ...ofCluster,
+    ...versionFaults.map(({ kind, name }) => ({ kind, name })),
     ...outages.flatMap(({ services }) => nameEach("outage", services)),
     ...callFailures.flatMap(({ kind, name, isFailing }) => (isFailing ? [{ kind, name }] : [])),
     ...(unreadTexts === undefined ? [] : nameEach("language")),
@@ -289,7 +298,7 @@ export function clusterHealth(view: ClusterView): {
     faults.some(({ kind }) => kinds.includes(kind));
   if (hasAny("majority", "leader")) return { state: "bad", word: "Stopped" };
   if (hasAny("workers", "pool")) return { state: "bad", word: "Not healthy" };
-  return hasAny("down", "copy", "outage", "tool", "model")
+  return hasAny("down", "copy", "outage", "tool", "model", "unready", "regression", "stopped")
     ? { state: "warn", word: "Degraded" }
     : { state: "ok", word: "Healthy" };
 }

@@ -35,6 +35,20 @@ const ROWS = {
       "they run without hooks, and the log warns. Their instructions and tools follow the facts of the step's beginning",
     ],
   }),
+  checksNewModels: defineRow({
+    "0.9": [
+      true,
+      "in a rollout, a new worker first [tests each new model](../production/deploying.md#the-check-of-new-models) with a tiny request",
+    ],
+    without: [false, "only tasks test a new model"],
+  }),
+  stopsAtReplacedCalls: defineRow({
+    "0.9": [
+      true,
+      "a [task also stops](../steps/code-changes.md) if a wait has followed an effect that is now renamed, a read with another input, or a prompt or signal that differs without an edit",
+    ],
+    without: [false, "such a call is made anew, and the earlier approval still counts"],
+  }),
   calledAgentsRemember: defineRow<boolean>({
     "0.6": [
       true,

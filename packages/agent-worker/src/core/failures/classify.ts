@@ -128,3 +128,18 @@ export function classifyFailure(
   const isInterrupted = waitsInDoubt || status !== undefined || BROKEN_STREAM.test(words);
   return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };
 }
+
+/** Some providers say this with the status 400. */
+const WRONG_NAME_OR_KEY =
+  /model_not_found|(?:invalid|unknown) model|not a valid model|model (?:\S+ )?(?:does )?not (?:exist|found)|model identifier is invalid|api key (?:not valid|expired)|incorrect api key/i;
+
+/** Whether a model's name or key is clearly wrong. Spent credit and a proxy's page don't show that. */
+export function refusesNameOrKey(error: TriadError): boolean {
+  if (error.code === "TRIAD_MODEL_UNKNOWN") return true;
+
+  const words = `${error.message}\n${providerBodies.get(error) ?? ""}`;
+  const { status } = Object(error.details);
+  if (status === 400) return WRONG_NAME_OR_KEY.test(words);
+  if (NO_ACCESS.test(words) || isOutOfMoney(words) || words.includes(WEB_PAGE)) return false;
+  return words.includes(NO_KEY) || [401, 403, 404].includes(status);
+}

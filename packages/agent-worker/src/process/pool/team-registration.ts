@@ -19,12 +19,12 @@ export class TeamRegistration {
   private readonly digest: string;
   private readonly bytes: number;
 
-  private readonly more: Pick<RegisterTeam, "version" | "share">;
+  private readonly more: Pick<RegisterTeam, "version" | "share" | "models">;
 
   constructor(
     manifest: TeamManifest,
     digest: string,
-    more: Pick<RegisterTeam, "version" | "share"> = {},
+    more: Pick<RegisterTeam, "version" | "share" | "models"> = {},
   ) {
     this.more = more;
     this.manifest = manifest;
@@ -33,8 +33,9 @@ export class TeamRegistration {
   }
 
   /** `ok` and `duplicate` mean that the cluster knows the team. */
-  async register(link: Proposer): Promise<CommandResult> {
-    const { manifest, digest, bytes, more } = this;
+  async register(link: Proposer, modelCheck?: RegisterTeam["modelCheck"]): Promise<CommandResult> {
+    const { manifest, digest, bytes } = this;
+    const more = { ...this.more, ...(modelCheck && { modelCheck }) };
     if (bytes <= limits.MANIFEST_BYTES_MAX) {
       return link.propose(
         { type: "RegisterTeam", manifest, digest, ...more },

@@ -33,6 +33,7 @@ import { COMMAND_BYTES } from "../../effects/step-command.ts";
 import type { Bus, Clock, Proposer, TeamManifest, WorkerMetrics } from "../../ports.ts";
 import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
 import type { AgentPool } from "./agent-pool.ts";
+import { type CheckModels, registerAfterCheck } from "./checked-registration.ts";
 import { DispatchParts } from "./dispatch-parts.ts";
 import { TeamRegistration } from "./team-registration.ts";
 
@@ -41,6 +42,7 @@ const FATAL = new Set([
   "TRIAD_TEMPLATE_CONFLICT",
   "TRIAD_STEP_TOO_LARGE",
   "TRIAD_TEAM_INVALID",
+  "TRIAD_VERSION_FAILED",
   "TRIAD_FRAME_INVALID",
   "TRIAD_FRAME_TOO_LARGE",
 ]);
@@ -66,6 +68,10 @@ export interface WorkerSessionOptions {
   readonly checksMessages?: boolean;
   /** Share of the tasks that this version gets if it is new to the cluster. */
   readonly share?: number;
+  /** As in RegisterTeam. */
+  readonly models?: readonly string[] | undefined;
+  /** Without it, the worker registers without a check of its new models. */
+  readonly checkModels?: CheckModels | undefined;
   /** As in RegisterWorker. */
   readonly pools?: readonly string[] | undefined;
   readonly bus: Bus;
@@ -118,10 +124,11 @@ export class WorkerSession {
     this.options = options;
     this.subjects = subjectsOf(options.directory.cluster);
     this.ended = this.end.promise;
-    const { manifest, digest, version, share } = options;
+    const { manifest, digest, version, share, models } = options;
     this.team = new TeamRegistration(manifest, digest, {
       ...(version === undefined ? {} : { version }),
       ...(share === undefined ? {} : { share }),
+      ...(models && { models }),
     });
   }
 
@@ -218,7 +225,7 @@ export class WorkerSession {
     await untilAnswered<void>({
       clock,
       ask: async () => {
-        const team = this.closed ? undefined : await this.team.register(link);
+        const team = this.closed ? undefined : await this.registerTeam();
         if (team === undefined || this.refused(team)) return { kind: "answer", value: undefined };
         if (!isAccepted(team)) return { kind: "again" };
         if (team.outcome === "ok" && team.message !== undefined) log.warn(team.message);
@@ -239,6 +246,15 @@ export class WorkerSession {
         return { kind: "answer", value: undefined };
       },
     });
+  }
+
+  private registerTeam(): Promise<CommandResult> {
+    const { link, clock, log, checkModels } = this.options;
+    const hasRegisteredBefore = this.lastToken > 0;
+    if (checkModels === undefined || hasRegisteredBefore) return this.team.register(link);
+
+    const register = this.team.register.bind(this.team, link);
+    return registerAfterCheck({ register, checkModels, clock, log });
   }
 
   /** W1: returns true if the refusal ends the process. */

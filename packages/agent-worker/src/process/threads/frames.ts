@@ -15,6 +15,7 @@ import {
   type TranscriptEvent,
   TriadError,
 } from "@triad/protocol";
+import type { ModelCheck } from "../../models/model-check.ts";
 import type {
   CallEnd,
   CallParty,
@@ -55,6 +56,7 @@ export type ToThread =
   /** `seq` numbers the steps sent to this thread, from 1. */
   | { readonly kind: "run"; readonly seq: number; readonly dispatch: DispatchItem }
   | { readonly kind: "abort"; readonly fence: number }
+  | { readonly kind: "checkModels"; readonly check: ModelCheck }
   | { readonly kind: "ping"; readonly n: number }
   /**
    * Identified by fence and effect number. An answer that was meant for a dead thread matches
@@ -88,10 +90,12 @@ export type FromThread =
       readonly version: string;
       readonly code: TeamCode;
       readonly checksMessages: boolean;
+      readonly models: readonly string[];
       readonly hasOnClose: boolean;
       /** Those that the manifest can't tell, such as of a missing optional package. */
       readonly warnings: readonly string[];
     }
+  | { readonly kind: "modelsChecked"; readonly refusal: string | undefined }
   | { readonly kind: "broken"; readonly error: ThreadError }
   | { readonly kind: "started"; readonly fence: number }
   /**

@@ -9,6 +9,7 @@ import { CLOSE_MS, type DispatchItem, errorFromBody, messageOf, TriadError } fro
 import { BUSY_WINDOW_MS, BusyRatio } from "@triad/protocol/internal";
 import { move, Piscina, transferableSymbol, valueSymbol } from "piscina";
 import type { Verdict } from "../../core/index.ts";
+import type { ModelCheck } from "../../models/model-check.ts";
 import type {
   EffectRecorder,
   ModelTurns,
@@ -68,6 +69,8 @@ export interface LoadedTeam {
   /** Covers the declaration and the code. */
   readonly version: string;
   readonly checksMessages: boolean;
+  /** The labels of its declared models. */
+  readonly models: readonly string[];
   readonly warnings: readonly string[];
   /** URLs of the files that it was loaded from, without packages. */
   readonly files: readonly string[];
@@ -92,6 +95,7 @@ export class PiscinaThreads implements Threads {
   private readonly stepBytesMax: number;
   /** Version and code from the first thread that loaded the team. Later threads load the same. */
   private first: { readonly version: string; readonly code: TeamCode } | undefined;
+  private onModelsChecked: ((refusal: string | undefined) => void) | undefined;
   private closeGraceMs = 0;
   private aloneSinceMs = 0;
   private watchedAtMs: number;
@@ -179,6 +183,14 @@ export class PiscinaThreads implements Threads {
       if (slot.has(fence)) slot.send({ kind: "abort", fence });
   }
 
+  /** Resolves with a model's refusal, if there is one. Stays pending if the thread dies. */
+  checkModels(check: ModelCheck): Promise<string | undefined> {
+    return new Promise((resolve) => {
+      this.onModelsChecked = resolve;
+      this.slots.find((slot) => slot.isReady)?.send({ kind: "checkModels", check });
+    });
+  }
+
   async close(): Promise<void> {
     clearInterval(this.watchdog);
     this.aloneQueue.length = 0;
@@ -238,6 +250,9 @@ export class PiscinaThreads implements Threads {
       case "broken":
         this.brokenBy(slot, frame.error);
         return;
+      case "modelsChecked":
+        this.onModelsChecked?.(frame.refusal);
+        return;
       case "started":
         events.started(frame.fence);
         return;
@@ -290,6 +305,7 @@ export class PiscinaThreads implements Threads {
       digest,
       version,
       checksMessages,
+      models: frame.models,
       warnings,
       files: code.files.map(({ url }) => url),
     });

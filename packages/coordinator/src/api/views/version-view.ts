@@ -4,6 +4,7 @@
  */
 
 import type { VersionView } from "@triad/protocol";
+import { ROUTING_AGENT, SCORING_AGENT } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { RolloutRecord, VersionFigures } from "../../rules/state/records/records.ts";
@@ -55,6 +56,7 @@ function versionView(
   const record = state.version(id);
   const { takenBack, trial } = rollout;
   const isUnproven = trial !== undefined && (trial.passed === undefined || trial.failures > 0);
+  const untestedAgents = id === rollout.current ? listUntestedAgents(state, rollout) : [];
   return {
     version: id,
     share: id === rollout.current ? rollout.share : id === rollout.before ? 1 - rollout.share : 0,
@@ -63,10 +65,19 @@ function versionView(
     running: workers.reduce((sum, worker) => sum + index.getAssignedSteps(worker.id).size, 0),
     ...figuresView(figures),
     ...(id === rollout.current && isUnproven ? { unproven: true } : {}),
+    ...(untestedAgents.length > 0 && { untestedAgents }),
     ...(record === undefined ? {} : { since: iso(record.at) }),
     ...(record?.warning === undefined ? {} : { warning: record.warning }),
     ...(takenBack?.version === id ? { takenBack: takenBack.reason } : {}),
   };
+}
+
+function listUntestedAgents(state: StateReader, { current, trial }: RolloutRecord): string[] {
+  if (trial === undefined) return [];
+
+  // The agents that Triad adds have no trial.
+  const leftOut = new Set([...(trial.passed ?? []), ROUTING_AGENT, SCORING_AGENT]);
+  return (state.version(current)?.agents ?? []).filter((name) => !leftOut.has(name));
 }
 
 /**

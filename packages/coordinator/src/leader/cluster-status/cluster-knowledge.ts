@@ -20,6 +20,7 @@ import type { LiveIndex } from "../live/live-index.ts";
 import { findBottleneck } from "./bottleneck.ts";
 import type { ClusterTime } from "./cluster-time.ts";
 import { describePools } from "./pool-status.ts";
+import { listVersionFaults } from "./version-faults.ts";
 
 export interface PeerAddress {
   readonly id: string;
@@ -198,6 +199,7 @@ export class ClusterKnowledge {
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
     const { awaitingSignals } = this.ports.index.open;
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
+    const versionFaults = listVersionFaults(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
     const leaderStatus = ofNewestTerm.find((status) => status.id === leader);
     const { expiringChats } = this.ports.retention ?? {};
@@ -226,6 +228,7 @@ export class ClusterKnowledge {
       ...(outages.length === 0 ? {} : { outages }),
       ...(awaitingSignals > 0 && { awaitingSignals }),
       ...(callFailures.length === 0 ? {} : { callFailures }),
+      ...(versionFaults.length > 0 && { versionFaults }),
       ...(unreadTexts && { unreadTexts }),
       ...(expiringChats && { expiringChats }),
       ...(state.meta().unlistedChatsAfter !== undefined && { isListingChats: true }),

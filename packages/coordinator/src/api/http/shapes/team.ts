@@ -117,6 +117,9 @@ export const versionView = z
     since: optional(
       z.string().describe("ISO 8601, by the leader's clock. Absent if no worker runs it any more."),
     ),
+    untestedAgents: optional(z.array(z.string())).describe(
+      "During a rollout: the agents of the new version that have not passed their trial yet.",
+    ),
     warning: optional(z.string()),
     takenBack: optional(z.string().describe("Why the cluster went back to the previous version.")),
   })
@@ -331,6 +334,17 @@ export const clusterView = z
         names: z.array(z.string()).describe("The pools, coordinators or models."),
       }),
     ).describe("What limits the cluster now. Absent if it has room for more work."),
+    versionFaults: optional(
+      z.array(
+        z.object({
+          kind: z.enum(["unready", "rollback", "refused", "regression", "stopped"]),
+          name: z.string().describe("The version. For `regression` and `stopped`, the agent."),
+          reason: z.string(),
+        }),
+      ),
+    ).describe(
+      "What is wrong with a deployment: its workers are `unready`, it had a `rollback`, a new model has `refused` its check, an agent fails far more often (`regression`), or tasks have `stopped`.",
+    ),
     awaitingSignals: optional(whole).describe(
       "The tasks that wait for a signal, if there are any.",
     ),

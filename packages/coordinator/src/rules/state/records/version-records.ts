@@ -20,6 +20,10 @@ export interface RolloutRecord {
   readonly trial?: VersionTrial;
   /** The last version that was automatically taken back. */
   readonly takenBack?: { readonly version: string; readonly at: number; readonly reason: string };
+  /** The last version that a model's refusal has kept out. From level 8 on, like `regressions`. */
+  readonly keptOut?: { readonly version: string; readonly at: number; readonly reason: string };
+  /** The agents that fail far more often in the current version, with their last failure's time. */
+  readonly regressions?: readonly { readonly agent: string; readonly at: number }[];
   /**
    * The last versions, newest last. If a worker returns with one of them, it is not a new version.
    */
@@ -31,8 +35,26 @@ export interface VersionTrial {
   readonly failures: number;
   /** The agents that have passed. Absent if none has. From level 7 on, like `confirmed`. */
   readonly passed?: readonly string[];
-  /** The agent of each failure that is known to be the version's fault. */
+  /** Written at level 7: the agent of each failure that is known to be the version's fault. */
   readonly confirmed?: readonly string[];
+  /** These failures, from level 8 on. Read them with `listCountedFailures`. */
+  readonly counted?: readonly CountedFailure[];
+}
+
+export interface CountedFailure {
+  readonly agent: string;
+  /** The task that was opened from outside. */
+  readonly task?: string;
+  readonly reason: string;
+  /** It counts only until any agent has passed. */
+  readonly isProvisional?: boolean;
+}
+
+export function listCountedFailures({
+  counted,
+  confirmed = [],
+}: VersionTrial): readonly CountedFailure[] {
+  return counted ?? confirmed.map((agent) => ({ agent, reason: "an error" }));
 }
 
 /** What a step notes during a trial. From level 7 on. */
@@ -44,6 +66,8 @@ export interface TrialMarks {
     readonly version: string;
     readonly agent: string;
     readonly error: TaskError;
+    /** See CountedFailure. From level 8 on. */
+    readonly isProvisional?: boolean;
   };
 }
 
@@ -60,6 +84,8 @@ export interface VersionRecord {
   readonly entry?: string | null;
   /** Log time since when it has had no worker. */
   readonly emptyAt?: number;
+  /** The labels of its models, if its workers check them. From level 8 on. */
+  readonly models?: readonly string[];
   /** A warning for its author. */
   readonly warning?: string;
 }

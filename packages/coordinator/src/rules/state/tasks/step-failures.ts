@@ -16,7 +16,7 @@ import {
   type StepLost,
   type TaskError,
 } from "@triad/protocol";
-import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
+import { blamesCustomer } from "@triad/protocol/internal";
 import { addUsageOfFailure } from "../accounts/usage-sums.ts";
 import { learnFailed } from "../learning/learning.ts";
 import type { CrashRecord } from "../records/effect-records.ts";
@@ -45,6 +45,7 @@ import { failOverTask, routeAgain } from "./failover.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { askToUndo } from "./undo-by-hand.ts";
+import { noteRegression } from "../team/regressions.ts";
 
 export function applyStepFailed(app: Application, command: StepFailed): CommandResult {
   const found = findOwnedStep(app, command);
@@ -57,17 +58,19 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   addUsageOfFailure(app, member, task.id);
   const version = findVersionByWorkerId(app.tx, member.worker);
   const isTeamsFault = !blamesCustomer(command.error);
-  if (isTeamsFault) learnFailed(app, task, agentName, member.requires, version);
+  if (isTeamsFault) {learnFailed(app, task, agentName, member.requires, version);noteRegression(app, agentName);}
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
+
   const attemptsMax =
     app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
+  // An undo retries each of its calls itself. It also replays the step to find them, and code that
+  // reads `turn.attempt` could take another path in a new attempt.
+  const mayRetry = !command.terminal && task.undoing === undefined;
+  const earlier = listCountedAttempts(app.tx, command, member);
+  const willRetry = mayRetry && earlier.length + 1 < attemptsMax;
 
   // 2. The failure may be blamed on a new version of the team.
-  const mayBlameVersion = isTeamsFault && !forbidsRetry(command.error);
-  const repeating =
-    mayBlameVersion && task.scores === undefined && !task.isStaffTry
-      ? noteVersionFailure(app, task, member, command.error)
-      : undefined;
+  const repeating = noteVersionFailure(app, task, member, command.error, willRetry);
   const isVersionAtFault = repeating !== undefined;
   // Only the rejected version has this agent, so no other can repeat the step.
   const isStranded =
@@ -84,13 +87,8 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
 
   // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
-  // An undo retries each of its calls itself. It also replays the step to find them, and code that
-  // reads `turn.attempt` could take another path in a new attempt.
-  const mayRetry = !command.terminal && task.undoing === undefined;
-  const earlier = listCountedAttempts(app.tx, command, member);
-  const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
-  const hasAttemptsLeft = counted.length < attemptsMax;
-  if (retriesOnOldVersion || (mayRetry && hasAttemptsLeft)) {
+  if (retriesOnOldVersion || willRetry) {
+    const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
     const waiting: Member = {
       ...keepCountedAttempts(clearOutage(repeating ?? member), counted),
       state: "waiting",

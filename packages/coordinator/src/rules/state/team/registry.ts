@@ -28,6 +28,7 @@ import { noteHistory } from "../store/history.ts";
 import { dropStaged, readStagedTeam } from "../store/staging.ts";
 import { findVersionByDigest, getWorkerVersion } from "../store/version-choice.ts";
 import { releaseLostSteps } from "./lost-steps.ts";
+import { holdForModelCheck, recordModels } from "./model-check.ts";
 import {
   addVersion,
   adoptVersion,
@@ -55,6 +56,9 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const current = tx.team();
   if (tx.rollout() === undefined && current !== undefined)
     recordFirstVersion(app, current.digest === digest ? version : current.digest);
+  const held = holdForModelCheck(app, version, command);
+  if (held !== undefined) return held;
+
   // If only the code changed and the declarations did not, no manifest is needed either.
   if (tx.version(version) !== undefined) {
     readmitVersion(app, version);
@@ -102,6 +106,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
     { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) },
     share,
   );
+  recordModels(app, version, command);
   reconcileVersions(app);
   if (command.manifest === undefined) dropStaged(app);
   app.emit({ kind: "team" });

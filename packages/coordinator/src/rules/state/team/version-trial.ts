@@ -4,21 +4,24 @@
  *
  * - T1: An agent passes with a successful step that only the new version has run. If it has
  *   instructions, its model must have answered in that step. A replayed answer proves nothing.
- * - T2: Until then, the previous version repeats each step that it fails, at no cost for the task.
- * - T3: Until any agent has passed, each failure counts. Afterwards only confirmed ones do: the
- *   repeat has succeeded, or the previous version lacks the agent.
+ * - T2: Until any agent has passed, the previous version repeats each failed step, at no cost for
+ *   the task. Afterwards it repeats only the last attempt of an agent on trial, and no error of the
+ *   team's own code: the new code may refuse on purpose what the old code would do.
+ * - T3: A failure counts if the repeat succeeds, or if the previous version lacks the agent. A task
+ *   counts once, with its subagents.
  * - T4: After VERSION_TRIES failures that count, the previous version takes over again.
  */
 
 import { kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
-import type { VersionTrial } from "../records/version-records.ts";
+import { listCountedFailures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { isInGuardrailStep } from "../store/guardrail-state.ts";
 import { noteHistory } from "../store/history.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import {
+  findRootTask,
   findVersionByWorkerId,
   getWorkerVersion,
   hasAgent,
@@ -26,8 +29,10 @@ import {
   selectWorkers,
 } from "../store/version-choice.ts";
 import { setCurrentVersion } from "./versions.ts";
+import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
 
 const REASON_LENGTH = 512;
+
 
 const hasWorkerUp = (tx: StateReader, version: string | undefined): boolean =>
   tx.workers().some((worker) => worker.state === "up" && getWorkerVersion(tx, worker) === version);
@@ -59,17 +64,19 @@ export function noteVersionSuccess(
   if (rollout?.trial === undefined || agent === null || !isOnTrial(rollout, agent)) return;
   const { trial, current, before } = rollout;
   if (member.onlyVersion === current && provesAgent(tx, task, member, result)) {
-    const confirmed = (trial.confirmed ?? []).filter((name) => name !== agent);
+    const counted = listCountedFailures(trial).filter(
+      (one) => one.agent !== agent && !one.isProvisional,
+    );
     const passed = [...(trial.passed ?? []), agent];
-    tx.put(keys.rollout, { ...rollout, trial: { failures: confirmed.length, confirmed, passed } });
+    tx.put(keys.rollout, { ...rollout, trial: { failures: counted.length, counted, passed } });
     return;
   }
+
   const isRepeat =
     trialFailure?.version === current &&
     trialFailure.agent === agent &&
     findVersionByWorkerId(tx, member.worker) === before;
-  if (isRepeat && hasWorkerUp(tx, before))
-    judgeTrial(app, confirmFailure(trial, agent), trialFailure.error);
+  if (isRepeat && hasWorkerUp(tx, before)) countFailure(app, task, trialFailure);
 }
 
 /** Follows T1. */
@@ -93,22 +100,21 @@ function provesAgent(
     .some((effect) => kindOf(effect) === "model" && effect.state === "done");
 }
 
-function confirmFailure(trial: VersionTrial, agent: string): VersionTrial {
-  const confirmed = [...(trial.confirmed ?? []), agent];
-  return { ...trial, confirmed, ...(trial.passed && { failures: confirmed.length }) };
-}
-
 /**
  * Call this when a step has failed. If its version may be at fault, returns the member that repeats
  * the step (T2).
+ * @param willRetry the step has another attempt
  */
 export function noteVersionFailure(
   app: Application,
   task: TaskRecord,
   member: Member,
   error: TaskError,
+  willRetry: boolean,
 ): Member | undefined {
   const { tx } = app;
+  if (task.scores !== undefined || task.isStaffTry || !mayBlameVersion(error)) return undefined;
+
   const version = findVersionByWorkerId(tx, member.worker);
   // These steps were running when the version was taken back.
   if (isRejected(tx, version)) return member;
@@ -119,33 +125,60 @@ export function noteVersionFailure(
   if (before === undefined || !isOnTrial(rollout, agent) || !hasWorkerUp(tx, before))
     return undefined;
 
-  const repeating = { ...member, trialFailure: { version, agent, error } };
-  const isNewAgent = !hasAgent(tx, before, agent);
-  if (trial.passed !== undefined && !isNewAgent) {
+  const isOwnError = error.code === "TRIAD_STEP_FAILED";
+  const isProvisional = willRetry || isOwnError;
+  if (isProvisional && trial.passed !== undefined) return undefined;
+
+  const trialFailure = { version, agent, error, isProvisional };
+  const repeating = { ...member, trialFailure };
+  if (hasAgent(tx, before, agent)) {
     // The repeat decides (T3). The agent's pool may have no worker of the previous version left.
     const { own } = selectWorkers(tx, agent, task, repeating);
     return own.some((worker) => getWorkerVersion(tx, worker) === before) ? repeating : undefined;
   }
-  const counted = { ...trial, failures: trial.failures + 1 };
-  judgeTrial(app, isNewAgent ? confirmFailure(counted, agent) : counted, error);
-  return repeating;
+
+  if (!willRetry) countFailure(app, task, trialFailure);
+  return isRejected(tx, version) ? repeating : undefined;
 }
 
-/** Stores the trial, or takes the version back (T4). */
-function judgeTrial(app: Application, trial: VersionTrial, { code, message }: TaskError): void {
+function mayBlameVersion(error: TaskError): boolean {
+  // A subagent has had its own trial. A repeat of its caller would only run it again.
+  const isOfSubagent = error.code === "TRIAD_CALL_FAILED";
+  return !isOfSubagent && !forbidsRetry(error) && !blamesCustomer(error);
+}
+
+/** Stores the failure (T3), or takes the version back (T4). */
+function countFailure(
+  app: Application,
+  failedTask: TaskRecord,
+  { agent, error, isProvisional = false }: NonNullable<Member["trialFailure"]>,
+): void {
   const { tx } = app;
   const rollout = tx.rollout();
-  if (rollout?.before === undefined) throw new Error("a trial has no previous version");
-  const { current: version, before } = rollout;
-  if (trial.failures < limits.VERSION_TRIES) {
-    tx.put(keys.rollout, { ...rollout, trial });
+  if (rollout?.before === undefined || rollout.trial === undefined) {
+    throw new Error("a failure is counted without a trial");
+  }
+
+  const { current: version, before, trial } = rollout;
+  const task = findRootTask(tx, failedTask).id;
+  const earlier = listCountedFailures(trial);
+  const isOutdated = isProvisional && trial.passed !== undefined;
+  if (isOutdated || earlier.some((one) => one.task === task)) return;
+
+  const cause = `${error.code}: ${error.message}`.slice(0, REASON_LENGTH).toWellFormed();
+  const counted = [...earlier, { agent, task, reason: cause, isProvisional }];
+  const failures = counted.length;
+  if (failures < limits.VERSION_TRIES) {
+    tx.put(keys.rollout, { ...rollout, trial: { ...trial, failures, counted } });
     return;
   }
+
+  const agents = [...new Set(counted.map((one) => one.agent))].join(" and ");
   const what =
     trial.passed === undefined
-      ? `its first ${trial.failures} steps failed`
-      : `${trial.failures} steps failed in ${[...new Set(trial.confirmed)].join(" and ")}`;
-  const reason = `${what}, the last one with ${code}: ${message}`.slice(0, REASON_LENGTH);
+      ? `its first ${failures} steps failed`
+      : `${failures} steps failed in ${agents}`;
+  const reason = `${what}, the last one with ${cause}`;
   noteHistory(app, { kind: "rolledBack", of: version });
   setCurrentVersion(app, before, 1);
   const after = tx.rollout();

@@ -50,9 +50,11 @@ function toVersionRecord(
   const { agents, prototypes: _prototypes, ...team } = manifest;
   const names = agents.map(({ name }) => name);
   const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
+  const { at = app.at, models } = app.tx.version(id) ?? {};
   return {
     id,
-    at: app.tx.version(id)?.at ?? app.at,
+    at,
+    ...(models && { models }),
     digest,
     team,
     agents: names,

@@ -1,0 +1,60 @@
+/** What is wrong with a deployment, for `triad status`, the dashboard and `triad_fault`. */
+import type { VersionFault } from "@triad/protocol/words";
+import { listCountedFailures } from "../../rules/state/records/version-records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getWorkerVersion } from "../../rules/state/store/version-choice.ts";
+import { findRegression } from "../../rules/state/team/regressions.ts";
+import { isVersionFailing } from "../../rules/state/team/version-trial.ts";
+
+/** How long an event is reported, unless another deployment follows. */
+const SHOWN_MS = 3_600_000;
+
+const formatPercent = (share: number): string => `${Math.round(100 * share)} %`;
+
+export function listVersionFaults(state: StateReader, nowMs: number): readonly VersionFault[] {
+  const rollout = state.rollout();
+  if (rollout === undefined) return [];
+  const { current, since, trial, takenBack, keptOut, regressions = [] } = rollout;
+  const isRecent = (at: number): boolean => at >= since && nowMs - at < SHOWN_MS;
+  const faults: VersionFault[] = [];
+
+  const failure = trial && listCountedFailures(trial).at(-1);
+  if (failure !== undefined && isVersionFailing(state, current)) {
+    const reason = `${nameUnready(state, current)}The agent "${failure.agent}" has failed its trial with ${failure.reason}`;
+    faults.push({ kind: "unready", name: current, reason });
+  }
+
+  if (takenBack !== undefined) {
+    const unready = nameUnready(state, takenBack.version);
+    if (unready !== "" || isRecent(takenBack.at)) {
+      faults.push({
+        kind: "rollback",
+        name: takenBack.version,
+        reason: `${unready}The reason: ${takenBack.reason}`,
+      });
+    }
+  }
+
+  if (keptOut !== undefined && isRecent(keptOut.at)) {
+    faults.push({
+      kind: "refused",
+      name: keptOut.version,
+      reason: `A new model has refused its check, for the ${keptOut.reason}`,
+    });
+  }
+
+  for (const { agent, at } of regressions) {
+    const regression = findRegression(state, agent);
+    if (regression === undefined || !isRecent(at)) continue;
+    const reason = `${formatPercent(regression.rate)} of its attempts have failed in version ${current}, and ${formatPercent(regression.earlierRate)} before.`;
+    faults.push({ kind: "regression", name: agent, reason });
+  }
+  return faults;
+}
+
+function nameUnready(state: StateReader, version: string): string {
+  const workers = state
+    .workers()
+    .filter((one) => one.state === "up" && getWorkerVersion(state, one) === version);
+  return workers.length === 0 ? "" : `Not ready: ${workers.map(({ id }) => id).join(", ")}. `;
+}

@@ -1,0 +1,54 @@
+/**
+ * An idle cluster gives a new version no step, so its trial can't find a mistyped model. Therefore a
+ * new worker tests its new models before it registers. This tells the worker which ones are new.
+ */
+import type { CommandResult, RegisterTeam } from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import { type Application, ok, refuseCommand } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { getWorkerVersion, readAgentManifest } from "../store/version-choice.ts";
+
+/** Returns the answer to a worker that may not register its team yet. */
+export function holdForModelCheck(
+  { tx, at }: Application,
+  version: string,
+  { models = [], modelCheck }: RegisterTeam,
+): CommandResult | undefined {
+  const rollout = tx.rollout();
+  if (modelCheck === undefined || rollout === undefined) return undefined;
+
+  // A return to an earlier version is never held back.
+  const isCurrent = version === rollout.current;
+  const older = isCurrent ? rollout.before : rollout.current;
+  if (older === undefined || (!isCurrent && rollout.known.includes(version))) return undefined;
+  const runsOlder = tx
+    .workers()
+    .some((one) => one.state === "up" && getWorkerVersion(tx, one) === older);
+  if (!runsOlder) return undefined;
+
+  if (modelCheck.state === "refused") {
+    tx.put(keys.rollout, { ...rollout, keptOut: { version, at, reason: modelCheck.reason } });
+    return { ...ok, details: { isKeptOut: true } };
+  }
+
+  const running = new Set(listModels(tx, older));
+  const newModels = models.filter((label) => !running.has(label));
+  if (newModels.length === 0) return undefined;
+  return refuseCommand("TRIAD_NOT_READY", "the new models are not checked yet", { newModels });
+}
+
+/** Keeps a version's models, with which those of the next one are compared. */
+export function recordModels({ tx }: Application, version: string, { models }: RegisterTeam): void {
+  const record = tx.version(version);
+  if (record && models) tx.put(keys.version(version), { ...record, models });
+}
+
+function listModels(tx: StateReader, version: string): readonly string[] {
+  const { models, agents = [] } = tx.version(version) ?? {};
+  if (models !== undefined) return models;
+
+  return agents.flatMap((name) => {
+    const manifest = readAgentManifest(tx, version, name);
+    return manifest?.models?.map(({ label }) => label) ?? manifest?.model ?? [];
+  });
+}

@@ -1,0 +1,45 @@
+/**
+ * Notices that an agent fails far more often in the current version than in its last one. The trial
+ * lets errors of the team's own code pass, so an operator must decide about them.
+ */
+import { keys } from "../records/keys.ts";
+import type { VersionFigures } from "../records/version-records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+
+/** More than one bad task causes with the default attempts. */
+const FAILURES_MIN = 5;
+const FAILURE_RATE_MIN = 0.2;
+const FACTOR_MIN = 4;
+const AGENTS_KEPT = 16;
+
+/** The shares of an agent's attempts that have failed. */
+interface Regression {
+  readonly rate: number;
+  readonly earlierRate: number;
+}
+
+const getFailureRate = ({ steps, failures }: VersionFigures): number =>
+  failures / Math.max(1, steps + failures);
+
+export function findRegression(tx: StateReader, agent: string): Regression | undefined {
+  const { current, known = [] } = tx.rollout() ?? {};
+  const figures = tx.agent(agent)?.versions ?? [];
+  const own = figures.find(({ version }) => version === current);
+  if (known.length < 2 || own === undefined || own.failures < FAILURES_MIN) return undefined;
+
+  const earlier = figures.findLast((one) => one !== own);
+  const earlierRate = earlier === undefined ? 0 : getFailureRate(earlier);
+  const rate = getFailureRate(own);
+  const isFarWorse = rate >= Math.max(FAILURE_RATE_MIN, FACTOR_MIN * earlierRate);
+  return isFarWorse ? { rate, earlierRate } : undefined;
+}
+
+/** Call this when a failed attempt is counted. Views then need not read every agent. */
+export function noteRegression({ tx, at }: Application, agent: string): void {
+  const rollout = tx.rollout();
+  if (rollout === undefined || findRegression(tx, agent) === undefined) return;
+
+  const others = (rollout.regressions ?? []).filter((one) => one.agent !== agent);
+  tx.put(keys.rollout, { ...rollout, regressions: [...others, { agent, at }].slice(-AGENTS_KEPT) });
+}

@@ -1,0 +1,56 @@
+/** The faults of a deployment in words, with what to do. */
+import type { ClusterView } from "../api/api-types.ts";
+
+export type VersionFault = NonNullable<ClusterView["versionFaults"]>[number];
+
+interface Advice {
+  readonly title: string;
+  readonly next: string;
+}
+
+interface DescribedFault extends Advice {
+  readonly key: string;
+  readonly state: "warn";
+  readonly what: string;
+}
+
+export function describeVersionFaults({
+  versionFaults = [],
+}: ClusterView): readonly DescribedFault[] {
+  return versionFaults.map((fault) => ({
+    key: `${fault.kind} ${fault.name}`,
+    state: "warn",
+    what: fault.reason,
+    ...advise(fault),
+  }));
+}
+
+function advise({ kind, name }: VersionFault): Advice {
+  switch (kind) {
+    case "unready":
+      return {
+        title: `The workers of version ${name} are not ready`,
+        next: "They become ready when that agent completes a step. Give it a task, deploy a fix, or roll back.",
+      };
+    case "rollback":
+      return {
+        title: `Version ${name} was rolled back`,
+        next: "The previous version has all tasks. Deploy a fix, or undo the rollout.",
+      };
+    case "refused":
+      return {
+        title: `A worker of version ${name} was kept out`,
+        next: "Correct the model's name or key. To go on anyway, deploy with `--skip-model-check`.",
+      };
+    case "regression":
+      return {
+        title: `The agent ${name} fails far more often in the new version`,
+        next: "Read its errors with `triad tasks --status failed`. If they are not intended, roll back.",
+      };
+    case "stopped":
+      return {
+        title: `Tasks of ${name} have stopped at a code change`,
+        next: "Nothing is lost. Run `triad stops` to see the calls and to answer, or roll back.",
+      };
+  }
+}
