@@ -14,6 +14,7 @@
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol";
+import { toInputText, type WithObjectInput } from "@triad/protocol/words";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamModels } from "./adapters/models/team-models.ts";
 import type { TeamDefinition } from "./authoring/define.ts";
@@ -95,18 +96,18 @@ function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<St
 export function runStep(
   team: TeamDefinition,
   agent: string,
-  given: OrLive<StepGiven>,
+  given: OrLive<WithObjectInput<StepGiven>>,
 ): Promise<StepRun>;
 /** @hidden Released programs read the last overload with `Parameters`. */
 export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun>;
 export async function runStep(
   team: TeamDefinition,
   agent: string,
-  given: OrLive<StepGiven>,
+  given: OrLive<WithObjectInput<StepGiven>>,
 ): Promise<StepRun> {
   const { model, ...rest } = given;
   const [adapters, script] = chooseModels(model);
-  return runStepWith(adapters, team, agent, { ...rest, ...script });
+  return runStepWith(adapters, team, agent, { ...rest, input: toInputText(rest.input), ...script });
 }
 
 /**

@@ -184,12 +184,22 @@ export interface AgentOptions<Tools = ToolTable>
 }
 
 /** An agent whose step is your own code. It needs no model. */
-export interface StepAgentOptions<M extends Models = Models> extends CommonAgentOptions {
+export interface StepAgentOptions<M extends Models = Models, Input = never>
+  extends CommonAgentOptions {
+  /**
+   * The schema of the task's input. `step` gets the parsed value, and an input that does not fit
+   * fails at once. The router gives such an agent no texts by their meaning. Default: any text.
+   * @example input: z.object({ guests: z.array(z.string()) })
+   */
+  readonly input?: AnswerSchema<Input>;
   /**
    * Handles one message, and returns `turn.finish(…)` or `turn.handoff(…)`. After a crash or a wait
    * it runs again, so put each action into `turn.effect`.
    */
-  step(turn: Turn): StepResult | Promise<StepResult>;
+  step(
+    turn: Turn,
+    ...input: [Input] extends [never] ? [] : [input: NoInfer<Input>]
+  ): StepResult | Promise<StepResult>;
   /**
    * The template that `turn.prompt()` fills in. `version` is a number for your own use. Default:
    * the prompt is the task's input.

@@ -5,7 +5,7 @@ import type { DeclaredModel, InstructedDefinition } from "./instructed-fields.ts
 import type { ModelChange } from "./model-fields.ts";
 import type { Price } from "./price.ts";
 import type { ScoreFunction } from "./scores/score-types.ts";
-import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
+import type { AnswerSchema, AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
 import type { WorkspaceDefinition } from "./workspace-fields.ts";
 
 /** An agent with every default filled in. */
@@ -22,6 +22,7 @@ export interface AgentDefinition
   readonly capabilities: Readonly<Record<string, number>>;
   readonly examples: readonly string[];
   readonly tools?: Readonly<Record<string, Tool>>;
+  readonly input?: AnswerSchema<unknown>;
   readonly workspace?: WorkspaceDefinition;
   /** As the team declares it. */
   readonly embedding?: {

@@ -122,6 +122,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
       : { toolNames: toolNamesOf(agent.tools) }),
     ...(getDefaults(agent).drawsAmongAgents && describeModels(agent)),
     ...(agent.isChat && { isChat: true }),
+    ...(agent.input && { hasInput: true }),
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,

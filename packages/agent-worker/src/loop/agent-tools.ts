@@ -26,13 +26,11 @@ import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import { fitHistory } from "./fit.ts";
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
+import { describeRequest } from "./subagent-request.ts";
 
 const NOTHING = z.object({});
-const REQUEST = z.object({
-  input: z.string().min(1).describe("What the agent should do or answer."),
-});
 
-type Team = ReadonlyMap<string, { readonly description?: string }>;
+type Team = ReadonlyMap<string, Pick<AgentDefinition, "description" | "input">>;
 
 const DESCRIPTIONS_MAX = 3;
 
@@ -79,13 +77,16 @@ export function createAgentTools(
     );
   const tools = (agent.calls ?? []).map((to) => {
     const isSkill = agent.callSkills?.has(to) === true;
+    const [firstAgent = to] = agent.callSkills?.get(to) ?? [];
+    const request = describeRequest(team.get(firstAgent)?.input);
     const tool: Tool = {
       description:
         `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to, agent.callSkills)}`.trim(),
-      inputSchema: REQUEST,
+      inputSchema: request.schema,
       effect: false,
       ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
-      async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
+      async execute(given: unknown, { toolCallId }) {
+        const input = request.readInput(given);
         const id = getEffectId(toolCallId);
         const callee = isSkill ? { requires: { [to]: 1 } } : to;
         const called = await turn.call(callee, id === undefined ? { input } : { input, id });

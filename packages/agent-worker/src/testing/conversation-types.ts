@@ -105,6 +105,8 @@ export interface TestConversation {
    * const reply = await chat.say("Where is order 7?");
    * assert.equal(reply.output, "It is on its way.");
    */
+  say(input: string | object, options?: MessageOptions): Promise<Reply>;
+  /** @hidden Released programs read the last overload with `Parameters`. */
   say(input: string, options?: MessageOptions): Promise<Reply>;
   /**
    * Answers a question or an approval.

@@ -9,7 +9,7 @@
  */
 import { createHash } from "node:crypto";
 import type { SubmitRequest } from "@triad/client";
-import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
+import { longNumberIn, longNumberProblem, TriadError, toInputText } from "@triad/protocol/words";
 import { jsonLinesOf } from "./batch-forms.ts";
 import { sortedJson } from "./sorted-json.ts";
 
@@ -131,7 +131,7 @@ export function readBatch(
     ...(sameId === undefined ? {} : { sameId }),
     task: (line) => {
       const { id, ...body } = JSON.parse(textOf(bytes, line)) as { id?: OwnId } & SubmitRequest;
-      return { ...(id === undefined ? {} : { id }), body };
+      return { ...(id === undefined ? {} : { id }), body: withInputText(body) };
     },
   };
 }
@@ -202,7 +202,7 @@ function readLine(
   const { id, ...body } = value as { id?: unknown; conversation?: string };
   if (id !== undefined && !isOwnId(id))
     return `id: must be a number, or a text of at most ${OWN_ID_LENGTH_MAX} characters`;
-  const refusal = check(body);
+  const refusal = check(withInputText(body));
   // More text follows.
   if (refusal !== undefined) return withTexts(refusal.message.replace(/\.$/, ""), body);
   return {
@@ -211,6 +211,11 @@ function readLine(
     ...(id === undefined ? {} : { id }),
     ...(body.conversation === undefined ? {} : { conversation: body.conversation }),
   };
+}
+
+/** A line may have an object as its input. */
+function withInputText<Body extends object>(body: Body): Body {
+  return "input" in body ? { ...body, input: toInputText(body.input as object) } : body;
 }
 
 const NOT_A_STRING = /([\w.]+)(: must be [^;]*, not a string)/g;

@@ -90,6 +90,8 @@ const agent = z.object({
   entrySkill: optional(token),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
+  /** It takes a typed input, so it gets no texts by their meaning. From feature level 8. */
+  hasInput: optional(z.literal(true)),
   /** It is a chat agent, which only `client.runChat` reaches. From feature level 8. */
   isChat: optional(z.literal(true)),
   /** Its model and its fallback models, as limits and outages name them. From level 6. */

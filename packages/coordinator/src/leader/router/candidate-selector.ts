@@ -76,7 +76,7 @@ export class CandidateSelector {
     const capable = listCapableAgents(tx, skills, asker);
     const countPlaces = directory.countPlaces(tx);
     const last = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
-    const incumbent = last?.internal || last?.isChat ? null : text.incumbent;
+    const incumbent = last?.internal || last?.isChat || last?.hasInput ? null : text.incumbent;
     const hasRoom = (name: string): boolean =>
       load.countAgentSteps(name, NO_PICKS) < countPlaces(tx.agent(name));
     const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasRoom);

@@ -30,6 +30,8 @@ export class SkillIndex {
 
   /** No step is routed to these, so no other list has them. */
   readonly chatAgents: readonly string[];
+  /** Several agents could get a task, and each takes a typed input. */
+  readonly needsName: boolean;
 
   constructor(declared: AgentDeclarations) {
     const agents = declared.filter(({ isChat }) => !isChat);
@@ -44,7 +46,10 @@ export class SkillIndex {
         else known.set(name, quality);
       }
     }
-    this.all = publicAgents.map(({ name }) => name);
+
+    const takingTexts = publicAgents.filter(({ hasInput }) => !hasInput);
+    this.needsName = takingTexts.length === 0 && publicAgents.length > 1;
+    this.all = (takingTexts.length > 0 ? takingTexts : publicAgents).map(({ name }) => name);
   }
 
   /**

@@ -32,6 +32,7 @@ import { listInputBodies } from "../records/input-records.ts";
 import { SCORING_PREFIX } from "../records/score-records.ts";
 import { refuseCommand } from "../store/application.ts";
 import { sumBodyBytes } from "../store/bodies.ts";
+import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
@@ -102,6 +103,19 @@ export function validateTaskOrder(
     return refuseCommand("TRIAD_BAD_REQUEST", "`to` names one agent, and an ensemble has several");
   const whyUnroutable = to === undefined && asker === "user" ? checkRoutable(app.tx) : undefined;
   if (whyUnroutable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnroutable);
+  const namesNobody = to === undefined && Object.keys(command.requires ?? {}).length === 0;
+  const goesToEntry = asker === "user" && team.entry !== undefined;
+  if (
+    namesNobody &&
+    !goesToEntry &&
+    strategy.kind === "single" &&
+    getSkillIndex(app.tx).needsName
+  ) {
+    return refuseCommand(
+      "TRIAD_NO_CANDIDATE",
+      "each agent takes a typed input, so name one with `to`",
+    );
+  }
   const checkAgent = command.chatRequest === undefined ? checkReachable : checkChatAgent;
   const whyUnreachable = to === undefined ? undefined : checkAgent(app.tx, to, asker);
   if (to !== undefined && whyUnreachable !== undefined) {
