@@ -356,3 +356,16 @@ tests:
       - expr: count by (kind, name) (ALERTS{alertstate="firing",alertname="TriadFault"})
         eval_time: 2m
         exp_samples: [{ labels: '{kind="pool",name="gpu"}', value: 1 }]
+
+  - name: stopped tasks and a regression raise their own alerts, and no other
+    interval: 15s
+    input_series:
+      - { series: 'triad_tasks_stopped{job="triad-coordinator"}', values: 3x8 }
+      - { series: 'triad_fault{job="triad-coordinator",kind="stopped"}', values: 1x8 }
+      - { series: 'triad_fault{job="triad-coordinator",kind="regression",name="a"}', values: 1x8 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"Triad(Fault|TasksStopped|AgentRegressed)"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="TriadTasksStopped"}', value: 1 }
+          - { labels: '{alertname="TriadAgentRegressed"}', value: 1 }

@@ -21,13 +21,27 @@ groups:
           summary: Coordinator {{ $labels.instance }} does not answer
           description: A cluster of three keeps working with two coordinators, and stops if a second one fails. The log says whether it refuses to start.
       - alert: TriadFault
-        # The kinds that are left out have alerts of their own, which also fire if no coordinator answers.
-        expr: max by (cluster, kind, name) (triad_fault{job="triad-coordinator",kind!~"majority|leader|down"}) > 0
+        # The kinds that are left out have alerts of their own.
+        expr: max by (cluster, kind, name) (triad_fault{job="triad-coordinator",kind!~"majority|leader|down|stopped|regression"}) > 0
         for: 30s
         labels: { severity: warning }
         annotations:
           summary: "The dashboard shows a fault: {{ $labels.kind }} {{ $labels.name }}"
           description: The dashboard's first page and `triad status` say what is wrong, and what to do.
+      - alert: TriadTasksStopped
+        expr: max by (cluster) (triad_tasks_stopped{job="triad-coordinator"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} tasks have stopped at a code change"
+          description: Nothing is lost or undone. Run `triad stops` to see the calls and to answer. Or deploy a fix, or roll back.
+      - alert: TriadAgentRegressed
+        expr: max by (cluster, name) (triad_fault{job="triad-coordinator",kind="regression"}) > 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: The agent {{ $labels.name }} fails far more often in the new version
+          description: Errors of your own code cause no rollback. Read them with `triad tasks --status failed`. If they are not intended, roll back.
       - alert: TriadStateDiffers
         expr: increase(triad_state_differences_total{job="triad-coordinator"}[10m]) > 0
         labels: { severity: critical }

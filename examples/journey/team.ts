@@ -40,6 +40,7 @@ const book = (turn: Turn, what: string, order: object): Promise<Booking> =>
     order,
     async (key) => booking.parse(await send("POST", what, { key, signal: turn.signal }, order)),
     {
+      id: what,
       undo: ({ id }: Booking, key) => send("DELETE", `${what}/${id}`, { key, signal: turn.signal }),
     },
   );
@@ -60,8 +61,8 @@ const planner = defineAgent({
   async step(turn): Promise<StepResult> {
     const to = turn.input;
     const [flight, hotel, car] = await Promise.all([
-      turn.call("flights", { input: to, schema: booking }),
-      turn.call("hotels", { input: to, schema: booking }),
+      turn.call("flights", { id: "flight", input: to, schema: booking }),
+      turn.call("hotels", { id: "hotel", input: to, schema: booking }),
       book(turn, "cars", { to }),
     ]);
     const usd = flight.output.usd + hotel.output.usd + car.usd;

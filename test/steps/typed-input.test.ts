@@ -60,11 +60,10 @@ it("a text goes to another agent, whose model calls with the schema", async () =
   ];
   const chat = testConversation(team, { model: [{ calls }, "Done."] });
   const reply = await chat.say("Write birthday cards for my guests.");
-  expect(reply.toolCalls).toMatchObject([
-    { error: expect.stringContaining("guests") },
-    { result: "Ada and Ben" },
-    { result: "3" },
-  ]);
+  const [first, second] = chat.requests.map((request) => JSON.stringify(request));
+  expect(reply.agent).toBe("desk");
+  expect(first).toContain('"guests":{"type":"string"}');
+  expect(second).toMatch(/expected string.*Ada and Ben.*"3"/);
 });
 
 it("a team of such agents needs `to`, unless it has only one", async () => {

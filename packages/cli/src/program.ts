@@ -9,6 +9,7 @@ import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addExamples } from "./definitions/help-examples.ts";
 import { addReportCommands } from "./definitions/report-commands.ts";
 import { addSignalCommands } from "./definitions/signal-commands.ts";
+import { addStopCommands } from "./definitions/stop-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./definitions/task-commands.ts";
 import { collect, LOG_LEVELS } from "./settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "./terminal/exit-code.ts";
@@ -527,6 +528,7 @@ function addLookCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
   addSignalCommands(program, client, done);
+  addStopCommands(program, client, done);
   addReportCommands(program, client, done);
   client(
     program.command("agents").description("show the agents with their skills and measured results"),

@@ -48,6 +48,7 @@ export {
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
+export { DRAW_RUNS_MAX, type DrawRun } from "./tasks/code-changes.ts";
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
 export {

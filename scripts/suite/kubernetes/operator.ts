@@ -89,6 +89,21 @@ export function listTasksOfWeek({
       await awaitWorkers(2);
     },
 
+    async "a rollout with a mistyped model stands still before any task"() {
+      const good = kubelet.listReady("triad-worker");
+      setWorkerTag("mistyped");
+      await apply();
+      await eventually(
+        "the check keeps the version out",
+        async () => (await shop.client.cluster()).versionFaults?.[0]?.kind === "refused",
+        PATIENCE,
+      );
+      assert.deepEqual(kubelet.listReady("triad-worker"), good);
+      await plane.kubectl(`rollout undo ${WORKERS}`);
+      setWorkerTag("good");
+      await awaitWorkers(2);
+    },
+
     async "a broken rollout that begins with an approval stands still, and is undone"() {
       const good = kubelet.listReady("triad-worker");
       // Without other orders, the new version's first step is the one that only replays its model.

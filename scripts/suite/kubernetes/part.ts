@@ -77,7 +77,8 @@ function writeProject(root: string, folder: string, shop: Shop): void {
     ".": shop.writeTeam("Refund the order."),
     "images/local": shop.writeTeam("Refund the order."),
     "images/good": shop.writeTeam("Refund the order, and be kind."),
-    "images/broken": shop.writeTeam("Refund the order.", "mistyped"),
+    "images/broken": shop.writeTeam("Refund the order.", "toolless"),
+    "images/mistyped": shop.writeTeam("Refund the order.", "mistyped"),
   };
   for (const [path, team] of Object.entries(teams)) {
     mkdirSync(join(folder, path), { recursive: true });

@@ -97,7 +97,12 @@ export default defineTeam({
       [status, JSON.stringify({ error: { message } })] as const;
     if (!this.providerKeys.has(request.headers.authorization?.replace("Bearer ", "") ?? ""))
       return refuse(401, "The key is wrong.");
-    if (model !== "good") return refuse(404, "There is no such model.");
+    if (model === "mistyped") return refuse(404, "There is no such model.");
+    // This model passes the check of a new worker, so only the trial finds it.
+    const isCheck = messages.at(-1)?.content.startsWith("Reply with OK.");
+    if (model === "toolless" && !isCheck) {
+      return refuse(404, "No endpoint of this model supports tools.");
+    }
     const { role, content = "" } = messages.at(-1) ?? {};
     const call = { name: "refund", arguments: JSON.stringify({ order: Number(content) }) };
     const delta =

@@ -91,6 +91,11 @@ export class AttemptEnd {
     this.failuresSinceLastCall.add(n);
   }
 
+  /** The last result that the code has got is a failure. */
+  get hasJustFailed(): boolean {
+    return this.lastFailure !== undefined;
+  }
+
   noteLateFailure(n: number): void {
     this.lateFailures.add(n);
   }

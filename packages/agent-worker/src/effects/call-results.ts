@@ -60,6 +60,7 @@ export class CallResults {
 
     this.undeliveredFailures.delete(n);
     delivered.deliver(record, call);
+    this.start.edits.given.add(n, record.seq ?? 0);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
       if (record.doubt) noteDoubtInTool(call);
@@ -84,7 +85,7 @@ export class CallResults {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
     const plain = createOutcome(call, value, marks, ports.allowsLargeValues);
     const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
-    const delivery = this.numberDelivery(call);
+    const delivery = this.numberDelivery(n, call);
     const { reached, failedModels, invalidCalls } = marks ?? {};
     const fields = {
       ...(getCallKind(call).work === "model" && readUsage(value)),
@@ -134,11 +135,11 @@ export class CallResults {
       case "hold":
         // Code that has ended can't go on after this failure. The call stays in doubt.
         if (phase.isOver) return never();
-        heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(call) });
+        heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(n, call) });
         return this.deliverFailure(n, failure, call, outcome);
       case "record": {
         const fields = {
-          ...this.numberDelivery(call),
+          ...this.numberDelivery(n, call),
           ...pickedModelErrors.get(error as object),
           ...describeDoubt(failure),
           ...(isSpent && { isSpent }),
@@ -186,10 +187,11 @@ export class CallResults {
   }
 
   /** Gives a new outcome its place in the order of results (J5). */
-  private numberDelivery(call: EffectCall): Required<Delivery> {
+  private numberDelivery(n: number, call: EffectCall): Required<Delivery> {
     const { delivered, phase } = this.start;
     const delivery = delivered.next();
     if (!phase.isOver) delivered.deliver(delivery, call);
+    this.start.edits.given.add(n, delivery.seq);
     return delivery;
   }
 

@@ -1,8 +1,8 @@
 /**
- * Random values that are the same in every start of a step and need no record. They are derived
+ * Random values that are the same in every start of a step. They are derived
  * from the step's key and from the path of effect calls that led to the current code. A plain
  * counter would not do: parallel branches run in any order, and one could get another's values. So
- * each effect call begins a new path.
+ * each effect call begins a new path. An edit may change the paths (edits/recorded-draws.ts).
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { hash } from "node:crypto";
@@ -14,14 +14,27 @@ interface Branch {
   drawn: number;
 }
 
+/** What a value is derived from, beside the step's key. */
+export interface DrawSource {
+  readonly path: string;
+  readonly index: number;
+}
+
+type RecallSource = (derived: DrawSource) => DrawSource;
+
 const branches = new AsyncLocalStorage<Branch>();
 
 export class DerivedRandomness {
   private readonly key: string;
+  private readonly recall: RecallSource;
   private readonly root: Branch;
 
-  /** @param key the same in every start of the step, and different for every other step */
-  constructor(key: string) {
+  /**
+   * @param key the same in every start of the step, and different for every other step
+   * @param recall gives the source that an earlier start has used instead
+   */
+  constructor(key: string, recall: RecallSource) {
+    this.recall = recall;
     this.key = key;
     this.root = { owner: this, path: "", drawn: 0 };
   }
@@ -60,7 +73,8 @@ export class DerivedRandomness {
 
   private draw(): string {
     const { branch } = this;
-    return sha256(`${this.key} ${branch.path} ${branch.drawn++}`);
+    const { path, index } = this.recall({ path: branch.path, index: branch.drawn++ });
+    return sha256(`${this.key} ${path} ${index}`);
   }
 }
 

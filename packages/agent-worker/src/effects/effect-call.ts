@@ -82,6 +82,9 @@ export interface EffectCall {
   readonly signal?: EffectIntended["signal"];
   /** For a question of a tool: an earlier answer counts only if it was given to the same words. */
   readonly isExact?: true;
+  /** For a model: its last answer did not fit the schema or the check. */
+  readonly isRepair?: boolean;
+  readonly stop?: EffectIntended["stop"];
   readonly sharing?: QuestionSharing;
   /** If set, nothing is called here: another agent gets this task. */
   readonly order?: Omit<CallOrder, "task" | "conversation">;
@@ -175,8 +178,9 @@ export interface EffectCall {
  * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a
  * person. `again`: it starts anew, because a person must be asked first. `waits`: it starts anew
  * when a called task has ended, a person has answered, a time has come or a service may be back.
+ * `rerun`: its code runs again at once, within this start (edits/past-fit.ts).
  */
-export type Halt = "parked" | "again" | "waits";
+export type Halt = "parked" | "again" | "waits" | "rerun";
 
 /** The journal, as the calls of a step use it. */
 export interface StepJournal {
@@ -203,6 +207,8 @@ export interface StepJournal {
 }
 
 export interface JournalPorts {
+  /** When the step stops for code that does not fit its records. Default: never. */
+  readonly stops?: "afterEdits" | "strict" | undefined;
   readonly recorder: EffectRecorder;
   readonly begin: StepBegin;
   nowMs(): number;

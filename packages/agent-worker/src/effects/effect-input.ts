@@ -3,6 +3,7 @@
  * people.
  */
 import { limits, utf8Length } from "@triad/protocol";
+import type { DrawRun } from "@triad/protocol/internal";
 import { type SoughtEffect, settledLike } from "../core/index.ts";
 import { type EffectCall, getCallKind } from "./effect-call.ts";
 import { likenessOf } from "./guesses/likeness.ts";
@@ -12,6 +13,8 @@ import { shortenPrompt } from "./shortened-prompt.ts";
 
 export interface ReadInput {
   readonly sought: SoughtEffect;
+  /** The random values that are recorded with the call. */
+  readonly draws?: readonly DrawRun[];
   /** The beginning of the input as JSON text. A replay does not need it. */
   shown(): string;
 }

@@ -24,7 +24,9 @@
  */
 
 import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { textToValue } from "../authoring/results/stored-value.ts";
+import { hasAcceptedInput } from "../authoring/typed-input.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
@@ -32,6 +34,7 @@ import { orderedCall } from "./call-order.ts";
 import { CallResults } from "./call-results.ts";
 import { type CallDecision, decideCall } from "./decide-call.ts";
 import type { DeliveredResults } from "./delivered-results.ts";
+import type { DrawSource } from "./derived-randomness.ts";
 import {
   checkCall,
   type EffectCall,
@@ -50,8 +53,10 @@ import {
   writeDoubtQuestion,
 } from "./journal-messages.ts";
 import { OpenCalls } from "./open-calls.ts";
+import { toStepFailure } from "./step-failure.ts";
 import { StepStart } from "./step-start.ts";
 import type { UndoWork } from "./undo-work.ts";
+import { within } from "./within.ts";
 
 /** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
 const LONG_STEP_EFFECTS = 64;
@@ -99,27 +104,34 @@ export class EffectJournal implements StepJournal {
     invoke: PendingCall["invoke"],
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { dispatch, ports, phase, matcher, activity, queue } = this.start;
+    const { dispatch, ports, phase, matcher, activity, queue, edits } = this.start;
     this.noteMove();
     checkCall(this, call);
     if (call.retry !== undefined) this.checkRetryLevel(call);
     if (getCallKind(call).operation === "chat") this.countModelCall();
     if (call.order === undefined) this.otherEffects++;
-    const input = readInput(call, ports.begin);
+    const read = readInput(call, ports.begin);
+    const origin = edits.readOrigin();
     if (phase.isOver) return never();
     this.start.attemptEnd.noteNextCall(call);
     this.start.heldFailures.record();
     if (this.isAsking) await phase.gate;
     if (phase.isOver) return never();
 
-    const { sought } = input;
-    let match = matcher.find(sought);
-    if (match === "unsure") {
+    const { sought } = read;
+    let found = matcher.find(sought);
+    if (found === "unsure") {
       // Other branches of the code take their own records first.
       await activity.untilIdle("match");
       if (phase.isOver) return never();
-      match = matcher.decide(sought);
+      found = matcher.decide(sought, (record) => edits.mayGuess(record));
     }
+    const isOfUndo = undoing === null && this.start.undoing !== undefined;
+    const { match, input } = isOfUndo
+      ? { match: found, input: read }
+      : edits.review(call, read, found, origin);
+    if (this.start.hasMisfit) return this.start.leaveMisfit();
+
     activity.noteMove();
     if (undoing?.stopsAt(call, invoke, match) === true) {
       orderedCall.getStore()?.stepAside();
@@ -224,12 +236,25 @@ export class EffectJournal implements StepJournal {
     if (record !== undefined) queue.noteReached(record.n);
     if (record?.outcome?.kind === "returned") return textToValue(record.outcome.value) as T;
 
-    const place = record ?? this.start.createPlace(input.sought);
     const value = make(this.delivered.lastSeq);
-    // The next call waits for both records (J1).
-    void this.log.propose(place, call, input);
-    this.log.record(place.n, createOutcome({ name }, value), 0);
+    const outcome = createOutcome({ name }, value);
+    this.whenFitting(() => {
+      const place = record ?? this.start.createPlace(input.sought);
+      // The next call waits for both records (J1).
+      void this.log.propose(place, call, input);
+      this.log.record(place.n, outcome, 0);
+    });
     return value;
+  }
+
+  /** The function of a call does not run in a replay, so its random values need no record. */
+  recallDraw(derived: DrawSource): DrawSource {
+    return within.getStore() === this ? derived : this.start.edits.draw(derived);
+  }
+
+  /** See CodeChanges. */
+  whenFitting(show: () => void): void {
+    this.start.edits.whenFitting(show);
   }
 
   endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
@@ -313,6 +338,9 @@ export class EffectJournal implements StepJournal {
   async closeAfterReturn(): Promise<void> {
     const { phase, heldFailures, queue, matcher, undoing, ports } = this.start;
     if (this.isAsking) await phase.gate;
+    this.start.edits.check();
+    if (this.start.hasMisfit) return this.start.leaveMisfit();
+
     heldFailures.record();
     phase.end("returned");
     await queue.end();
@@ -321,15 +349,29 @@ export class EffectJournal implements StepJournal {
   }
 
   /** The step's code has thrown. Waits for pending calls and starts no new ones. */
-  async closeAfterThrow(): Promise<void> {
+  async closeAfterThrow(thrown: unknown): Promise<void> {
     const { phase, attemptEnd, queue, activity } = this.start;
     if (this.isAsking) await phase.gate;
+    this.checkThrow(thrown);
+    if (this.start.hasMisfit) return this.start.leaveMisfit();
+
     // The next attempt calls again what had failed, even if this one never got the failure.
     for (const n of this.results.undeliveredFailures) attemptEnd.noteLateFailure(n);
     phase.end("threw");
     await queue.end();
     await activity.untilNoCalls();
     await queue.end();
+  }
+
+  private checkThrow(thrown: unknown): void {
+    const { edits, attemptEnd, dispatch } = this.start;
+    const { error } = toStepFailure(thrown);
+    if (error.code === "TRIAD_INPUT_INVALID" && hasAcceptedInput(dispatch))
+      edits.stopForInput(error);
+
+    // The failure of a call takes its usual way, because another attempt may succeed.
+    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) edits.fit.checkThrow(error);
+    edits.check();
   }
 
   /** Ends the attempt. Returns the numbers of the effects that the next one calls again. */

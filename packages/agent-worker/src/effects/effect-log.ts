@@ -48,6 +48,8 @@ export class EffectLog {
   broken: TriadError | undefined;
   /** The cluster has said so with an intent. Other steps may have spent it. */
   isBudgetSpent = false;
+  /** This start has sent an intent. */
+  hasWritten = false;
   /** Resolves when all outcomes so far are acknowledged. */
   allRecorded: Promise<void> = Promise.resolve();
   /** They are recorded with the next outcome, by their keys. */
@@ -73,12 +75,13 @@ export class EffectLog {
   propose(
     { n, name, inputDigest }: Place,
     call: EffectCall,
-    { sought, shown }: ReadInput,
+    { sought, shown, draws }: ReadInput,
     more: IntentOrder = {},
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
-    const { signal, equality, edit } = call;
+    const { signal, equality, edit, stop } = call;
+    this.hasWritten = true;
     const inTool = describeEnclosingTool(call);
     const details = {
       // For a question, the input would only repeat it.
@@ -89,6 +92,8 @@ export class EffectLog {
       ...(equality && { equality }),
       ...(edit && { edit }),
       ...(signal && { signal }),
+      ...(stop && { stop }),
+      ...(draws && { draws }),
       ...(inTool && { inTool }),
       ...more,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),

@@ -6,7 +6,10 @@ import type { Dispatch, JournalEntry, Outage } from "@triad/protocol";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
 import { AttemptEnd } from "./attempt-end.ts";
 import { DeliveredResults } from "./delivered-results.ts";
+import { CodeChanges } from "./edits/code-changes.ts";
+import { isStop, type Stop, toStopQuestion } from "./edits/stop-question.ts";
 import { ASK_AGAIN, type JournalPorts, never } from "./effect-call.ts";
+import { readInput } from "./effect-input.ts";
 import { EffectLog, type Place } from "./effect-log.ts";
 import { JournalRoom } from "./effect-outcome.ts";
 import { HeldFailures } from "./held-failures.ts";
@@ -23,6 +26,7 @@ export class StepStart {
   readonly phase: Phase = new Phase();
   readonly attemptEnd: AttemptEnd = new AttemptEnd();
   readonly matcher: EffectMatcher;
+  readonly edits: CodeChanges;
   readonly log: EffectLog;
   readonly queue: ResultQueue;
   readonly delivered: DeliveredResults;
@@ -40,12 +44,14 @@ export class StepStart {
   isAtRest = false;
 
   constructor(dispatch: Dispatch, ports: JournalPorts) {
-    const records = listRecords(dispatch);
+    const all = listRecords(dispatch);
+    const records = all.filter((record) => !isStop(record));
     this.dispatch = dispatch;
     this.ports = ports;
     this.delivered = new DeliveredResults(dispatch);
     this.undoing = dispatch.undoes === true ? new UndoWork(dispatch, ports) : undefined;
     this.matcher = new EffectMatcher(records);
+    this.edits = new CodeChanges(dispatch, all, this.matcher, ports);
     this.queue = new ResultQueue(records, () => {
       this.activity.noteMove();
       ports.onResult?.();
@@ -53,7 +59,7 @@ export class StepStart {
     // Once the approved try has a result, no start reaches such a question again.
     for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);
-    this.lastRecordedNumber = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
+    this.lastRecordedNumber = Math.max(dispatch.undos?.last ?? 0, ...all.map(({ n }) => n));
     this.lastNumber = this.lastRecordedNumber;
     this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
@@ -69,12 +75,58 @@ export class StepStart {
   /** Frees the worker. The cluster starts the step again when a wait has ended. */
   async suspend(outage?: Outage): Promise<never> {
     if (this.phase.isOver) return never();
+    if (outage === undefined) this.edits.check();
+    if (this.hasMisfit) return this.leaveMisfit();
+
     this.phase.end("suspended");
     this.isAtRest = outage === undefined;
     this.heldFailures.record();
     await this.log.allRecorded;
     this.ports.halt("waits", this.waits.asks, outage);
     return never();
+  }
+
+  /** The code does not fit its records, so it must not go on. */
+  get hasMisfit(): boolean {
+    return this.edits.fit.misfit !== undefined && !this.phase.isAborted;
+  }
+
+  /** Once its running calls have ended, the code runs again, or the step stops. */
+  async leaveMisfit(): Promise<never> {
+    const { misfit } = this.edits.fit;
+    if (this.phase.isOver || misfit === undefined) return never();
+
+    this.phase.end("suspended");
+    this.heldFailures.record();
+    await this.queue.end();
+    await this.activity.untilNoCalls();
+    await this.queue.end();
+    await this.log.allRecorded;
+
+    if (misfit === "rerun") {
+      // After a new record, the code needs a new dispatch.
+      this.ports.halt(this.log.hasWritten ? "again" : "rerun");
+      return never();
+    }
+
+    // The step's open questions stay, also those that this code does not reach.
+    const { openEffects = [] } = this.dispatch;
+    const open = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
+    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askStaff(misfit)];
+    this.ports.halt("waits", [...new Set(asks)]);
+    return never();
+  }
+
+  /** Returns the number of the question. If it is open already, nobody is asked again. */
+  private async askStaff(stop: Stop): Promise<number> {
+    const call = toStopQuestion(stop);
+    const input = readInput(call, this.ports.begin);
+    const open = this.edits.stops.find(({ isOpen, like }) => isOpen && like === input.sought.like);
+    if (open !== undefined) return open.n;
+
+    const place = this.createPlace(input.sought);
+    await this.log.propose(place, call, input, { more: true, after: 0 });
+    return place.n;
   }
 
   /** Starts the step anew when its running calls have ended. */

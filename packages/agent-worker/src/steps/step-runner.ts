@@ -115,7 +115,10 @@ export class StepRunner {
 
   run(sent: Dispatch): void {
     this.kept?.take(sent);
-    const dispatch = withCheckedMessage(sent);
+    this.runCode(withCheckedMessage(sent));
+  }
+
+  private runCode(dispatch: Dispatch): void {
     const { fence } = dispatch;
     const agent = this.agentOf(dispatch);
     if (agent === undefined) {
@@ -153,15 +156,16 @@ export class StepRunner {
     }
     if (dispatch.undoes === true)
       returned = turn.effects.undo(returned, agent.timeoutMs).then(() => turn.finish());
+    const isLatestRun = (): boolean => this.running.get(dispatch.fence)?.turn === turn;
     // By then, a kept step has the fence of a later start.
     Promise.resolve(returned).then(
       (result) => {
         turn.effectsSoFar?.noteMove();
-        this.returned(dispatch.fence, result);
+        if (isLatestRun()) this.returned(dispatch.fence, result);
       },
       (error: unknown) => {
         turn.effectsSoFar?.noteMove();
-        this.threw(dispatch.fence, error);
+        if (isLatestRun()) this.threw(dispatch.fence, error);
       },
     );
   }
@@ -170,9 +174,10 @@ export class StepRunner {
     const { fence } = dispatch;
     const startedAtMs = this.clock.monotonicMs();
     const deadline = new StepDeadline(turn, agent, startedAtMs, dispatch.undoes === true);
+    const isRerun = this.running.has(fence);
     this.running.set(fence, { dispatch, turn, startedAtMs, deadline, ending: undefined });
     this.tickBy(deadline.atMs);
-    this.events.started(fence);
+    if (!isRerun) this.events.started(fence);
   }
 
   /** The agent as the step's variant changes it. */
@@ -229,16 +234,24 @@ export class StepRunner {
     const held = this.running.get(fence);
     if (held === undefined) return;
     if (held.ending === undefined) held.thrown = { error };
-    const effects = held.turn.effectsSoFar;
+    const effects = held.turn.effectsOfPast;
     if (effects === undefined) this.settle(fence, () => this.failed(held, error));
     else
-      void effects.closeAfterThrow().then(() => this.settle(fence, () => this.failed(held, error)));
+      void effects
+        .closeAfterThrow(error)
+        .then(() => this.settle(fence, () => this.failed(held, error)));
   }
 
   /** The journal can't continue. The step ends, and none of its code runs on. */
   private halt(fence: number, how: Halt, asks?: readonly number[], outage?: Outage): void {
     const held = this.running.get(fence);
     if (held === undefined || held.ending !== undefined) return;
+    if (how === "rerun") {
+      held.turn.endServers();
+      this.runCode(held.dispatch);
+      return;
+    }
+
     const serviceMs = this.serviceMs(held);
     this.hasHalted = true;
     if (how === "waits")

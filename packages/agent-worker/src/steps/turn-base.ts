@@ -17,6 +17,7 @@ import type { AgentDefinition } from "../authoring/define.ts";
 import { findRetryProblem } from "../authoring/retry-options.ts";
 import { BAD_TIME_LIMIT, isTimeLimit } from "../authoring/tool-fields.ts";
 import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
+import { hasAcceptedInput } from "../authoring/typed-input.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { CallClocks } from "../effects/call-clocks.ts";
 import { markKeyRead } from "../effects/call-marks.ts";
@@ -230,6 +231,12 @@ export abstract class TurnBase {
     return this.journal;
   }
 
+  /** The same, also before the first call of a step whose code may no longer fit its past. */
+  get effectsOfPast(): EffectJournal | undefined {
+    if (this.journal !== undefined || this.stopRule === undefined) return this.journal;
+    return hasAcceptedInput(this.dispatch) ? this.effects : undefined;
+  }
+
   get effects(): EffectJournal {
     if (this.journal === undefined) {
       this.journal = this.newJournal();
@@ -262,6 +269,15 @@ export abstract class TurnBase {
     }
   }
 
+  /** Only a hand-written step stops at a code change. Triad's own loops know their calls. */
+  private get stopRule(): JournalPorts["stops"] {
+    const { instructed, routing, scores, isChat } = this.definition;
+    const isHandWritten = !instructed && !routing && !scores && !isChat && !this.dispatch.check;
+    if (!isHandWritten) return undefined;
+
+    return getDefaults(this.definition).stopsAtReplacedCalls ? "strict" : "afterEdits";
+  }
+
   private newJournal(): EffectJournal {
     const { dispatch, surroundings, halt, begin } = this;
     const Journal = dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
@@ -272,6 +288,7 @@ export abstract class TurnBase {
       begin,
       halt,
       outages: this.outages,
+      stops: this.stopRule,
       modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
       onResult: () => this.callClocks.noteProgress(),
       throwsRecordedErrors: defaults.throwsRecordedErrors,
@@ -291,7 +308,9 @@ export abstract class TurnBase {
   }
 
   protected get randomness(): DerivedRandomness {
-    this.derived ??= new DerivedRandomness(this.idempotencyKey);
+    this.derived ??= new DerivedRandomness(this.idempotencyKey, (source) =>
+      this.effects.recallDraw(source),
+    );
     return this.derived;
   }
 

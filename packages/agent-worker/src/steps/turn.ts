@@ -319,7 +319,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       isOver: () => this.abortReason !== undefined,
       effects: () => this.effects,
       log: () => this.log,
-      send: (...piece) => surroundings.emit(dispatch.fence, ...piece),
+      send: (...piece) => {
+        const emit = (): void => surroundings.emit(dispatch.fence, ...piece);
+        const journal = this.effectsOfPast;
+        if (journal === undefined) emit();
+        else journal.whenFitting(emit);
+      },
     });
     return this.liveMade;
   }

@@ -14,13 +14,18 @@ it.each([
   [429, "rate_limit", false],
   [503, "overloaded", false],
 ])("status %i with %s keeps it out: %s", async (status, code, isRefused) => {
-  const fetch = async (): Promise<Response> => Response.json({ error: { code, message: "No." } }, { status });
+  const fetch = async (): Promise<Response> =>
+    Response.json({ error: { code, message: "No." } }, { status });
   const model = createOpenAICompatible({ name: "p", baseURL: "http://127.0.0.1", fetch })("m");
   const team = defineTestTeam({ name: "t", agents: [{ name: "a", instructions: "Help.", model }] });
   const models = new TeamModels({ teamUrl: import.meta.url, env: {} });
   const warnings: string[] = [];
 
-  const refusal = await checkModels(team, { labels: listModelLabels(team) }, { model: models.of.bind(models), log: { warn: (text) => warnings.push(text) } });
+  const refusal = await checkModels(
+    team,
+    { labels: listModelLabels(team) },
+    { model: models.of.bind(models), log: { warn: (text) => warnings.push(text) } },
+  );
   expect(refusal !== undefined).toBe(isRefused);
   expect(warnings).toHaveLength(isRefused ? 0 : 1);
 });

@@ -138,6 +138,9 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   "schedule list": ["triad schedule list", "triad schedule list --json"],
   "schedule remove": ["triad schedule remove nightly"],
+  stops: ["triad stops", "triad stops answer 3f2a91c0 keep"],
+  "stops list": ["triad stops list --json"],
+  "stops answer": ["triad stops answer 3f2a91c0 keep", "triad stops answer all retry"],
   signals: ["triad signals send invoice:7 paid", "triad signals show invoice:7"],
   "signals send": [
     `triad signals send invoice:7 '{"euros":40}'`,

@@ -3,9 +3,12 @@
  * that has no workers or fails.
  */
 
-import { limits, type TeamManifest } from "@triad/protocol";
+import { type CommandResult, limits, type RegisterTeam, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { versionScoreViews } from "../../src/api/views/score-view.ts";
+import { listVersionFaults } from "../../src/leader/cluster-status/version-faults.ts";
+import { StopDuty } from "../../src/leader/duties/stop-duty.ts";
+import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import type { Member, TaskRecord } from "../../src/rules/state/records/records.ts";
 import { selectWorkers } from "../../src/rules/state/store/version-choice.ts";
 import { hashManifest } from "../../src/rules/state/team/registry.ts";
@@ -71,9 +74,9 @@ const takes = (task: string, agent = "alice"): readonly string[] => {
   return [...own.map(({ id }) => id), ...others.map(({ id }) => `(${id})`)];
 };
 
-const fails = (task: string, terminal = false): void => {
+const fails = (task: string, terminal = false, more: object = {}): void => {
   const step = { task, step: 1, member: 0, fence: fenceOf(state, task) };
-  const error = { code: "TRIAD_STEP_FAILED", message: "x is not a function" };
+  const error = { code: "TRIAD_STEP_FAILED", message: "x is not a function", ...more };
   state.one(
     {
       type: "StepFailed",
@@ -87,6 +90,13 @@ const fails = (task: string, terminal = false): void => {
     at,
   );
 };
+
+const MODEL_ERROR = { code: "TRIAD_MODEL_FAILED" };
+
+function repeatOnOldVersion(task: string): void {
+  state.one({ type: "Assign", assign: [pick(state, task, 1, "alice", "w1")] }, at);
+  state.one(finished(state, task), at);
+}
 
 const withAgents = (...names: string[]): TeamManifest =>
   manifest({ agents: manifest().agents.filter(({ name }) => names.includes(name)) });
@@ -306,6 +316,7 @@ describe("a version whose steps fail at once", () => {
             ({ id }) => id,
           ),
         ).toEqual(["w1"]);
+      repeatOnOldVersion(task);
     }
     expect(state.tx.rollout()).toMatchObject({
       current: "one",
@@ -354,7 +365,7 @@ it("a worker that registered without a version can add it later, and keeps its t
 });
 
 describe("under an orchestrator", () => {
-  it("a version is not ready from its first failure on, and none of its failures ends a task", () => {
+  it("a version is not ready from its first confirmed failure on, and none of its failures ends a task", () => {
     join("w2", "two");
     const tasks = ["a", "b", "c", "d", "e"];
     for (const task of tasks)
@@ -363,6 +374,7 @@ describe("under an orchestrator", () => {
     for (const task of tasks) {
       fails(task, true);
       expect(state.tx.task(task)?.status).toBe("running");
+      repeatOnOldVersion(task);
       expect(isVersionFailing(state.tx, "two")).toBe(true);
     }
     expect(isVersionFailing(state.tx, "one")).toBe(false);
@@ -426,7 +438,7 @@ describe("the trial of each agent", () => {
     passAlice("two");
     for (const task of ["a", "b", "c"]) {
       begin(task, "bob", "new");
-      fails(task, true);
+      fails(task, true, MODEL_ERROR);
       resume(task, "bob", "w1");
       if (repeat === "completed") finish(task);
       else fails(task, true);
@@ -436,15 +448,121 @@ describe("the trial of each agent", () => {
     expect(state.tx.rollout()?.current).toBe(current);
   });
 
-  it("counts the failure of a new agent at once, and forgets it when that agent passes", () => {
+  it("counts a new agent's task once, and forgets it when that agent passes", () => {
     leave("w1");
     join("w1", "small", withAgents("alice"));
     passAlice("large");
     begin("a", "bob", "new");
-    fails("a", true);
-    expect(isVersionFailing(state.tx, "large")).toBe(true);
-    resume("a", "bob", "new");
+    for (const request of ["r1", "r2", "r3"]) {
+      fails("a", true, MODEL_ERROR);
+      state.one({ type: "RetryTask", task: "a", request, assign: [] }, at);
+      resume("a", "bob", "new");
+    }
+    expect(listVersionFaults(state.tx, at)).toEqual([
+      { kind: "unready", name: "large", reason: expect.stringMatching(/Not ready: new.*"bob"/) },
+    ]);
     finish("a");
     expect(isVersionFailing(state.tx, "large")).toBe(false);
+  });
+
+  it("lets no old code overrule the team's own errors, and reports a regression", () => {
+    passAlice("two");
+    for (const task of "abcde") {
+      expect(listVersionFaults(state.tx, at)).toEqual([]);
+      begin(task, "bob", "new");
+      fails(task, true);
+      expect(state.tx.task(task)?.status).toBe("failed");
+    }
+    expect(state.tx.rollout()?.current).toBe("two");
+    expect(listVersionFaults(state.tx, at)).toMatchObject([{ kind: "regression", name: "bob" }]);
+  });
+
+  it.each([{ details: { isNonRetryable: true } }, { code: "TRIAD_CALL_FAILED" }])(
+    "never repeats %j, not even as a first step",
+    (error) => {
+      join("new", "two");
+      begin("a", "alice", "new");
+      fails("a", true, error);
+      expect(state.tx.task("a")?.status).toBe("failed");
+      expect(isVersionFailing(state.tx, "two")).toBe(false);
+    },
+  );
+
+  it("retries another error on the new version first", () => {
+    passAlice("two");
+    begin("a", "bob", "new");
+    fails("a", false, MODEL_ERROR);
+    const task = state.tx.task("a")!;
+    expect(selectWorkers(state.tx, "bob", task, task.step?.members[0]).own).toMatchObject([
+      { id: "new" },
+    ]);
+  });
+
+  it("forgets a first step's passing error when another agent passes", () => {
+    join("new", "two");
+    begin("a", "alice", "new");
+    fails("a");
+    repeatOnOldVersion("a");
+    begin("b", "bob", "new");
+    finish("b");
+    expect(isVersionFailing(state.tx, "two")).toBe(false);
+  });
+
+  it.each([
+    { stop: {}, isRepeated: false },
+    { stop: { error: { code: "TRIAD_STEP_FAILED", message: "a mistake" } }, isRepeated: true },
+  ])("gives a stop to the old version only for an error: $isRepeated", ({ stop, isRepeated }) => {
+    join("new", "two");
+    begin("a", "alice", "new");
+    const question = { n: 1, name: "code changed", inputDigest: "d", question: "Why?", stop };
+    state.one({ type: "EffectIntended", ...stepOf("a"), ...question, onDoubt: "ask" }, at);
+    const passDuty = (): string | undefined => {
+      const duty = new StopDuty({
+        state: state.tx,
+        index: LiveIndex.of(state.tx),
+        propose: async (command) => state.one(command, at),
+        warn: (message) => expect.unreachable(message),
+      });
+      duty.checkAll();
+      duty.pass();
+      return state.tx.task("a")?.status;
+    };
+    expect(passDuty()).toBe(isRepeated ? "running" : "waiting");
+
+    state.one({ type: "ShareVersion", version: "one", share: 1 }, at + 1);
+    expect(passDuty()).toBe("running");
+  });
+});
+
+describe("the check of new models", () => {
+  const register = (version: string, more: Partial<RegisterTeam>): CommandResult =>
+    state.one(
+      {
+        type: "RegisterTeam",
+        manifest: manifest(),
+        digest: hashManifest(manifest(), sha256),
+        version,
+        ...more,
+      },
+      at,
+    );
+  const open = { models: ["old", "new"], modelCheck: { state: "open" } } as const;
+
+  beforeEach(() => {
+    register("two", { models: ["old"] });
+    join("w1", "two");
+  });
+
+  it("names the models that the running version lacks, and keeps a refused version out", () => {
+    expect(register("three", open).details).toEqual({ newModels: ["new"] });
+    register("three", { modelCheck: { state: "refused", reason: "no such model" } });
+    expect(state.tx.rollout()?.current).toBe("two");
+    expect(listVersionFaults(state.tx, at)).toMatchObject([{ kind: "refused", name: "three" }]);
+  });
+
+  it("holds back neither a rollback nor the only worker", () => {
+    expect(register("one", open).outcome).not.toBe("refused");
+    leave("w1");
+    expect(register("three", open).outcome).toBe("ok");
   });
 });

@@ -13,6 +13,7 @@ import { hrefs } from "../route.ts";
 import type { ShownStep } from "../step-times.ts";
 import { Ago, Due } from "./ago.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
+import { EqualStops } from "./equal-stops.tsx";
 import { LongText } from "./long-text.tsx";
 import { NamedValues } from "./named-values.tsx";
 import { Progress } from "./progress.tsx";
@@ -191,6 +192,9 @@ export function Question(props: QuestionProps) {
       </div>
       {sent.state === "refused" ? (
         <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} />
+      ) : null}
+      {mayAnswer && waiting.stop !== undefined ? (
+        <EqualStops group={waiting.stop} choices={waiting.choices ?? []} isOpen={isOpen} />
       ) : null}
       {props.children}
     </fieldset>

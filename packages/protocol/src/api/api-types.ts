@@ -274,6 +274,15 @@ export interface ClusterView {
     /** The pools, coordinators or models. */
     readonly names: readonly string[];
   };
+  /** What is wrong with a deployment: its workers are `unready`, it had a `rollback`, a new model has `refused` its check, or an agent fails far more often (`regression`). */
+  readonly versionFaults?: readonly ({
+    readonly kind: "unready" | "rollback" | "refused" | "regression";
+    /** The version. For a `regression`, the agent. */
+    readonly name: string;
+    readonly reason: string;
+  })[];
+  /** The tasks that have stopped at a code change, if there are any. */
+  readonly stoppedTasks?: number;
   /** The tasks that wait for a signal, if there are any. */
   readonly awaitingSignals?: number;
   /** Unavailable services, and how many tasks wait for each. */
@@ -853,6 +862,8 @@ export interface QuestionFilter {
   readonly agent?: string;
   /** Only questions of this task, and of the tasks that it called. */
   readonly task?: string;
+  /** Only the stops of this group, or `all` stops. */
+  readonly stop?: string;
   /** Only what is in this space. */
   readonly space?: string;
   /** Questions per page, at most 1000. */
@@ -1973,6 +1984,8 @@ export interface VersionView {
   readonly unproven?: true;
   /** ISO 8601, by the leader's clock. Absent if no worker runs it any more. */
   readonly since?: string;
+  /** During a rollout: the agents of the new version that have not passed their trial yet. */
+  readonly untestedAgents?: readonly string[];
   readonly warning?: string;
   /** Why the cluster went back to the previous version. */
   readonly takenBack?: string;
@@ -2008,6 +2021,8 @@ export interface WaitingView {
     /** JSON Schema of the arguments. */
     readonly schema: Json;
   };
+  /** Set if the task has stopped because its code has changed. Equal stops have the same value. */
+  readonly stop?: string;
   /** Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole. */
   readonly wholeAt?: string;
   /** It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets. */

@@ -14,6 +14,7 @@ import {
 import { sentRequestSchema } from "../conversation/sent-request.ts";
 import { noteShown } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
+import { drawsSchema, stopSchema } from "../tasks/code-changes.ts";
 import {
   answerRulesSchema,
   approvesSchema,
@@ -313,6 +314,9 @@ const effectIntended = z.object({
   approves: optional(approvesSchema),
   equality: optional(equalitySchema),
   edit: optional(editSchema),
+  /** From feature level 8, like `stop`. */
+  draws: optional(drawsSchema),
+  stop: optional(stopSchema),
   inTool: optional(enclosingToolSchema),
   signal: optional(signalWaitSchema),
   /** Digest of the canonical input. */

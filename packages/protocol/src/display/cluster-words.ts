@@ -264,6 +264,7 @@ export interface Fault {
     | "tool"
     | "model"
     | "language"
+    | "stopped"
     | VersionFault["kind"];
   /** The pool, service, tool, model, version, agent or process. Empty if the fault is the whole cluster's. */
   readonly name: string;
@@ -281,6 +282,7 @@ export function listFaults(view: ClusterView, now: number): readonly Fault[] {
   const { outages = [], callFailures = [], unreadTexts, versionFaults = [] } = view;
   return [
     ...ofCluster,
+    ...(view.stoppedTasks === undefined ? [] : nameEach("stopped")),
     ...versionFaults.map(({ kind, name }) => ({ kind, name })),
     ...outages.flatMap(({ services }) => nameEach("outage", services)),
     ...callFailures.flatMap(({ kind, name, isFailing }) => (isFailing ? [{ kind, name }] : [])),

@@ -16,13 +16,25 @@ interface DescribedFault extends Advice {
 
 export function describeVersionFaults({
   versionFaults = [],
+  stoppedTasks,
 }: ClusterView): readonly DescribedFault[] {
-  return versionFaults.map((fault) => ({
-    key: `${fault.kind} ${fault.name}`,
+  const described = versionFaults.map(
+    (fault): DescribedFault => ({
+      key: `${fault.kind} ${fault.name}`,
+      state: "warn",
+      what: fault.reason,
+      ...advise(fault),
+    }),
+  );
+  if (stoppedTasks === undefined) return described;
+
+  return described.concat({
+    key: "stopped",
     state: "warn",
-    what: fault.reason,
-    ...advise(fault),
-  }));
+    title: `Tasks have stopped at a code change: ${stoppedTasks}`,
+    what: "The new code does not fit what they have recorded. Nothing is lost or undone.",
+    next: "Run `triad stops` to see the calls and to answer. Or deploy a fix, or roll back.",
+  });
 }
 
 function advise({ kind, name }: VersionFault): Advice {
@@ -46,11 +58,6 @@ function advise({ kind, name }: VersionFault): Advice {
       return {
         title: `The agent ${name} fails far more often in the new version`,
         next: "Read its errors with `triad tasks --status failed`. If they are not intended, roll back.",
-      };
-    case "stopped":
-      return {
-        title: `Tasks of ${name} have stopped at a code change`,
-        next: "Nothing is lost. Run `triad stops` to see the calls and to answer, or roll back.",
       };
   }
 }

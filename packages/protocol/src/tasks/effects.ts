@@ -13,6 +13,7 @@ import {
   text,
   whole,
 } from "../wire/schema-parts.ts";
+import { drawsSchema } from "./code-changes.ts";
 import { EFFECT_KINDS } from "./effect-kinds.ts";
 import { keyNotesSchema } from "./key-rule.ts";
 import { seqSchema } from "./result-order.ts";
@@ -144,6 +145,7 @@ const found = {
   after: optional(seqSchema),
   /** The beginning of a question. */
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
+  draws: optional(drawsSchema),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /** One of its tries may have happened, and has no result. From feature level 3, like `round`. */

@@ -146,6 +146,8 @@ function parseTimeOfDay(
     : undefined;
 }
 
+/** The function before it is watched, because no step writes these dates. */
+const writeDate = Date.prototype.toLocaleDateString;
 let today: { readonly day: string; readonly written: RegExp } | undefined;
 
 /**
@@ -158,9 +160,9 @@ function matchToday(nowMs: number): RegExp {
   const day = `${now.toDateString()} ${utc}`;
   if (today?.day !== day) {
     const local = [undefined, "en-US", "en-GB", "de-DE", "sv-SE"].flatMap((locale) => [
-      now.toLocaleDateString(locale),
+      writeDate.call(now, locale),
       ...(["medium", "long", "full"] as const).map((dateStyle) =>
-        now.toLocaleDateString(locale, { dateStyle }),
+        writeDate.call(now, locale, { dateStyle }),
       ),
     ]);
     // Longest first, because a short text may be part of a longer one.

@@ -116,6 +116,7 @@ export class RoundRequests {
       name: "generate",
       ...(this.ports.identifiesByParts ? this.byParts(toolsOver) : this.asWhole(toolsOver)),
       sent: () => this.buildInput(this.fitRounds(), toolsOver),
+      isRepair: rounds.at(-1)?.reply !== undefined,
       // Each round is an effect of its own.
       ...(options.id === undefined ? {} : { id: `${options.id} ${rounds.length}` }),
       onDoubt: options.onDoubt ?? "sameKey",

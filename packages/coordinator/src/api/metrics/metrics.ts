@@ -158,6 +158,10 @@ export class Metrics {
     "triad_tasks_running",
     `Tasks that have been accepted and have not ended. ${FROM_LOG}`,
   );
+  readonly tasksStopped: Gauge = this.#gauge(
+    "triad_tasks_stopped",
+    `Tasks that wait for the staff, because their code no longer fits their records. ${FROM_LOG}`,
+  );
   readonly tasksWaiting: Gauge<"for">;
   readonly modelCallsWaiting: Gauge<"model"> = new Gauge({
     name: "triad_model_calls_waiting",
@@ -354,6 +358,7 @@ export class Metrics {
   }
 
   setFaults(cluster: ClusterView, now: number): void {
+    this.tasksStopped.set(cluster.stoppedTasks ?? 0);
     this.faults.reset();
     for (const fault of listFaults(cluster, now)) this.faults.set(fault, 1);
   }

@@ -38,6 +38,9 @@ function inOrder(a: Entry, b: Entry): number {
   return due || a.question.askedAt - b.question.askedAt || (orderOf(a) < orderOf(b) ? -1 : 1);
 }
 
+const isInGroup = ({ stop }: ListedQuestion, group: string): boolean =>
+  stop !== undefined && (group === "all" || group === stop);
+
 export class Inbox {
   private readonly state: StateReader;
   private readonly index: Pick<LiveIndex, "open">;
@@ -54,6 +57,7 @@ export class Inbox {
 
   async page({
     agent,
+    stop,
     task: root,
     space = "",
     limit,
@@ -72,6 +76,7 @@ export class Inbox {
     for (const task of root === undefined ? this.index.open.of(space) : this.withCalled(root)) {
       if (!task.isAsking || (space !== "" && spaceOf(task.id) !== space)) continue;
       for (const question of task.questions ?? this.questionsOf(task)) {
+        if (stop !== undefined && !isInGroup(question, stop)) continue;
         const entry = { task: task.id, question };
         const asker = question.agent;
         counts.set(asker, (counts.get(asker) ?? 0) + 1);

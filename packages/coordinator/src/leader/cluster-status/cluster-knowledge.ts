@@ -197,7 +197,7 @@ export class ClusterKnowledge {
     const outages = this.ports.index.outages.summaries
       .slice(0, limits.MODEL_LINES_SHOWN)
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
-    const { awaitingSignals } = this.ports.index.open;
+    const { awaitingSignals, stops } = this.ports.index.open;
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const versionFaults = listVersionFaults(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
@@ -226,6 +226,7 @@ export class ClusterKnowledge {
       ...describePools(state, leaderStatus),
       ...(models.length === 0 ? {} : { models }),
       ...(outages.length === 0 ? {} : { outages }),
+      ...(stops.size > 0 && { stoppedTasks: stops.size }),
       ...(awaitingSignals > 0 && { awaitingSignals }),
       ...(callFailures.length === 0 ? {} : { callFailures }),
       ...(versionFaults.length > 0 && { versionFaults }),

@@ -29,6 +29,7 @@ import { WorkerWatch } from "../live/worker-watch.ts";
 import { listDueCommands, listDueTimes } from "./due-work.ts";
 import { HeartbeatCheck } from "./heartbeat-check.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
+import { StopDuty } from "./stop-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
 import { TeamWait } from "./team-wait.ts";
 import { TickDuty } from "./tick-duty.ts";
@@ -83,6 +84,7 @@ export class LeaderDuties {
   private readonly assigner: TaskAssigner;
   private readonly schedules: ScheduleDuty;
   readonly teamWait: TeamWait;
+  private readonly stops: StopDuty;
   private readonly ticks: TickDuty;
   private readonly heartbeats: HeartbeatCheck;
   private readonly watch: WorkerWatch;
@@ -102,6 +104,7 @@ export class LeaderDuties {
     const send = (command: Command): void => this.proposeOwnCommand(command);
     const noteAlive = (worker: string): void => this.noteWorkerAlive(worker);
     this.assigner = new TaskAssigner({ ...ports, leads });
+    this.stops = new StopDuty(ports);
     this.ticks = new TickDuty({ ...ports, leads, send });
     this.teamWait = new TeamWait({ ...ports, send });
     this.heartbeats = new HeartbeatCheck({ ...ports, noteAlive, send });
@@ -135,6 +138,7 @@ export class LeaderDuties {
     for (const { id, dueAt } of index.open.of(""))
       if (dueAt !== null) this.timers.add({ at: dueAt, task: id });
     this.schedules.begin();
+    this.stops.checkAll();
     this.assigner.schedule();
     this.schedulePass();
   }
@@ -228,7 +232,11 @@ export class LeaderDuties {
           reason: event.reason,
         });
         break;
+      case "team":
+        this.stops.checkAll();
+        break;
       case "worker":
+        this.stops.checkAll();
         // A registration counts as a sign of life. Otherwise a returning worker would be declared
         // lost before its first heartbeat.
         this.noteWorkerAlive(event.worker);
@@ -242,6 +250,7 @@ export class LeaderDuties {
     if (task.phase === "ended") return;
     // A resting task only waits for a person, a signal or a time.
     if (task.rests !== undefined) {
+      this.stops.noteResting(task.id);
       if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
       return;
     }
@@ -307,6 +316,7 @@ export class LeaderDuties {
     this.assigner.pass(at);
     if (waitsForTicks(this.ports.state.meta())) this.ticks.continueBatchedWork();
     this.runTimers(at);
+    this.stops.pass();
     if (nowMs - this.lastCheckMs < SILENCE_CHECK_MS) return;
     this.lastCheckMs = nowMs;
     this.teamWait.pass();

@@ -35,12 +35,15 @@ export function toRestingTask(
 
 export class OpenIndex {
   private readonly spaces = new Map<string, Map<string, OpenTask>>();
+  /** The resting tasks that have stopped at a code change, with these questions. */
+  readonly stops: Map<string, readonly ListedQuestion[]> = new Map();
   size = 0;
   asking = 0;
   awaitingSignals = 0;
 
   clear(): void {
     this.spaces.clear();
+    this.stops.clear();
     this.size = 0;
     this.asking = 0;
     this.awaitingSignals = 0;
@@ -59,6 +62,11 @@ export class OpenIndex {
     this.asking += Number(task?.isAsking === true) - Number(before?.isAsking === true);
     this.awaitingSignals +=
       Number(task?.isForSignal === true) - Number(before?.isForSignal === true);
+
+    const stops = task?.questions?.filter(({ stop }) => stop !== undefined);
+    if (stops?.length) this.stops.set(id, stops);
+    else this.stops.delete(id);
+
     if (task === undefined) own.delete(id);
     else own.set(id, task);
     if (own.size === 0) this.spaces.delete(space);

@@ -101,6 +101,7 @@ export function buildWaitingView(
             schema: parseSchema(tool.schema) ?? {},
           },
         }),
+    ...(effect.stop && { stop: effect.stop.group }),
     ...(approvesTool(effect) ? { approval: true } : {}),
     ...(answer?.answeredBy && { answeredBy: answer.answeredBy }),
     ...(until === undefined ? {} : { until: iso(until) }),

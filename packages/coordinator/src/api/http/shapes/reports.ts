@@ -27,6 +27,7 @@ const { space } = taskFilter.shape;
 export const questionFilter = z.strictObject({
   agent,
   task: optional(taskId).describe("Only questions of this task, and of the tasks that it called."),
+  stop: optional(z.string().max(64)).describe("Only the stops of this group, or `all` stops."),
   space,
   limit: count(limits.QUESTIONS_LISTED_MAX)
     .default(50)

@@ -183,6 +183,9 @@ export const waitingView = z.object({
   ).describe(
     'The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments.',
   ),
+  stop: optional(z.string()).describe(
+    "Set if the task has stopped because its code has changed. Equal stops have the same value.",
+  ),
   wholeAt: optional(z.string()).describe(
     "Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole.",
   ),

@@ -337,13 +337,16 @@ export const clusterView = z
     versionFaults: optional(
       z.array(
         z.object({
-          kind: z.enum(["unready", "rollback", "refused", "regression", "stopped"]),
-          name: z.string().describe("The version. For `regression` and `stopped`, the agent."),
+          kind: z.enum(["unready", "rollback", "refused", "regression"]),
+          name: z.string().describe("The version. For a `regression`, the agent."),
           reason: z.string(),
         }),
       ),
     ).describe(
-      "What is wrong with a deployment: its workers are `unready`, it had a `rollback`, a new model has `refused` its check, an agent fails far more often (`regression`), or tasks have `stopped`.",
+      "What is wrong with a deployment: its workers are `unready`, it had a `rollback`, a new model has `refused` its check, or an agent fails far more often (`regression`).",
+    ),
+    stoppedTasks: optional(whole).describe(
+      "The tasks that have stopped at a code change, if there are any.",
     ),
     awaitingSignals: optional(whole).describe(
       "The tasks that wait for a signal, if there are any.",

@@ -136,6 +136,10 @@ export interface EffectRecord {
   readonly sharesKey?: true;
   /** The other outermost tasks whose failed calls have had its `key` before. */
   readonly keyOrigins?: readonly string[];
+  /** The random values that the code drew before this call. */
+  readonly draws?: NonNullable<EffectIntended["draws"]>;
+  /** The question of a step whose code no longer fits (stops.ts). Equal stops share a group. */
+  readonly stop?: { readonly version: string; readonly group: string };
   /** The effect of this step that has taken over its key (repeated-effects.ts). */
   readonly keyHeir?: number;
   /** So many tries in place have failed, and the call has not ended (call-tries.ts). */

@@ -11,6 +11,8 @@ export interface ListedQuestion {
   readonly n: number;
   readonly agent: string;
   readonly askedAt: number;
+  /** The group of a stop. From level 8 on. */
+  readonly stop?: string;
   /** The end of its own time, or the deadline of its task. */
   readonly dueAt: number | null;
 }

@@ -31,6 +31,7 @@ import { parkStep } from "./park-step.ts";
 import { inheritStepKey } from "./repeated-effects.ts";
 import { awaitSignal } from "./signal-waits.ts";
 import type { OwnedStep } from "./step-owner.ts";
+import { describeStop, noteStopInTrial } from "./stops.ts";
 import { addressRepairQuestion } from "./undo-by-hand.ts";
 
 /**
@@ -68,8 +69,9 @@ export function addEffect(
 ): CommandResult {
   const { count, undos = 0 } = readJournal(app.tx, command);
   const isUndo = owner.task.undoing !== undefined;
-  // Undos have no limit, or a step that has reached it could not be undone.
-  if (!isUndo && Math.max(count + 1, command.n) - undos > limits.EFFECTS_MAX) {
+  // A step that has reached the limit must still be able to stop, and to be undone.
+  const isLimited = !isUndo && command.stop === undefined;
+  if (isLimited && Math.max(count + 1, command.n) - undos > limits.EFFECTS_MAX) {
     const message = `more than ${limits.EFFECTS_MAX} effects and calls in one step: hand the rest on, to the same agent if you like`;
     return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
   }
@@ -98,6 +100,10 @@ export function beginEffect(
   const { task, member } = owner;
   const { question, call: subagentCall } = command;
   const fresh = createEffectRecord(app, member, command, lasting);
+  if (command.stop !== undefined) {
+    const stop = { ...fresh, ...describeStop(app, owner, command) };
+    return waitForAnswer(app, noteStopInTrial(app, owner, command), stop, command);
+  }
 
   const asksOrDelegates = question !== undefined || subagentCall !== undefined;
   const callsToolOrService = isAgentsDeed(fresh);
@@ -107,7 +113,8 @@ export function beginEffect(
   // approval.
   const compared = compareWithEqualCalls(app, task, command, fresh);
   const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
-  const record = inheritStepKey(app, command, compared, replaced);
+  const draws = replaced?.draws ?? command.draws;
+  const record = inheritStepKey(app, command, draws ? { ...compared, draws } : compared, replaced);
 
   app.retain(record.questionBody, record.argumentsBody);
   app.release(replaced?.questionBody, replaced?.argumentsBody);

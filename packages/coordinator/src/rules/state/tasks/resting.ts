@@ -113,13 +113,14 @@ export function listInboxQuestions(
     ({ effect }) => effect.answer?.answeredBy !== "user",
   );
   return listed.map(
-    ({ member: { member, agent }, effect: { n, until, startedAt: askedAt = openedAt } }) => {
+    ({ member: { member, agent }, effect: { n, until, stop, startedAt: askedAt = openedAt } }) => {
       return {
         step: step.n,
         member,
         n,
         agent: agent ?? "",
         askedAt,
+        ...(stop && { stop: stop.group }),
         dueAt: pickEarlierTime(deadlineAt, until),
       };
     },

@@ -30,6 +30,7 @@ import {
   writeEffect,
 } from "../store/journal.ts";
 import { findVersionByWorkerId, getWorkerVersion, selectWorkers } from "../store/version-choice.ts";
+import { noteRegression } from "../team/regressions.ts";
 import { isRejected, noteVersionFailure } from "../team/version-trial.ts";
 import {
   assignPicks,
@@ -45,7 +46,6 @@ import { failOverTask, routeAgain } from "./failover.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { askToUndo } from "./undo-by-hand.ts";
-import { noteRegression } from "../team/regressions.ts";
 
 export function applyStepFailed(app: Application, command: StepFailed): CommandResult {
   const found = findOwnedStep(app, command);
@@ -58,7 +58,10 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   addUsageOfFailure(app, member, task.id);
   const version = findVersionByWorkerId(app.tx, member.worker);
   const isTeamsFault = !blamesCustomer(command.error);
-  if (isTeamsFault) {learnFailed(app, task, agentName, member.requires, version);noteRegression(app, agentName);}
+  if (isTeamsFault) {
+    learnFailed(app, task, agentName, member.requires, version);
+    noteRegression(app, agentName);
+  }
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
 
   const attemptsMax =

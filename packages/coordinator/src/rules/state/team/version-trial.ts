@@ -13,6 +13,7 @@
  */
 
 import { kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
+import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
 import { listCountedFailures } from "../records/version-records.ts";
@@ -29,10 +30,8 @@ import {
   selectWorkers,
 } from "../store/version-choice.ts";
 import { setCurrentVersion } from "./versions.ts";
-import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
 
 const REASON_LENGTH = 512;
-
 
 const hasWorkerUp = (tx: StateReader, version: string | undefined): boolean =>
   tx.workers().some((worker) => worker.state === "up" && getWorkerVersion(tx, worker) === version);

@@ -1,0 +1,62 @@
+/**
+ * The recorded results that a replay has given to the step's code. They tell a call's place: the
+ * result after which the code makes it. `seq` orders the results (result-order.ts of the protocol).
+ */
+
+interface GivenResult {
+  readonly n: number;
+  readonly seq: number;
+  /** The highest `seq` up to this one. Moved calls get their results out of order. */
+  readonly seqMax: number;
+}
+
+/** A record, or the random values that were recorded with it. */
+interface Placed {
+  readonly n: number;
+  readonly after?: number;
+}
+
+export class GivenResults {
+  /** The highest number of an effect whose result the code has got, and the highest `seq`. */
+  numberMax = 0;
+  seqMax = 0;
+  private readonly results: GivenResult[] = [];
+  private readonly indexBySeq = new Map<number, number>();
+  private readonly numbers = new Set<number>();
+
+  /** How many results the code has got. Read it when the code makes a call. */
+  get position(): number {
+    return this.results.length;
+  }
+
+  add(n: number, seq: number): void {
+    this.numberMax = Math.max(this.numberMax, n);
+    this.seqMax = Math.max(this.seqMax, seq);
+    this.indexBySeq.set(seq, this.results.length);
+    this.numbers.add(n);
+    this.results.push({ n, seq, seqMax: this.seqMax });
+  }
+
+  has(n: number): boolean {
+    return this.numbers.has(n);
+  }
+
+  /** The effect whose result came last before this position. */
+  findPrevious(position: number): number | undefined {
+    return this.results[position - 1]?.n;
+  }
+
+  /** Whether this position follows the same result as the record did. Newer calls don't count. */
+  isAtPlace({ n, after }: Placed, position: number): boolean {
+    if (after === undefined) return false;
+    const isReached = after === 0 || (this.indexBySeq.get(after) ?? position) < position;
+    if (!isReached) return false;
+
+    for (let i = position - 1; i >= 0; i--) {
+      const result = this.results[i]!;
+      if (result.seqMax <= after) break;
+      if (result.n < n && result.seq > after) return false;
+    }
+    return true;
+  }
+}

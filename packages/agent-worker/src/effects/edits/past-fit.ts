@@ -1,0 +1,325 @@
+/**
+ * Checks that a step's code still fits its records (docs/steps/code-changes.md). One call can't show
+ * whether it is a changed call or an added one. What follows it can. And a replay calls nothing, so
+ * it can try a match first.
+ *
+ * - E1: A call without a record borrows a free record of its kind at its place. Nothing new is
+ *   called until the code reaches a record that followed the borrowed one.
+ * - E2: If a later call owns that record, or the code can't get so far, the code runs again without
+ *   the loan. The new call is then the record's rival, and only models and reads may run.
+ * - E3: A loan holds if the call is only reworded (C2 of the matcher), or if the staff says "keep".
+ * - E4: The step stops if a new value would replace one that other records have followed.
+ * - E5: It also stops if edited code throws before the end of its records. An undo replays the
+ *   code, so it could not reach the later calls.
+ * - E6: These rules apply to records of another version. With `isStrict`, they also apply to each
+ *   record that a wait has followed.
+ */
+import type { KindName, TaskError } from "@triad/protocol";
+import {
+  type EffectMatcher,
+  findReworded,
+  isIdentified,
+  isSettled,
+  listIdentities,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
+import type { Match } from "../decide-call.ts";
+import type { EffectCall } from "../effect-call.ts";
+import type { GivenResults } from "./given-results.ts";
+import { follows, type RecordedPast } from "./recorded-past.ts";
+import type { CurrentCall, Stop } from "./stop-question.ts";
+
+/** What earlier runs of this start have shown. It only grows, so the runs come to an end. */
+export interface Findings {
+  /** The records that calls have found as their own after they were lent. */
+  readonly owned: Set<number>;
+  hasLoanFailed: boolean;
+  /** See recorded-draws.ts. */
+  drawsEarly: boolean;
+}
+
+interface FitParts {
+  readonly past: RecordedPast;
+  readonly given: GivenResults;
+  readonly matcher: EffectMatcher;
+  readonly findings: Findings;
+  readonly staffAnswers: ReadonlySet<unknown>;
+  readonly isStrict: boolean;
+  /** An undo borrows records to find its calls, and never stops. */
+  readonly isUndoing: boolean;
+}
+
+interface Loan {
+  readonly recorded: RecordedEffect;
+  readonly current: CurrentCall;
+  /** Otherwise it only shows whether a later call owns the record. */
+  readonly holds: boolean;
+}
+
+interface Rival {
+  readonly current: CurrentCall;
+  /** Its own number, if an earlier start has made it. */
+  readonly n: number;
+  readonly blocksActions: boolean;
+}
+
+const WORDED: ReadonlySet<KindName | undefined> = new Set(["model", "agent", "question"] as const);
+const NEW = Number.POSITIVE_INFINITY;
+
+const describeReplaced = ({ name }: RecordedEffect): string =>
+  `it makes another call in place of the recorded "${name}"`;
+const describeSkipped = ({ name }: RecordedEffect): string =>
+  `it skips a recorded "${name}", and another call of that name is new or changed`;
+
+export class PastFit {
+  /** Once this is set, the start makes no further call. */
+  misfit: "rerun" | Stop | undefined;
+  private readonly parts: FitParts;
+  /** Those that `check` has not confirmed yet. */
+  private loans: Loan[] = [];
+  private readonly lentByIdentity = new Map<string, RecordedEffect>();
+  /** By the free record that the call may have replaced. */
+  private readonly rivals = new Map<RecordedEffect, Rival>();
+
+  constructor(parts: FitParts) {
+    this.parts = parts;
+  }
+
+  /** The code may hold a result that is not its own. */
+  get hasLoans(): boolean {
+    return this.loans.length > 0;
+  }
+
+  /** The matcher still finds the records that can't be borrowed by their words. */
+  mayGuess(record: RecordedEffect): boolean {
+    const { past, staffAnswers } = this.parts;
+    const isCovered =
+      WORDED.has(record.kind) && record.after !== undefined && past.isOfOtherCode(record);
+    if (!isCovered || !isUsable(record)) return true;
+
+    // After "redo" nothing is borrowed, but a reworded call still keeps its result.
+    return staffAnswers.has("redo") && this.mayBeReworded(record);
+  }
+
+  /** Takes what the matcher has found for a call, and returns what counts. */
+  review(current: CurrentCall, found: Match): Match {
+    if (typeof found !== "string") {
+      this.noteOwnRecord(current, found);
+      return found;
+    }
+    if (this.reclaim(current)) return found;
+
+    const borrowed = this.borrow(current);
+    if (borrowed !== undefined) return borrowed;
+
+    this.checkRepair(current);
+    const isRival = this.addRival(current, NEW);
+    // Its record is then marked, so that later starts know it as a rival too.
+    return isRival && current.call.kind === "model" ? "unsure" : found;
+  }
+
+  /** Call this before anything new is called, and before the start ends (E1, E4). */
+  check(next?: EffectCall): void {
+    if (this.hasLoans) this.checkLoans();
+
+    const isHarmless = next?.kind === "model" || next?.readOnly === true;
+    if (!isHarmless) {
+      for (const [recorded, { current, blocksActions }] of this.rivals) {
+        if (!blocksActions || !this.parts.past.isFree(recorded)) continue;
+        this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current });
+      }
+    }
+    if (this.misfit === undefined) this.loans = [];
+  }
+
+  /** Follows E5. */
+  checkThrow(error: TaskError): void {
+    const { past } = this.parts;
+    const recorded = past.findAhead();
+    if (!past.isEdited || recorded === undefined) return;
+
+    this.giveBackOrStop({
+      reason: `it throws before the end of its recorded calls: ${error.message}`,
+      recorded,
+      error,
+    });
+  }
+
+  stop(stop: Stop): void {
+    const { staffAnswers, isUndoing } = this.parts;
+    if (!isUndoing && !staffAnswers.has("redo")) this.misfit ??= stop;
+  }
+
+  rerun(): void {
+    this.misfit ??= "rerun";
+  }
+
+  /** A wrong loan may be the cause, so the code first runs without loans (E2). */
+  private giveBackOrStop(stop: Stop): void {
+    if (this.parts.isUndoing || this.misfit !== undefined) return;
+    if (!this.hasLoans) {
+      this.stop(stop);
+      return;
+    }
+
+    this.parts.findings.hasLoanFailed = true;
+    this.rerun();
+  }
+
+  private noteOwnRecord(current: CurrentCall, record: RecordedEffect): void {
+    const { past } = this.parts;
+    this.rivals.delete(record);
+    for (const [recorded, rival] of this.rivals) {
+      const hasUsedOldValue = record.n < rival.n && follows(record, recorded);
+      if (!hasUsedOldValue || !past.isFree(recorded)) continue;
+      this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current: rival.current });
+    }
+
+    if (isSettled(record.like) && record.kind === "model") this.addRival(current, record.n);
+    past.noteReached(record);
+  }
+
+  /** Returns whether the call's own record is lent to another call (E2). */
+  private reclaim({ input }: CurrentCall): boolean {
+    if (!this.hasLoans) return false;
+    const [lent] = listIdentities(input.sought).flatMap(
+      (one) => this.lentByIdentity.get(one) ?? [],
+    );
+    if (lent === undefined) return false;
+
+    this.parts.findings.owned.add(lent.n);
+    this.misfit = "rerun";
+    return true;
+  }
+
+  /** Follows E1 and E3. */
+  private borrow(current: CurrentCall): RecordedEffect | undefined {
+    const { past, given, matcher, findings, staffAnswers } = this.parts;
+    const { call, input, position } = current;
+    const isKept = staffAnswers.has("keep");
+    if (findings.hasLoanFailed || call.isExact || (staffAnswers.has("redo") && !isKept))
+      return undefined;
+
+    const isQuestion = call.kind === "question";
+    const here = this.listCandidates(call).filter((record) => given.isAtPlace(record, position));
+    const edited = here.filter((record) => this.mayBeReworded(record));
+    const reworded = call.signal === undefined ? findReworded(edited, input.sought) : undefined;
+    const recorded = reworded ?? here[0];
+    if (recorded === undefined) return undefined;
+
+    // Another question is simply asked, unless the step has used the old answer.
+    if (isQuestion && reworded === undefined && !past.isFollowed(recorded)) return undefined;
+
+    this.loans.push({ recorded, current, holds: reworded !== undefined || isKept });
+    for (const identity of listIdentities(recorded)) this.lentByIdentity.set(identity, recorded);
+    return matcher.claim(recorded);
+  }
+
+  /** After a newer result, a question may show that result in place of the approved one. */
+  private mayBeReworded(record: RecordedEffect): boolean {
+    const { past, given } = this.parts;
+    const mayShowNewValue = record.kind === "question" && given.numberMax > record.n;
+    return past.isOfOtherCode(record) && !mayShowNewValue;
+  }
+
+  private checkLoans(): void {
+    const { past, staffAnswers } = this.parts;
+    if (staffAnswers.has("keep")) return;
+
+    const unproven = this.loans.find(({ recorded }) => past.hasUnreachedFollowers(recorded));
+    if (unproven) this.giveBackOrStop({ ...unproven, reason: describeReplaced(unproven.recorded) });
+
+    const changed = this.loans.find(({ holds }) => !holds);
+    if (changed)
+      this.stop({ ...changed, reason: describeReplaced(changed.recorded), mayKeep: true });
+
+    const byName = new Map(this.loans.map(({ current }) => [current.call.name, current]));
+    for (const current of byName.values()) {
+      const recorded = this.findSkipped(current.call);
+      if (recorded)
+        this.stop({ reason: describeSkipped(recorded), recorded, current, mayKeep: true });
+    }
+  }
+
+  /** A model is asked to repair an answer that the old code has accepted and used. */
+  private checkRepair(current: CurrentCall): void {
+    const { past, given } = this.parts;
+    const recorded = past.get(given.findPrevious(current.position));
+    if (!current.call.isRepair || recorded === undefined) return;
+    if (!past.isOfOtherCode(recorded) || !past.hasUnreachedFollowers(recorded)) return;
+
+    this.giveBackOrStop({
+      reason: "a recorded answer no longer fits its `schema` or `check`",
+      recorded,
+      current,
+    });
+  }
+
+  /** Returns whether the call may replace a recorded one. */
+  private addRival(current: CurrentCall, n: number): boolean {
+    const { past, given } = this.parts;
+    const { call, position } = current;
+    const ahead = past.findAhead();
+    if (ahead === undefined) return false;
+
+    const used = this.listCandidates(call).filter(
+      (record) => record.n < n && past.isFollowed(record),
+    );
+    for (const record of used) {
+      const isHere = given.isAtPlace(record, position);
+      if (!isHere && record.name !== call.name) continue;
+      this.rivals.set(record, { current, n, blocksActions: isHere && call.kind !== "effect" });
+    }
+
+    // The call may also have been moved to a later place of the past.
+    const mayBeMoved = ahead.n < n && (call.kind === "model" || call.kind === "agent");
+    const recorded = mayBeMoved ? this.findSkipped(call) : undefined;
+    if (recorded) this.stop({ reason: describeSkipped(recorded), recorded, current });
+    return used.length > 0;
+  }
+
+  private findSkipped(call: EffectCall): RecordedEffect | undefined {
+    const { past } = this.parts;
+    for (const record of past.listFree(call.kind)) {
+      const mayBeSame = record.name === call.name && !hasOtherId(record, call);
+      if (mayBeSame && past.isOfOtherCode(record) && past.isPassed(record)) return record;
+    }
+    return undefined;
+  }
+
+  /** The free records that the call may be, in a changed form. */
+  private listCandidates(call: EffectCall): readonly RecordedEffect[] {
+    const { past, findings } = this.parts;
+    if (past.findAhead() === undefined) return [];
+
+    return [...past.listFree(call.kind)].filter(
+      (record) =>
+        isUsable(record) &&
+        !findings.owned.has(record.n) &&
+        !past.isPassed(record) &&
+        this.isGuarded(record, call),
+    );
+  }
+
+  /** Follows E6. For another input of an action, a person is asked anyway (decide-call.ts). */
+  private isGuarded(record: RecordedEffect, call: EffectCall): boolean {
+    const { past, isStrict } = this.parts;
+    const isSameName = record.name === call.name;
+    if (isSameName && hasOtherId(record, call)) return false;
+    if (call.signal !== undefined) return isSameName && (isStrict || past.isEdited);
+
+    const isStrictlyGuarded = isStrict && past.isFollowedByWait(record);
+    if (call.kind === "effect") {
+      return isStrictlyGuarded && (isSameName ? call.readOnly === true : past.isEdited);
+    }
+    return isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || past.isOfOtherCode(record));
+  }
+}
+
+/** A record that a replay can use without calling anything. */
+export function isUsable({ outcome, isOpen, again, isVoid, retryAt }: RecordedEffect): boolean {
+  return !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true);
+}
+
+const hasOtherId = (record: RecordedEffect, call: EffectCall): boolean =>
+  isIdentified(record.like) && call.id !== undefined;

@@ -1,0 +1,211 @@
+/**
+ * Keeps the values of `turn.uuid()` and `turn.random()` across an edit. A value is derived from its
+ * source: the path of calls before it, and a count (derived-randomness.ts). An added call changes
+ * that path. So the sources are recorded with the next call.
+ *
+ * - D1: Code that takes the recorded path gets the values of that path. So unchanged code needs no
+ *   guess, and never stops.
+ * - D2: Other code gets the values that were drawn at its place.
+ * - D3: If a recorded call is reached without its values, the call before them may be gone. The
+ *   code runs again, and may then take values early.
+ * - D4: If that does not help, or the values at a place are ambiguous, the step stops.
+ */
+import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
+import type { RecordedEffect } from "../../core/index.ts";
+import type { Match } from "../decide-call.ts";
+import type { DrawSource } from "../derived-randomness.ts";
+import type { GivenResults } from "./given-results.ts";
+import type { Findings, PastFit } from "./past-fit.ts";
+import type { RecordedPast } from "./recorded-past.ts";
+
+/** Two for each effect that a step may make. The dispatch of a replay must hold them all. */
+const STEP_RUNS_MAX = 20_000;
+
+interface RecordedRun extends DrawRun {
+  /** The record that has it. */
+  readonly n: number;
+  taken: number;
+}
+
+/** What the code has drawn since its last call. */
+export interface Drawn {
+  readonly fresh: DrawRun[];
+  readonly recorded: Set<RecordedRun>;
+}
+
+interface DrawParts {
+  readonly past: RecordedPast;
+  readonly given: GivenResults;
+  readonly fit: PastFit;
+  readonly findings: Findings;
+}
+
+export class RecordedDraws {
+  private readonly parts: DrawParts;
+  /** The runs with values that are not taken yet, in their order. */
+  private readonly left: Set<RecordedRun>;
+  private readonly byPath: ReadonlyMap<string, RecordedRun[]>;
+  private readonly byRecord: ReadonlyMap<number, RecordedRun[]>;
+  private readonly bySeq: ReadonlyMap<number | undefined, RecordedEffect>;
+  /** The count of the next new value on a recorded path. */
+  private readonly nextIndex = new Map<string, number>();
+  private drawn: Drawn | undefined;
+  private last: RecordedRun | undefined;
+  private runCount: number;
+  private hasLeftPath = false;
+  private hasNewValue = false;
+  private lastAddedAt = -1;
+  private hasAddedInParallel = false;
+
+  constructor(records: readonly RecordedEffect[], parts: DrawParts) {
+    const runs = records
+      .flatMap(({ n, draws = [] }) => draws.map((run) => ({ ...run, n, taken: 0 })))
+      .sort((a, b) => a.n - b.n);
+    this.parts = parts;
+    this.left = new Set(runs);
+    this.runCount = runs.length;
+    this.byPath = Map.groupBy(runs, ({ path }) => path);
+    this.byRecord = Map.groupBy(runs, ({ n }) => n);
+    this.bySeq = new Map(parts.findings.drawsEarly ? records.map((one) => [one.seq, one]) : []);
+    for (const { path, from, count } of runs) {
+      this.nextIndex.set(path, Math.max(this.nextIndex.get(path) ?? 0, from + count));
+    }
+  }
+
+  /** @param derived the source that today's path gives */
+  draw(derived: DrawSource): DrawSource {
+    this.drawn ??= { fresh: [], recorded: new Set() };
+    const run = this.findOnPath(derived.path) ?? this.findAtPlace();
+    if (run === undefined) return this.drawNew(derived, this.drawn.fresh);
+
+    const index = run.from + run.taken++;
+    if (run.taken === run.count) this.left.delete(run);
+    this.drawn.recorded.add(run);
+    this.last = run;
+    return { path: run.path, index };
+  }
+
+  /** Call this at once when the code makes a call. */
+  takeDrawn(): Drawn | undefined {
+    const { drawn } = this;
+    this.drawn = undefined;
+    return drawn;
+  }
+
+  /** Checks the values that went before a call. Returns those that its new record must hold. */
+  noteCall(
+    match: Match,
+    position: number,
+    drawn: Drawn | undefined,
+  ): readonly DrawRun[] | undefined {
+    const isNew = typeof match === "string";
+    if (this.parts.past.isEdited) {
+      if (isNew) this.noteAddedCall(match, position);
+      else this.checkOwnValues(match, drawn);
+    }
+    if (drawn === undefined || drawn.fresh.length === 0) return undefined;
+
+    const own = isNew ? drawn.fresh.splice(0, DRAW_RUNS_MAX) : undefined;
+    const { fresh = [], recorded = new Set<RecordedRun>() } = this.drawn ?? {};
+    this.drawn = { fresh: drawn.fresh.concat(fresh), recorded };
+    return own;
+  }
+
+  /** Follows D1. After an edit, the path may be that of a later place. */
+  private findOnPath(path: string): RecordedRun | undefined {
+    const { past, given } = this.parts;
+    const run = this.byPath.get(path)?.find((one) => this.left.has(one));
+    if (run === undefined || !past.isEdited) return run;
+
+    const isUnchangedSoFar = !this.hasLeftPath && given.numberMax < run.n;
+    return isUnchangedSoFar || this.isHere(run) ? run : undefined;
+  }
+
+  /** Follows D2. */
+  private findAtPlace(): RecordedRun | undefined {
+    if (!this.parts.past.isEdited) return undefined;
+    const run =
+      this.findLeft((one) => this.isHere(one)) ?? this.findLeft((one) => this.mayTakeEarly(one));
+    if (run === undefined) return undefined;
+
+    this.hasLeftPath = true;
+    if (this.hasAddedInParallel && this.left.size > 1) {
+      this.stop("new calls in parallel may have changed the order of its random values", run);
+    }
+    return run;
+  }
+
+  private drawNew({ path, index: derivedIndex }: DrawSource, fresh: DrawRun[]): DrawSource {
+    const { past, given } = this.parts;
+    const { last } = this;
+    if (
+      past.isEdited &&
+      last !== undefined &&
+      this.isHere(last) &&
+      past.findAhead() !== undefined
+    ) {
+      this.stop("it draws more random values at one place than before", last);
+    }
+
+    // No new value may equal a recorded one.
+    const index = Math.max(derivedIndex, this.nextIndex.get(path) ?? 0);
+    if (this.nextIndex.has(path)) this.nextIndex.set(path, index + 1);
+    this.hasNewValue = true;
+
+    const after = given.seqMax;
+    const open = fresh.at(-1);
+    const continuesRun =
+      open?.path === path && open.after === after && open.from + open.count === index;
+    if (continuesRun) fresh[fresh.length - 1] = { ...open, count: open.count + 1 };
+    else if (this.runCount++ < STEP_RUNS_MAX) fresh.push({ path, from: index, count: 1, after });
+    return { path, index };
+  }
+
+  private noteAddedCall(match: "new" | "unsure", position: number): void {
+    const [unused] = this.left;
+    if (match === "unsure" && this.hasNewValue && unused !== undefined)
+      this.takeEarlyOrStop(unused);
+
+    this.hasAddedInParallel ||= position <= this.lastAddedAt;
+    this.lastAddedAt = Math.max(this.lastAddedAt, position);
+  }
+
+  /** Follows D3. A call that is reached without its own values must have got no others instead. */
+  private checkOwnValues(record: RecordedEffect, drawn: Drawn | undefined): void {
+    const own = this.byRecord.get(record.n);
+    if (own === undefined) return;
+
+    const unused = own.find((run) => this.left.has(run));
+    const hasValues = drawn !== undefined && drawn.fresh.length + drawn.recorded.size > 0;
+    const hasOnlyOthers = hasValues && !own.some((run) => drawn.recorded.has(run));
+    const isSkipped = unused !== undefined && (hasValues || this.hasNewValue);
+    if (isSkipped || (hasOnlyOthers && this.hasNewValue)) this.takeEarlyOrStop(own[0]!);
+  }
+
+  private takeEarlyOrStop(run: RecordedRun): void {
+    const { findings, fit } = this.parts;
+    if (findings.drawsEarly) this.stop("a random value would change", run);
+    else fit.rerun();
+    findings.drawsEarly = true;
+  }
+
+  private stop(reason: string, { n }: RecordedRun): void {
+    this.parts.fit.stop({ reason, recorded: this.parts.past.get(n) });
+  }
+
+  private isHere(run: RecordedRun): boolean {
+    const { given } = this.parts;
+    return !given.has(run.n) && given.isAtPlace(run, given.position);
+  }
+
+  /** The code has not made the call after which the run was drawn. */
+  private mayTakeEarly({ after }: RecordedRun): boolean {
+    const before = this.bySeq.get(after);
+    return before !== undefined && this.parts.past.isFree(before);
+  }
+
+  private findLeft(fits: (run: RecordedRun) => boolean): RecordedRun | undefined {
+    for (const run of this.left) if (fits(run)) return run;
+    return undefined;
+  }
+}

@@ -1,0 +1,114 @@
+/** The records of a step's earlier starts, and how far this start's code has come through them. */
+import type { KindName } from "@triad/protocol";
+import {
+  compareVersion,
+  type EffectMatcher,
+  isSettled,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
+
+const WAITS: ReadonlySet<KindName | undefined> = new Set([
+  "question",
+  "approval",
+  "browser",
+  "sleep",
+  "agent",
+] as const);
+
+/** Whether the code had got the record's result when it made the later call. */
+export function follows(later: RecordedEffect | undefined, { seq }: RecordedEffect): boolean {
+  return seq !== undefined && (later?.after ?? 0) >= seq;
+}
+
+export class RecordedPast {
+  /** Another version of the team has made some of the records. */
+  readonly isEdited: boolean;
+  private readonly matcher: EffectMatcher;
+  private readonly version: string | undefined;
+  private readonly byNumber: ReadonlyMap<number, RecordedEffect>;
+  /** Claimed records leave these two when they are next read. */
+  private readonly freeByKind: ReadonlyMap<KindName | undefined, Set<RecordedEffect>>;
+  private readonly freeByPlace: RecordedEffect[];
+  private readonly last: RecordedEffect | undefined;
+  private readonly lastWait: RecordedEffect | undefined;
+  /** The latest place of the records that calls have found as their own. */
+  private reached = 0;
+
+  constructor(
+    records: readonly RecordedEffect[],
+    matcher: EffectMatcher,
+    version: string | undefined,
+  ) {
+    this.matcher = matcher;
+    this.version = version;
+    this.isEdited = records.some((record) => this.isOfOtherCode(record));
+
+    const inOrder = records.toSorted((a, b) => a.n - b.n);
+    const kinds = [...Map.groupBy(inOrder, ({ kind }) => kind)];
+    this.byNumber = new Map(inOrder.map((record) => [record.n, record]));
+    this.freeByKind = new Map(kinds.map(([kind, group]) => [kind, new Set(group)]));
+    this.freeByPlace = inOrder
+      .filter(({ after }) => after !== undefined)
+      .sort((a, b) => a.after! - b.after!);
+    this.last = this.freeByPlace.at(-1);
+    this.lastWait = this.freeByPlace.findLast(({ kind }) => WAITS.has(kind));
+  }
+
+  get(n: number | undefined): RecordedEffect | undefined {
+    return this.byNumber.get(n ?? 0);
+  }
+
+  noteReached({ after = 0 }: RecordedEffect): void {
+    this.reached = Math.max(this.reached, after);
+  }
+
+  isOfOtherCode({ like }: RecordedEffect): boolean {
+    return compareVersion(like, this.version) === "other";
+  }
+
+  /** No call of this start has claimed it. A call that only repeated another one does not count. */
+  isFree(record: RecordedEffect): boolean {
+    return this.matcher.isFree(record) && !isSettled(record.like);
+  }
+
+  /** In the order of their numbers. */
+  *listFree(kind: KindName | undefined): Generator<RecordedEffect> {
+    const group = this.freeByKind.get(kind);
+    for (const record of group ?? []) {
+      if (this.isFree(record)) yield record;
+      else group?.delete(record);
+    }
+  }
+
+  /** The last record that the code has yet to reach. Undefined at the end of the past. */
+  findAhead(): RecordedEffect | undefined {
+    const last = this.findLastFree();
+    return last === undefined || this.isPassed(last) || last.after! < this.reached
+      ? undefined
+      : last;
+  }
+
+  /** The code has reached a record that followed this one. */
+  isPassed({ seq }: RecordedEffect): boolean {
+    return seq !== undefined && this.reached >= seq;
+  }
+
+  isFollowed(record: RecordedEffect): boolean {
+    return follows(this.last, record);
+  }
+
+  isFollowedByWait(record: RecordedEffect): boolean {
+    return follows(this.lastWait, record);
+  }
+
+  /** Records have followed this one, and the code has reached none of them. */
+  hasUnreachedFollowers(record: RecordedEffect): boolean {
+    return !this.isPassed(record) && follows(this.findLastFree(), record);
+  }
+
+  private findLastFree(): RecordedEffect | undefined {
+    const records = this.freeByPlace;
+    while (records.length > 0 && !this.isFree(records.at(-1)!)) records.pop();
+    return records.at(-1);
+  }
+}

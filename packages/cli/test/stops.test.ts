@@ -1,0 +1,61 @@
+/** Tasks wait across deployments that break them, and the staff answers from the terminal. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
+import { afterAll, expect, it } from "vitest";
+import { startTriad, type Triad } from "../src/start.ts";
+import { runTriad } from "./run-triad.ts";
+
+// Inside the package, so that the team can import the other packages.
+const folder = mkdtempSync(join(import.meta.dirname, ".dev-"));
+let triad: Triad | undefined;
+
+afterAll(async () => {
+  await triad?.[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function deploy(effect: string, guestsMax: number): Promise<Triad> {
+  await triad?.[Symbol.asyncDispose]();
+  const team = join(folder, "team.ts");
+  writeFileSync(
+    team,
+    `import { defineTeam } from "@triad/agent-worker";
+import { z } from "zod";
+async function step(turn, order) {
+  const room = await turn.effect("${effect}", order, () => "by ${effect}");
+  await turn.waitFor("paid");
+  return turn.finish({ output: room });
+}
+const input = z.object({ guests: z.number().max(${guestsMax}) });
+export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "a", input, step }] });`,
+  );
+  triad = await startTriad({ team, folder: join(folder, "data"), threads: 1, log: "error" });
+  return triad;
+}
+
+it("groups equal stops, takes one answer for them, and retries the others after a rollback", async () => {
+  const first = await deploy("book", 9);
+  const tasks = await Promise.all([1, 2, 9].map((guests) => first.submit({ input: { guests } })));
+  const readOutputs = ({ client }: Triad): Promise<unknown[]> =>
+    Promise.all(tasks.map(async ({ id }) => (await client.task(id)).output));
+  await expect.poll(() => first.client.cluster()).toMatchObject({ awaitingSignals: 3 });
+
+  const second = await deploy("reserve", 5);
+  const stops = (...args: string[]) => runTriad(["stops", ...args, "--url", second.url]);
+  await second.client.signal("paid", true);
+  await expect.poll(() => second.client.cluster()).toMatchObject({ stoppedTasks: 3 });
+  expect(await (await fetch(`${second.url}/metrics`)).text()).toContain("triad_tasks_stopped 3");
+
+  const { out } = await stops();
+  expect(out).toMatch(/Recorded \(effect 1\): book .*\n.*Now: reserve/);
+  expect(out).toMatch(/1 task of a.*\n.*guests: Too big/);
+  expect((await stops("answer", "all", "keep")).err).toContain("nothing was answered");
+
+  const [group = ""] = /\w+(?= +2 tasks)/.exec(out) ?? [];
+  expect((await stops("answer", group, "keep")).out).toContain("2 stops");
+  await expect.poll(() => readOutputs(second)).toEqual(["by book", "by book", undefined]);
+
+  const third = await deploy("book", 9);
+  await expect.poll(() => readOutputs(third)).toEqual(["by book", "by book", "by book"]);
+});

@@ -1,0 +1,92 @@
+/**
+ * Answers "retry" for the tasks that have stopped at a code change, once other code would run them:
+ * after a deployment, a rollback or a reload. A retry only replays, so it can do no harm.
+ */
+import { type Command, type CommandResult, limits } from "@triad/protocol";
+import { formatQuestionId } from "../../rules/state/records/question-id.ts";
+import type { EffectRecord, Member, TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getWorkerVersion, selectWorkers } from "../../rules/state/store/version-choice.ts";
+import type { LiveIndex } from "../live/live-index.ts";
+
+/** The same event loop also sends heartbeats. */
+const TASKS_PER_PASS = 32;
+
+interface StopPorts {
+  readonly state: StateReader;
+  readonly index: Pick<LiveIndex, "open">;
+  readonly propose: (command: Command) => Promise<CommandResult>;
+  readonly warn: (message: string, details: object) => void;
+}
+
+export class StopDuty {
+  private readonly ports: StopPorts;
+  private unchecked = new Set<string>();
+
+  constructor(ports: StopPorts) {
+    this.ports = ports;
+  }
+
+  /** The leader, the workers or the versions have changed. */
+  checkAll(): void {
+    this.unchecked = new Set(this.ports.index.open.stops.keys());
+  }
+
+  noteResting(task: string): void {
+    if (this.ports.index.open.stops.has(task)) this.unchecked.add(task);
+  }
+
+  pass(): void {
+    let count = 0;
+    for (const task of this.unchecked) {
+      if (++count > TASKS_PER_PASS) return;
+      this.unchecked.delete(task);
+      this.check(task);
+    }
+  }
+
+  private check(id: string): void {
+    const { state, index, propose, warn } = this.ports;
+    const task = state.task(id);
+    for (const { step, member, n } of index.open.stops.get(id) ?? []) {
+      const effect = state.effect(id, step, member, n);
+      const stopped = task?.step?.members[member];
+      if (!task || !effect || !stopped || !hasOtherCode(state, task, stopped, effect)) continue;
+
+      propose({
+        type: "EffectResolved",
+        task: id,
+        step,
+        member,
+        n,
+        questionId: formatQuestionId(effect),
+        request: `retry-${effect.fence}`,
+        by: "a deployment",
+        verdict: { kind: "done", value: '"retry"' },
+        assign: [],
+      }).catch((error: unknown) => {
+        warn("the retry of a stopped task was not committed", { task: id, error: String(error) });
+        this.unchecked.add(id);
+      });
+    }
+  }
+}
+
+function hasOtherCode(
+  state: StateReader,
+  task: TaskRecord,
+  member: Member,
+  { stop, fence, startedAt = 0 }: EffectRecord,
+): boolean {
+  const { own, others } = selectWorkers(state, member.agent ?? "", task, member);
+  if (own.length === 0) return false;
+
+  // A version does not cover the files that its code reads, so a restart of all workers counts too.
+  const areAllNew = own.every(({ token }) => token * limits.FENCE_STRIDE > fence);
+  if (areAllNew) return true;
+
+  // A busy version may pass the step on to the one that has stopped it. That must not loop.
+  const hasOtherVersion = own.every((worker) => getWorkerVersion(state, worker) !== stop?.version);
+  const isNewerRollout = (state.rollout()?.since ?? 0) > startedAt;
+  return hasOtherVersion && (isNewerRollout || others.length === 0);
+}

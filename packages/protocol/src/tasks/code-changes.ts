@@ -1,0 +1,26 @@
+/** What a step records so that it survives an edit of its code. From feature level 8. */
+import { z } from "zod";
+import * as limits from "../limits.ts";
+import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+import { seqSchema } from "./result-order.ts";
+import { taskErrorSchema } from "./task.ts";
+
+/** With one call. Further ones go with the next call. */
+export const DRAW_RUNS_MAX = 256;
+
+const drawRun = z.object({ path: text(64), from: whole, count: whole, after: seqSchema });
+/** Random values that the code drew in a row, on one path of calls and after one result. */
+export interface DrawRun extends Shape<typeof drawRun> {}
+export const drawsSchema = list(drawRun, DRAW_RUNS_MAX);
+
+/** Marks the question with which a step stops, because its code no longer fits its records. */
+export const stopSchema = z.object({
+  /** The number of the record that does not fit. */
+  recorded: optional(whole),
+  /** The call that the code makes now, with the beginning of its input. */
+  call: optional(
+    z.object({ name: text(limits.NAME_LENGTH_MAX), arguments: text(limits.INPUT_SHOWN_BYTES_MAX) }),
+  ),
+  /** What the code has thrown. */
+  error: optional(taskErrorSchema),
+});
