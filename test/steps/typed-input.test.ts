@@ -1,4 +1,6 @@
 /** An agent with `input` gets a checked value. The model is a script. */
+
+import { asSchema } from "ai";
 import { expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import { defineAgent } from "../../packages/agent-worker/src/index.ts";
@@ -60,10 +62,12 @@ it("a text goes to another agent, whose model calls with the schema", async () =
   ];
   const chat = testConversation(team, { model: [{ calls }, "Done."] });
   const reply = await chat.say("Write birthday cards for my guests.");
-  const [first, second] = chat.requests.map((request) => JSON.stringify(request));
+  const [first, second] = chat.modelRequests;
   expect(reply.agent).toBe("desk");
-  expect(first).toContain('"guests":{"type":"string"}');
-  expect(second).toMatch(/expected string.*Ada and Ben.*"3"/);
+  expect(await asSchema(first?.tools?.[0]?.inputSchema as never).jsonSchema).toMatchObject({
+    properties: { guests: { type: "string" } },
+  });
+  expect(JSON.stringify(second)).toMatch(/expected string.*Ada and Ben.*"3"/);
 });
 
 it("a team of such agents needs `to`, unless it has only one", async () => {

@@ -176,6 +176,8 @@ export interface AgentOptions<Tools = ToolTable>
    * @example stopWhen: hasToolCall("report")
    */
   readonly stopWhen?: StopCondition | readonly StopCondition[];
+  /** Only an agent without instructions takes a typed input. See {@link StepAgentOptions}. */
+  readonly input?: never;
   /**
    * Your own code in place of the rounds. `turn.generate()` then sends the instructions and the
    * whole history. Default: Triad runs the rounds.
@@ -183,23 +185,29 @@ export interface AgentOptions<Tools = ToolTable>
   readonly step?: (turn: Turn) => StepResult | Promise<StepResult>;
 }
 
+/** The value that an agent's `input` gives its step. Without a schema, a step takes none. */
+type ParsedInput<Schema, None = void> = [Schema] extends [never]
+  ? None
+  : Schema extends AnswerSchema<infer Value>
+    ? Value
+    : never;
+
 /** An agent whose step is your own code. It needs no model. */
-export interface StepAgentOptions<M extends Models = Models, Input = never>
-  extends CommonAgentOptions {
+export interface StepAgentOptions<
+  M extends Models = Models,
+  Input extends AnswerSchema<unknown> = never,
+> extends CommonAgentOptions {
   /**
    * The schema of the task's input. `step` gets the parsed value, and an input that does not fit
    * fails at once. The router gives such an agent no texts by their meaning. Default: any text.
    * @example input: z.object({ guests: z.array(z.string()) })
    */
-  readonly input?: AnswerSchema<Input>;
+  readonly input?: Input;
   /**
    * Handles one message, and returns `turn.finish(…)` or `turn.handoff(…)`. After a crash or a wait
    * it runs again, so put each action into `turn.effect`.
    */
-  step(
-    turn: Turn,
-    ...input: [Input] extends [never] ? [] : [input: NoInfer<Input>]
-  ): StepResult | Promise<StepResult>;
+  step(turn: Turn, input: ParsedInput<Input>): StepResult | Promise<StepResult>;
   /**
    * The template that `turn.prompt()` fills in. `version` is a number for your own use. Default:
    * the prompt is the task's input.
