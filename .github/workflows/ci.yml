@@ -27,3 +27,28 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+
+  # This job has not run yet. Remove `continue-on-error` once it has passed.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 15
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: brew install nats-server
+      - run: scripts/demo --story
+      - name: The README's project
+        run: |
+          scripts/pnpm --silent --filter triad pack --pack-destination ~/triad-packages
+          scripts/triad init ~/shop --from ~/triad-packages
+          for file in desk.ts client.mjs; do
+            sed -n "/^\/\/ $file/,/^\`\`\`/p" README.md | sed '$d' > ~/shop/$file
+          done
+          cd ~/shop
+          npm install
+          npx triad test
+          npx triad dev desk.ts > dev.log &
+          until grep -q ready dev.log; do kill -0 $!; sleep 1; done
+          node client.mjs | grep "paid back"

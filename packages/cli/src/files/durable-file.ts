@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname } from "node:path";
+import { TriadError } from "@triad/protocol/words";
 import { makeFolder } from "./make-folder.ts";
 
 export interface WriteOptions {
@@ -47,6 +48,14 @@ export function syncFolder(folder: string): void {
   const handle = openSync(folder, "r");
   try {
     fsyncSync(handle);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== "EPERM") throw cause;
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      `this system can't sync the folder ${folder}, so a power cut could lose data; on Windows, run Triad in WSL`,
+      { folder },
+      { cause },
+    );
   } finally {
     closeSync(handle);
   }

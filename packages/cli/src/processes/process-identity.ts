@@ -2,14 +2,17 @@
  * Identifies a process by its pid and its start time, because pids are reused. On Linux the start
  * time comes from /proc and includes the boot id; elsewhere `ps` reports it.
  */
-import { spawnSync } from "node:child_process";
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { hasSameStart, readProcessStart } from "@triad/coordinator/process-start";
 import { TriadError } from "@triad/protocol/words";
 
 export interface ProcessIdentity {
   readonly pid: number;
   /** Opaque. Equal for the same process, different for a later process with the same pid. */
   readonly start: string;
+  /** Only without /proc, where `start` depends on the time zone. */
+  readonly utcStart?: string | undefined;
 }
 
 export const PROC_AVAILABLE: boolean = existsSync("/proc/self/stat");
@@ -27,17 +30,10 @@ const bootId: string = PROC_AVAILABLE
   : "";
 
 /**
- * When the process started. Undefined if no process has that pid. A zombie counts as ended: only
+ * Its start in /proc. Undefined if no process has that pid. A zombie counts as ended: only
  * its parent has not collected it yet.
  */
 export function startOf(pid: number): string | undefined {
-  if (!PROC_AVAILABLE) {
-    const answer = spawnSync("ps", ["-o", "stat=,lstart=", "-p", String(pid)], {
-      encoding: "utf8",
-    });
-    const line = answer.stdout?.trim() ?? "";
-    return line === "" || line.startsWith("Z") ? undefined : line.replace(/^\S+\s+/, "");
-  }
   const stat = readProc(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
   // The command's name stands in brackets and may contain spaces and brackets itself, so the fields
@@ -51,12 +47,18 @@ export function startOf(pid: number): string | undefined {
 }
 
 export function identityOf(pid: number): ProcessIdentity | undefined {
+  if (!PROC_AVAILABLE) {
+    const started = readProcessStart(pid);
+    return started && { pid, ...started };
+  }
   const start = startOf(pid);
   return start === undefined ? undefined : { pid, start };
 }
 
 export function isAlive(process: ProcessIdentity): boolean {
-  return startOf(process.pid) === process.start;
+  return PROC_AVAILABLE
+    ? startOf(process.pid) === process.start
+    : hasSameStart(process.pid, process);
 }
 
 /**

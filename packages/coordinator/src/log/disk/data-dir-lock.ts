@@ -9,16 +9,26 @@
  * - This only works between processes that see each other's pids. Two containers that share a
  *   volume do not, so give each its own.
  */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { TriadError } from "@triad/protocol";
+import { hasSameStart, readProcessStart } from "./process-start.ts";
 
+const HAS_PROC = existsSync("/proc/self/stat");
 const LOCK_NAME = /^lock-[0-9]+-[0-9a-z]+\.json$/;
 
 interface Holder {
   readonly pid: number;
   readonly startTime: string;
+  /** Only without /proc. */
+  readonly utcStart?: string | undefined;
   readonly boot: string;
 }
 
@@ -28,31 +38,21 @@ export interface DataDirLock {
   release(): void;
 }
 
-/**
- * When the process started, in a unit that depends on the system. Undefined if there is no such
- * process.
- */
-function startTimeOf(pid: number): string | undefined {
-  if (process.platform === "linux") {
-    try {
-      const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-      // The process name in parentheses may contain any character, so count from the last
-      // parenthesis. Field 3 is the state, field 22 the start time.
-      const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-      return fields[0] === "Z" ? undefined : fields[19];
-    } catch {
-      return undefined;
-    }
-  }
+/** When the process started, in ticks since the boot. Undefined if there is no such process. */
+function readStartTicks(pid: number): string | undefined {
   try {
-    const started = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], {
-      encoding: "utf8",
-    }).trim();
-    return started === "" ? undefined : started;
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    // The process name in parentheses may contain any character, so count from the last
+    // parenthesis. Field 3 is the state, field 22 the start time.
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    return fields[0] === "Z" ? undefined : fields[19];
   } catch {
     return undefined;
   }
 }
+
+const isAlive = ({ pid, startTime: start, utcStart }: Holder): boolean =>
+  HAS_PROC ? readStartTicks(pid) === start : hasSameStart(pid, { start, utcStart });
 
 function bootOfMachine(): string {
   try {
@@ -86,9 +86,7 @@ function examine(path: string, boot: string): LockFile {
     holder = undefined;
   }
   if (!isHolder(holder) || holder.boot !== boot) return { kind: "stale" };
-  return startTimeOf(holder.pid) === holder.startTime
-    ? { kind: "live", pid: holder.pid }
-    : { kind: "stale" };
+  return isAlive(holder) ? { kind: "live", pid: holder.pid } : { kind: "stale" };
 }
 
 /**
@@ -98,7 +96,8 @@ function examine(path: string, boot: string): LockFile {
 export function lockDataDir(folder: string): DataDirLock {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const boot = bootOfMachine();
-  const startTime = startTimeOf(process.pid) ?? "";
+  const byPs = HAS_PROC ? undefined : readProcessStart(process.pid);
+  const startTime = byPs?.start ?? readStartTicks(process.pid) ?? "";
   const own = `lock-${process.pid}-${startTime.replace(/[^0-9a-z]/gi, "").toLowerCase() || "0"}.json`;
   const ownPath = join(folder, own);
   const release = (): void => {
@@ -111,7 +110,7 @@ export function lockDataDir(folder: string): DataDirLock {
   try {
     writeFileSync(
       ownPath,
-      `${JSON.stringify({ pid: process.pid, startTime, boot } satisfies Holder)}\n`,
+      `${JSON.stringify({ pid: process.pid, startTime, utcStart: byPs?.utcStart, boot } satisfies Holder)}\n`,
       { flag: "wx", mode: 0o600 },
     );
   } catch (error) {
