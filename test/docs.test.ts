@@ -88,6 +88,7 @@ describe("the site", () => {
     const site = writeFolder(collectSiteFiles(root));
     const sitePages = globSync("**/*.md", { cwd: site });
     expect(sitePages).toContain("project/CHANGELOG.md");
+    expect(readFileSync(join(site, "index.md"), "utf8")).toMatch(/dashboard\.png.*defineTeam/s);
     expect(sitePages.flatMap((page) => findDeadLinks(join(site, page)))).toEqual([]);
   });
 

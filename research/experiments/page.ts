@@ -8,6 +8,7 @@
  *
  * A test generates the pages and the results again and compares them.
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -16,6 +17,7 @@ import { readRows, rowsOfCells } from "./harness/raw-rows.ts";
 import { experimentByName } from "./harness/registry.ts";
 import { renderPage } from "./harness/render.ts";
 import { finished, readResult, resultsIn, writeResult } from "./harness/result.ts";
+import { HEADLINES } from "./headlines.ts";
 
 export const PUBLISHED: string = join(import.meta.dirname, "..", "results");
 export const PAGE: string = join(import.meta.dirname, "../../docs/reference/experiments.md");
@@ -33,11 +35,11 @@ come from resampling the seeds, in pairs if two arms had the same random numbers
 
 \`scripts/triad experiment NAME\` runs an experiment. \`node research/experiments/page.ts\` writes this page and the linked ones from the committed results, and a test compares them.`;
 
-/** The text of docs/reference/experiments.md: one row per experiment, with the first part of its summary. */
+/** The text of docs/reference/experiments.md: one row per experiment, with its headline. */
 export function overviewOf(folder: string): string {
   const rows = resultsIn(folder).map((name) => {
-    const { title, summary } = readResult(folder, name);
-    return `| [${name}](../../research/results/${name}.md) | ${title} | ${firstOf(summary.sentence)} |`;
+    const { title } = readResult(folder, name);
+    return `| [${name}](../../research/results/${name}.md) | ${title} | ${HEADLINES[name]} |`;
   });
   return [
     HEAD,
@@ -45,9 +47,6 @@ export function overviewOf(folder: string): string {
     `${READING}\n`,
   ].join("\n\n");
 }
-
-const firstOf = (sentence: string): string =>
-  `${sentence.split(/; |\. (?=[A-Z])/)[0]?.replaceAll("|", "\\|")}.`;
 
 /** The index for the dashboard. The chart files are in the same folder. */
 export function indexOf(folder: string): string {

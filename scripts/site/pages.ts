@@ -17,6 +17,19 @@ function toSitePath(file: string): string {
   return EXAMPLE_CODE.test(file) ? `${path}.md` : path.replace(/README\.md$/, "index.md");
 }
 
+/** Puts the README's picture and team where a page of `docs` asks for them. */
+function addSample(root: string, page: string): string {
+  return page.replace("<!-- the README's sample -->", () => {
+    const readme = readFileSync(join(root, "README.md"), "utf8");
+    const [picture] = /^!\[.*\)$/m.exec(readme) ?? [];
+    const [team] = /^```ts$.*?^```$/ms.exec(readme) ?? [];
+    if (picture === undefined || team === undefined) {
+      throw new Error("README.md lacks the picture or the team for the site's first page");
+    }
+    return `${picture.replace("(docs/", "(")}\n\nA team is one file:\n\n${team}`;
+  });
+}
+
 /**
  * Returns the contents of the site's files, by their paths.
  * @param sourceUrl where the repository's files can be read. Without it, the code of an example
@@ -32,7 +45,10 @@ export function collectSiteFiles(
   function convertPage(page: string): string {
     const dead = findDeadLinks(join(root, page));
     if (dead.length > 0) throw new Error(`${page} has dead links: ${dead.join(", ")}`);
-    const visible = readFileSync(join(root, page), "utf8").replaceAll(CODE_OR_COMMENT, "$1");
+    const visible = addSample(root, readFileSync(join(root, page), "utf8")).replaceAll(
+      CODE_OR_COMMENT,
+      "$1",
+    );
     return visible.replaceAll(
       CODE_OR_LINK,
       (all, text: string, path: string | undefined, anchor = "") => {

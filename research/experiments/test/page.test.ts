@@ -1,6 +1,7 @@
 /**
  * Tests that the pages match the committed results, and that these match their committed raw rows.
  */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -8,6 +9,7 @@ import { readRows } from "../harness/raw-rows.ts";
 import { experimentByName } from "../harness/registry.ts";
 import { renderPage } from "../harness/render.ts";
 import { finished, readResult, resultsIn } from "../harness/result.ts";
+import { HEADLINES } from "../headlines.ts";
 import { indexOf, overviewOf, PAGE, PUBLISHED } from "../page.ts";
 
 const AGAIN = "make it again: node research/experiments/page.ts --again";
@@ -34,5 +36,10 @@ describe.each(resultsIn(PUBLISHED))("the published result of %s", (name) => {
     const planned = (await experiment.plan(published)).cells.map(({ id }) => id);
     expect([...new Set(rows.map(({ cell }) => cell))]).toEqual(planned);
     expect(published.summary.checks.filter(({ holds }) => !holds)).toEqual([]);
+    const listFigures = (text: string): readonly string[] => text.match(/\d+(?:\.\d+)?/g) ?? [];
+    expect(HEADLINES[name]?.split(". ")).toHaveLength(2);
+    expect(listFigures(published.summary.sentence)).toEqual(
+      expect.arrayContaining([...listFigures(HEADLINES[name] ?? "")]),
+    );
   });
 });
