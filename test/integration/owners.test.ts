@@ -195,6 +195,38 @@ describe("a person", () => {
     ).toBe("mine");
   });
 
+  it("answers over A2A with each form of the task's contextId, and with no other", async () => {
+    const fay = byKey("fay");
+    const send = async (text: string, fields: object) =>
+      (
+        await fay.a2a(
+          "SendMessage",
+          a2aMessage(text, { messageId: crypto.randomUUID(), ...fields }),
+        )
+      ).json;
+    // The staff opens a conversation that is not Fay's own, so its name has no tag of hers.
+    for (const opener of [fay, staff]) {
+      for (const form of ["name", "whole id", "without the space", "none"] as const) {
+        const name = crypto.randomUUID();
+        const { task, conversation } = (
+          await opener.run({ input: "Ask me", conversation: name, user: "fay" })
+        ).json;
+        const contextId = {
+          name,
+          "whole id": conversation,
+          "without the space": conversation.replace("@acme", ""),
+          none: null,
+        }[form];
+        expect((await send("yes", { taskId: task, contextId: "other" })).error.message).toMatch(
+          /another context/,
+        );
+        expect(await send("yes", { taskId: task, contextId }), form).toMatchObject({
+          result: { task: { status: { state: "TASK_STATE_COMPLETED" } } },
+        });
+      }
+    }
+  });
+
   it("sees no steps and no facts, and staff with the role keep the whole space", async () => {
     const path = `/v1/tasks/${hers.tasks[0]}`;
     expect((await ada.send("GET", path)).json).toMatchObject({
