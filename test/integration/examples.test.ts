@@ -372,6 +372,8 @@ describe("the examples in the documentation", () => {
       TRIAD_WORKERS: "1",
     });
     expect(runClients("README.md")).toBe("Order 7 is paid back (simulated).\n");
+    // Its model suggests only what this team can do.
+    expect(succeed('scripts/triad submit "Where is order 8?"')).toContain('Write "I want a refund');
   });
 
   // Other pages use a running cluster; these pages cover the same commands.

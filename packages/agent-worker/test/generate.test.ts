@@ -380,6 +380,10 @@ test.each([
   [{ maxOutputTokens: 5 }, "no option `maxOutputTokens`; use `outputTokensMax`"],
   [{ topK: 5 }, "no option `topK`; for all options of the AI SDK, use `turn.model`"],
   [{ prompt: "a", messages: [] }, "`prompt` or `messages`, not both"],
+  [
+    { tools: { find: { inputSchema: { order: z.number() }, execute: () => 1 } } },
+    'the tool "find" is no schema',
+  ],
   [{ schema: {} }, "`schema` must be a zod schema"],
   [{ tools: { search: { inputSchema: z.object({}) } } }, 'the tool "search" has no `execute`'],
   [

@@ -348,6 +348,17 @@ describe("an openai-compatible model", () => {
     ).toBeUndefined();
   });
 
+  test("names the address if a URL without /v1 gets 404", async () => {
+    handler = (_call, response) => void response.writeHead(404).end();
+    const model = await createModel(`openai-compatible:${new URL(base).origin}#m`, {
+      teamUrl: import.meta.url,
+      env: {},
+    });
+    await expect(answerOf(model, request, never)).rejects.toThrow(
+      /\d\/chat\/completions, but most servers need \/v1/,
+    );
+  });
+
   test("names the variable for the API key if the endpoint refuses the request", async () => {
     handler = (_call, response) => {
       response.writeHead(401, { "content-type": "application/json" });

@@ -67,5 +67,11 @@ const binary = await findNode().catch((error) => {
   process.stderr.write(`triad: ${error.message}\n`);
   process.exit(EXIT_FAILED);
 });
+if (binary === process.execPath && process.versions.bun !== undefined) {
+  process.stderr.write(
+    "triad: this command needs Node, not Bun's runtime; install Node, and leave out --bun\n",
+  );
+  process.exit(EXIT_FAILED);
+}
 if (binary === process.execPath) await import(pathToFileURL(entry).href);
 else runOn(binary, entry);

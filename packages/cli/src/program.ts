@@ -7,10 +7,12 @@ import { Argument, Command, CommanderError, Option, type OutputConfiguration } f
 import { addBackupCommands } from "./commands/backup-commands.ts";
 import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addExamples } from "./definitions/help-examples.ts";
+import { groupCommands } from "./definitions/help-groups.ts";
 import { addReportCommands } from "./definitions/report-commands.ts";
 import { addSignalCommands } from "./definitions/signal-commands.ts";
 import { addStopCommands } from "./definitions/stop-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./definitions/task-commands.ts";
+import { checkoutRoot } from "./files/checkout.ts";
 import { collect, LOG_LEVELS } from "./settings/values.ts";
 import { EXIT, errorLine, exitCodeOf } from "./terminal/exit-code.ts";
 import { nameClusterInHints } from "./terminal/hints.ts";
@@ -96,6 +98,7 @@ export function buildProgram(done: Done): Command {
   addAccessCommands(program, client, done);
   addEnvFileOptions(program);
   addExamples(program);
+  groupCommands(program);
   return program;
 }
 
@@ -149,6 +152,8 @@ function addOneProcessCommands(program: Command, done: Done): void {
     .description(
       "run a team in one process, without a nats-server, and reload it when you save one of its files",
     )
+    .option("--inspect", "let a debugger attach on 127.0.0.1, for breakpoints in tools and steps")
+    .option("--inspect-port <port>", "the same on another port (default: 9229)")
     .action(async (team: string | undefined, options) => {
       done(await (await import("./commands/dev.ts")).runDev(team, options));
     });
@@ -698,7 +703,7 @@ function addMachineCommands(program: Command, done: Done): void {
     ["experiment", "run an experiment from the checkout; without a name, list the experiments"],
   ] as const) {
     program
-      .command(name)
+      .command(name, { hidden: checkoutRoot() === undefined })
       .description(what)
       .argument("[name]", "its name")
       .argument("[args...]", "its arguments; --help after the name lists them")

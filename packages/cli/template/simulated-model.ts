@@ -55,10 +55,12 @@ function decide({ prompt, tools = [] }: Request): Answer {
   const order = Number(said.at(-1)?.match(/\d+/)?.[0]);
   const wantsRefund = ABOUT_REFUNDS.test(said.at(-1) ?? "");
   const result = resultOf(prompt.at(-1));
-  if (Number.isNaN(order))
-    return {
-      text: 'I am a simulated model. Write "Where is order 8?" or "I want a refund for order 7."',
-    };
+  const findsOrders = has("findOrder") || has("transfer_to_orders");
+  if (Number.isNaN(order) || !(wantsRefund || findsOrders)) {
+    const other = findsOrders ? '"Where is order 8?" or ' : "";
+    return { text: `I am a simulated model. Write ${other}"I want a refund for order 7."` };
+  }
+  if (!has("findOrder") && has("transfer_to_refunds")) return { tool: "transfer_to_refunds" };
   if (has("refund")) {
     if (result !== undefined)
       return {

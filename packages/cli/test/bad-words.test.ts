@@ -122,6 +122,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--http-port": [...NUMBERS, "65536"],
   "--id": NAMES,
   "--input": "any",
+  "--inspect-port": [...NUMBERS, "65536"],
   "--interval": TIMES,
   "--keep": PATHS,
   "--key": "any",

@@ -360,3 +360,10 @@ describe("a command without a running cluster", () => {
     );
   });
 });
+
+it("groups the commands in its help, and leaves none of the product's among the others", () => {
+  const help = buildProgram(() => undefined).helpInformation();
+  expect(help).toMatch(/Write a team:.*Give it work:.*Watch it:.*in production:.*access:/s);
+  const others = help.split("Other commands:")[1]?.match(/(?<=^ {2})\w+/gm);
+  expect(others).toEqual(["bench", "experiment", "completion", "help"]);
+});

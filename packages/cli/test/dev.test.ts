@@ -10,7 +10,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import type { TaskView } from "@triad/protocol";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
-import { freePorts } from "@triad/testkit";
+import { freePorts, runCli } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { taskLines } from "../src/tasks/dev-lines.ts";
 import { eventually } from "./eventually.ts";
@@ -62,14 +62,14 @@ function write(greeting: string): void {
   );
 }
 
-async function dev(): Promise<{
+async function dev(...flags: readonly string[]): Promise<{
   readonly url: string;
   readonly text: () => string;
   readonly end: (signal: NodeJS.Signals) => Promise<number | null>;
 }> {
   const child = spawn(
     process.execPath,
-    [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data")],
+    [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data"), ...flags],
     {
       cwd: folder,
       env: cleanEnvironment({ NODE_COMPILE_CACHE: compiled }),
@@ -193,4 +193,51 @@ it("triad dev loses no accepted task and repeats no committed step when it is ki
     ]);
   }
   expect(await running.end("SIGINT")).toBe(0);
+});
+
+it("triad dev reloads .env, shows a load error, and stops at a breakpoint", async () => {
+  write("Hello");
+  const { url, text, end } = await dev("--inspect-port", "0");
+  writeFileSync(join(folder, ".env"), "COMMA=;\n");
+  await eventually("the variables are read again", () => text().includes(".env changed"));
+  expect((await ask(url, "Ada")).output).toBe("Hello; Ada");
+
+  const source = readFileSync(team, "utf8");
+  writeFileSync(team, 'throw new Error("a typo");');
+  await eventually("the load fails", () => text().includes("no agent runs"));
+  const options = {
+    cwd: folder,
+    env: cleanEnvironment() as Record<string, string>,
+    timeoutMs: 60_000,
+  };
+  const { stdout } = await runCli(["status", "--url", url], options);
+  expect(stdout).toMatch(/The team does not load\n.*a typo/);
+  expect(stdout).not.toMatch(/Start workers|More workers/);
+  writeFileSync(
+    team,
+    source.replace("output: greeting", "output: (() => { debugger; return greeting; })()"),
+  );
+  await eventually("the team loads", () => text().includes("team.ts changed"));
+
+  const socket = new WebSocket(/ws:\/\/127\.0\.0\.1\S+/.exec(text())?.[0] ?? "");
+  const send = (method: string, params: object): void =>
+    socket.send(JSON.stringify({ id: 1, method, params }));
+  let heard = "";
+  socket.onopen = () => send("NodeWorker.enable", { waitForDebuggerOnStart: false });
+  socket.onmessage = ({ data }) => {
+    const { method, params: { sessionId, message = "" } = {} } = JSON.parse(data);
+    const tell = (order: string): void =>
+      send("NodeWorker.sendMessageToWorker", {
+        sessionId,
+        message: JSON.stringify({ id: 1, method: order }),
+      });
+    heard += message.slice(0, 40);
+    if (method === "NodeWorker.attachedToWorker") tell("Debugger.enable");
+    if (message.startsWith('{"method":"Debugger.paused"')) tell("Debugger.resume");
+  };
+  await eventually("the debugger is attached", () => heard.includes("debuggerId"));
+  expect((await ask(url, "Bob")).output).toBe("Hello; Bob");
+  expect(heard).toContain("Debugger.paused");
+  socket.close();
+  expect(await end("SIGINT")).toBe(0);
 });

@@ -50,12 +50,23 @@ export const isProviderTool = (tool: Tool): boolean => tool.type === "provider" 
 export const isPageTool = (tool: Tool): boolean =>
   tool.execute === undefined && tool.inputSchema !== undefined && !isProviderTool(tool);
 
+const isSchema = (value: unknown): boolean => "~standard" in Object(value);
+
+/** Such as `{ order: z.number() }`. A schema of the AI SDK has `jsonSchema`. */
+function isBareShape(schema: unknown): boolean {
+  const fields = Object(schema);
+  return !isSchema(schema) && !("jsonSchema" in fields) && Object.values(fields).some(isSchema);
+}
+
 /**
  * @param isLoop the tool is for an agent with instructions, which may have tools of its provider
  *   and of the page
  */
 export function findToolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
   if (isLoop && isProviderTool(tool)) return undefined;
+  if (isBareShape(tool.inputSchema)) {
+    return `the \`inputSchema\` of the tool "${name}" is no schema; wrap its fields in z.object({ … })`;
+  }
   if (isLoop && isPageTool(tool)) {
     const option = (
       ["needsApproval", "undo", "limits", "once", "timeoutMs", "retry"] as const

@@ -7,20 +7,9 @@ export function packageWarnings(
   teamUrl: string,
 ): readonly string[] {
   searchFrom(teamUrl);
-  const seesPictures = agents.some(
-    ({ model, modelObject }) => modelObject !== undefined || model?.startsWith("openai") === true,
-  );
-  const pictures = seesPictures ? installCommand(["sharp", "heic-decode"]) : undefined;
   const withShell = agents.find(({ workspace }) => workspace?.commands === true);
   const shell = withShell && installCommand(["just-bash"]);
-  return [
-    ...(pictures === undefined
-      ? []
-      : [
-          `if users send large photos, HEIC or TIFF, models need optional packages to see them: ${pictures}`,
-        ]),
-    ...(shell === undefined
-      ? []
-      : [`agent ${withShell?.name} can't run commands without an optional package: ${shell}`]),
-  ];
+  return shell === undefined
+    ? []
+    : [`agent ${withShell?.name} can't run commands without an optional package: ${shell}`];
 }

@@ -289,6 +289,13 @@ function judgeWorkers(view: ClusterView): Finding {
     workers.filter((worker) => worker.state === state).map(({ id }) => id);
   const [up, draining, down] = [of("up"), of("draining"), of("down")];
   const values = { up, draining, down };
+  if (view.loadError !== undefined)
+    return fail(
+      "workers",
+      `the team does not load: ${view.loadError}`,
+      "fix the file, and save it",
+      values,
+    );
   if (up.length === 0)
     return fail(
       "workers",

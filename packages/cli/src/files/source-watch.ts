@@ -23,6 +23,8 @@ const CHANGES_MS = 10_000;
 
 export interface SourceWatchOptions {
   readonly team: string;
+  /** Absolute paths of further files that count, such as `.env`. They need not exist. */
+  readonly files?: readonly string[];
   /** URLs of the code that the team has loaded. Empty if it can't be loaded. */
   readonly code: () => readonly string[];
   readonly changed: (files: readonly string[]) => void;
@@ -40,6 +42,8 @@ export class SourceWatch implements Disposable {
   private readonly folders = new Map<string, FSWatcher>();
   /** Folders of the team's code. Folders directly below them are watched too. */
   private beside: ReadonlySet<string> = new Set();
+  /** Folders that are watched only for `files`. */
+  private readonly outside = new Set<string>();
   private code: ReadonlySet<string> = new Set();
   private readonly changes = new Map<string, number[]>();
   private readonly pending = new Set<string>();
@@ -55,7 +59,11 @@ export class SourceWatch implements Disposable {
   refresh(): void {
     this.code = new Set(this.options.code().map((url) => fileURLToPath(url)));
     this.beside = new Set([this.options.team, ...this.code].map((file) => dirname(file)));
-    for (const folder of [...this.beside, ...[...this.beside].flatMap(foldersIn)])
+    const own = [...this.beside, ...[...this.beside].flatMap(foldersIn)];
+    const others = (this.options.files ?? []).map((file) => dirname(file));
+    for (const folder of others) this.outside.add(folder);
+    for (const folder of own) this.outside.delete(folder);
+    for (const folder of [...own, ...others])
       if (!this.isFull && !this.folders.has(folder)) this.watch(folder);
   }
 
@@ -102,7 +110,8 @@ export class SourceWatch implements Disposable {
     const counts = TEXT.test(file)
       ? !this.isWrittenByPrograms(file)
       : this.code.has(file) || (this.code.size === 0 && CODE.test(file));
-    if (!counts) return;
+    const isNamed = this.options.files?.includes(file) === true;
+    if (!isNamed && (!counts || this.outside.has(dirname(file)))) return;
     this.pending.add(file);
     this.timer ??= setTimeout(() => this.settle(), SETTLE_MS);
   }

@@ -39,7 +39,7 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
   if (first === "{" && !isSpread(bytes, start) && !isWrapped(bytes, start))
     return { bytes, unit: "line" };
   const text = decoder.decode(bytes);
-  if (first === "{" || first === "[")
+  if (first === "{" || (first === "[" && !beginsWithTag(name, text)))
     return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
   const header = findHeader(text);
   if (header !== undefined) {
@@ -93,6 +93,11 @@ function isWrapped(bytes: Uint8Array, start: number): boolean {
     isOneLine &&
     /^\{\s*"[^"]*"\s*:\s*\[[\s\S]*\]\s*\}\s*$/.test(decoder.decode(bytes.subarray(start)))
   );
+}
+
+/** Such as `[URGENT] My parcel…`. A list of tasks goes on with an object or a string. */
+function beginsWithTag(name: string, text: string): boolean {
+  return /\.txt$/i.test(name) && /^\s*\[\s*(?:[^\s{"\]]|\]\s*\S)/.test(text);
 }
 
 /** The list in an object's only field; undefined if there is none. */

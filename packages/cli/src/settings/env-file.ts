@@ -14,6 +14,23 @@ import { utf8Of } from "../run/text-bytes.ts";
 const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
 const NAME = /^[A-Za-z_][\w.-]*$/;
 
+type Environment = Record<string, string | undefined>;
+
+/** The variables that files have added to each environment. */
+const added = new WeakMap<Environment, string[]>();
+
+function addVariable(env: Environment, name: string, value: string | undefined): void {
+  env[name] = value;
+  added.set(env, [...(added.get(env) ?? []), name]);
+}
+
+/** Takes back what files have added, so that they can be read again. */
+export function unloadEnvFiles(env: Environment): void {
+  for (const name of added.get(env)?.splice(0) ?? []) {
+    delete env[name];
+  }
+}
+
 /** What a command that does not read the file tells the user about it. */
 export function unreadEnvFile(file: string): readonly string[] {
   const isThere = existsSync(file) && statSync(file).isFile();
@@ -47,7 +64,7 @@ export function loadEnvFile(
   );
   const present = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
   const taken = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
-  for (const name of taken) env[name] = variables[name];
+  for (const name of taken) addVariable(env, name, variables[name]);
   return [
     `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
     ...(present.length > 0 ? [`the environment wins over ${file}: ${present.join(", ")}`] : []),
@@ -69,7 +86,7 @@ export function loadNamedEnvFiles(
     try {
       for (const [name, value] of Object.entries(readVariables(file))) {
         if (!NAME.test(name)) throw new Error("write each line as NAME=value");
-        env[name] ??= value;
+        if (env[name] === undefined) addVariable(env, name, value);
       }
     } catch (cause) {
       const message = `--env-file ${file} can't be read: ${messageOf(cause)}`;

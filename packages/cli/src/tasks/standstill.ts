@@ -15,7 +15,7 @@ import { answerShape } from "./answer-shape.ts";
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
 export function standstillOf(
   view: TaskView,
-  { workers, leader, pools }: ClusterView,
+  { workers, leader, pools, loadError }: ClusterView,
 ): string | undefined {
   const { status, queuedBehind, undoing, awaitedSignals = [] } = view;
   const wait = findMainWait(view);
@@ -28,6 +28,8 @@ export function standstillOf(
     return `the task is queued${queuedBehind === undefined ? "" : ` behind ${queuedBehind}, an earlier task of its conversation`}`;
   }
   if (status !== "running") return undefined;
+  if (loadError !== undefined)
+    return `the task waits until the team loads; fix this and save the file: ${loadError}`;
   if (undoing !== undefined) return `the task undoes its work, and is then ${undoing}`;
   if (leader === null)
     return "the cluster has no leader: nothing is committed until a majority of its coordinators is up (`triad status`)";

@@ -118,7 +118,7 @@ function problemsOf(view: ClusterView, now: Look): string[] {
     ...(down.length > 0 ? [`down: ${named(down)}`] : []),
     ...(mute.length > 0 ? [`can't be reached from here: ${named(mute)}`] : []),
     ...(behind.length > 0 ? [`lags: ${named(behind)}`] : []),
-    ...(up.length === 0 ? ["no worker is up"] : []),
+    ...(up.length === 0 ? [view.loadError ? "the team does not load" : "no worker is up"] : []),
   ];
 }
 

@@ -145,3 +145,11 @@ it.each([
 ])("warns of the rows of %s that may be no tasks, and keeps them: %j", (name, file, warnings) => {
   expect(read(name, file)).toMatchObject({ warnings, lines: [{}, {}] });
 });
+
+it("a text file may begin with a tag, and a broken list in it is still refused", () => {
+  expect(tasksOf("mails.txt", "[URGENT] Help\nHello\n").map(([, { body }]) => body.input)).toEqual([
+    "[URGENT] Help",
+    "Hello",
+  ]);
+  expect(() => read("mails.txt", '[{"input": "Help"},')).toThrow(/not valid JSON/);
+});

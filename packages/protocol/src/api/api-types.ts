@@ -268,6 +268,8 @@ export interface ClusterView {
     readonly cancelled?: number;
     readonly expired?: number;
   };
+  /** In `triad dev`: why the saved team does not load. */
+  readonly loadError?: string;
   /** What limits the cluster now. Absent if it has room for more work. */
   readonly bottleneck?: {
     readonly kind: "workers" | "coordinator" | "model";
@@ -416,6 +418,8 @@ export interface EffectView {
   /** Its result. With `outputBytes`: only the beginning, as text. */
   readonly output?: Json;
   readonly outputBytes?: number;
+  /** Where a tool or an effect has thrown. */
+  readonly stack?: string;
   /** For the model of a round, once the call has ended: what it was sent. */
   readonly request?: RequestView;
   readonly error?: TaskError;
@@ -1480,6 +1484,10 @@ export interface TaskFilter {
   readonly above?: number;
   /** One of its agents had this variant. */
   readonly variant?: string;
+  /** It has cost at least this, with its subagents. */
+  readonly costUsdMin?: string;
+  /** It has ended, and has taken at least this long, with its waits. */
+  readonly durationMsMin?: string;
   /** Opened at this time or later, ISO 8601. */
   readonly from?: string;
   /** Opened at this time or earlier, ISO 8601. */
@@ -1807,6 +1815,8 @@ export interface Usage {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
+  /** `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: true;
 }
 
 export interface UsageFilter {
@@ -1846,6 +1856,8 @@ export interface UsageRow {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
+  /** `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: true;
 }
 
 export interface UsageSums {
@@ -1858,6 +1870,8 @@ export interface UsageSums {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
+  /** `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: true;
 }
 
 export interface UserConversations {

@@ -164,6 +164,17 @@ function diskFault(view: ClusterView): ClusterFault | undefined {
   };
 }
 
+function findLoadFault({ loadError }: ClusterView): ClusterFault | undefined {
+  if (loadError === undefined) return undefined;
+  return {
+    key: "workers",
+    state: "bad",
+    title: "The team does not load",
+    what: loadError,
+    next: "Fix the file, and save it. Tasks wait until then.",
+  };
+}
+
 function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
   if (view.workers.some(({ state }) => state === "up")) return undefined;
   const last = view.workers
@@ -232,7 +243,7 @@ export function describeUnreadTexts({
 export function clusterFaults(view: ClusterView, now: number): readonly ClusterFault[] {
   const down = downFault(view, now);
   const hasMajority = down?.key !== "majority";
-  const noWorker = findEmptyPools(view) ?? noWorkerFault(view, now);
+  const noWorker = findLoadFault(view) ?? findEmptyPools(view) ?? noWorkerFault(view, now);
   const disk = diskFault(view);
   const faults: (ClusterFault | undefined)[] = [
     hasMajority ? undefined : down,

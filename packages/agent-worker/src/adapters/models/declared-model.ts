@@ -22,8 +22,9 @@ export type DeclaredModel =
   | { readonly kind: "replay" | "openai" | "local" | "gateway"; readonly name: string }
   | { readonly kind: "openai-compatible"; readonly url: string; readonly name: string };
 
-export const MODEL_KINDS =
-  "openai:NAME, openai-compatible:http://HOST/v1#NAME, local:FILE.gguf or replay:FILE";
+export const MODEL_KINDS: string =
+  "openai:NAME, openai-compatible:http://HOST/v1#NAME, local:FILE.gguf or replay:FILE. " +
+  'For another provider, pass a model object of the AI SDK, such as anthropic("NAME") of @ai-sdk/anthropic';
 
 /** Undefined if the text does not name a model. */
 export function parseModelName(text: string): DeclaredModel | undefined {
@@ -46,7 +47,7 @@ export function parseModelName(text: string): DeclaredModel | undefined {
 }
 
 export const setKey = (variable: string): string =>
-  `set ${variable} in the workers' environment (\`triad up\` passes its own on to them)`;
+  `set ${variable} in the workers' environment (for \`triad dev\`, save it in .env)`;
 
 /**
  * A phrase that follows the model's name in a message. Undefined if nothing seems to be missing.

@@ -139,6 +139,13 @@ function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): 
       findResponseError(error.responseBody ?? "")?.message ??
       `the answer broke off or cannot be read: ${readRootCause(error)}`
     );
+  if (status === 404 && URL.canParse(error.url)) {
+    const { origin, pathname } = new URL(error.url);
+    // A longer path may hold a secret, and is rarely the mistake.
+    if (/^\/(?:chat\/completions|responses|embeddings)$/.test(pathname)) {
+      return `status 404: ${message}; the request went to ${origin}${pathname}, but most servers need /v1 in the model's URL`;
+    }
+  }
   const refused = status === 401 || status === 403;
   const advice =
     !refused || keyVariable === undefined

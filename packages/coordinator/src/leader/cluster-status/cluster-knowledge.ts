@@ -55,6 +55,7 @@ export interface ClusterViewPorts {
   readonly clock: Clock;
   readonly time: Pick<ClusterTime, "hear">;
   readonly own: () => CoordinatorStatus;
+  readonly readLoadError?: (() => string | undefined) | undefined;
   readonly level: () => number;
   readonly retention?: { readonly expiringChats: ClusterView["expiringChats"] };
 }
@@ -235,6 +236,10 @@ export class ClusterKnowledge {
       ...(state.meta().unlistedChatsAfter !== undefined && { isListingChats: true }),
     };
 
+    const loadError = this.ports.readLoadError?.();
+    if (loadError !== undefined) {
+      return { ...view, loadError };
+    }
     const { isBehind = false, lacksPlaces = false } = leaderStatus?.load ?? {};
     const lacksWorkers =
       this.ports.index.waiting().size > 0 && !view.workers.some((one) => one.state === "up");

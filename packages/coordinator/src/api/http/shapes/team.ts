@@ -328,6 +328,7 @@ export const clusterView = z
       cancelled: optional(whole),
       expired: optional(whole),
     }),
+    loadError: optional(z.string()).describe("In `triad dev`: why the saved team does not load."),
     bottleneck: optional(
       z.object({
         kind: z.enum(["workers", "coordinator", "model"]),
