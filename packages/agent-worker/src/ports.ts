@@ -225,6 +225,7 @@ export type StepOutcome =
       readonly usage: Usage;
       readonly serviceMs: number;
       readonly view?: ViewReport;
+      readonly hasUndoQuestions?: true;
       readonly next: NextMove;
       /** Size of output and facts, for batching. */
       readonly bytes: number;

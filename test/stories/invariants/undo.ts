@@ -1,6 +1,6 @@
 /**
  * Undo: the work of a failed task is undone once, by its tool or by a person who is asked to. Work
- * that a completed task relies on stays.
+ * that a completed task relies on stays. No open question holds back the undo of another call.
  */
 import type { TaskRow } from "triad/client";
 import type { Play } from "../play.ts";
@@ -42,6 +42,23 @@ function checkPayment(play: Play, payment: Payment): void {
     row.endedAt ? !keepsWork(row) : row.waitingFor !== undefined;
   if (!isReliedOn && stands(payment) && chains.every((chain) => chain.some(hasFailed)))
     trace.fail("undo/missing", receipt);
+  if (chains.every((chain) => wasHeldBack(play, payment, chain)))
+    trace.fail("undo/held-back", receipt);
+}
+
+/** Whether its tool undid it only after the staff had undone another call of one of these tasks. */
+function wasHeldBack(play: Play, payment: Payment, chain: readonly TaskRow[]): boolean {
+  // The key of an undo by hand is its task, a space and its question.
+  const [first] = payment.undos;
+  const needsStaff = payment.isConfirmedByHand || payment.traits.onDoubt === "ask";
+  if (first === undefined || first.key.includes(" ") || needsStaff) return false;
+  if (chain.some(({ task }) => play.wasRetried(task))) return false;
+  return play.world.bank.ledger
+    .flatMap(({ undos }) => undos)
+    .some(
+      ({ key, at }) =>
+        at > payment.at && at < first.at && chain.some(({ task }) => key.startsWith(`${task} `)),
+    );
 }
 
 /**

@@ -274,6 +274,11 @@ export class EffectJournal implements StepJournal {
     await undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
   }
 
+  /** The undo has left something for a person, and has not asked yet. */
+  get hasUndoQuestions(): boolean {
+    return this.start.undoing?.hasQuestions === true;
+  }
+
   get allowsLargeValues(): boolean {
     return this.start.ports.allowsLargeValues === true;
   }

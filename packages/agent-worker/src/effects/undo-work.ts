@@ -9,6 +9,8 @@
  *   with its key, which gives the result. With a new key it would happen twice, so a person is
  *   asked. So is one if only the watch of its requests has found the doubt.
  * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
+ * - U4: With `asksLater`, nobody is asked. The step starts again for its questions when the task
+ *   has undone all else (undo-passes.ts of the coordinator).
  */
 import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
 import { isQuestionOutcome } from "@triad/protocol/internal";
@@ -41,6 +43,10 @@ const STOPPED_MS = 1_000;
 const AGENT_CALL = "call";
 
 export class UndoWork {
+  /** U4 */
+  hasQuestions = false;
+  /** The calls of which a person must first say whether they were made. */
+  private readonly unasked = new Set<number>();
   private readonly dispatch: Dispatch;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
@@ -75,7 +81,11 @@ export class UndoWork {
       const asksPerson =
         call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined);
       const isBetweenTries = found.retryAt !== undefined;
-      if (!isBetweenTries && (found.outcome !== undefined || asksPerson)) return false;
+      if (!isBetweenTries && found.outcome !== undefined) return false;
+      if (!isBetweenTries && asksPerson) {
+        if (this.dispatch.asksLater !== true) return false;
+        this.unasked.add(found.n);
+      }
     }
     this.stopped.resolve();
     return true;
@@ -104,7 +114,9 @@ export class UndoWork {
     this.hasBegun = true;
     const questions: EffectCall[] = [];
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
-    for (const record of this.records.filter(({ n }) => !withoutUndo.has(n))) {
+    for (const record of this.records.filter(
+      ({ n }) => !withoutUndo.has(n) && !this.unasked.has(n),
+    )) {
       const problem = await this.undo(record, run, timeoutMs);
       if (problem === undefined) continue;
       const { n, name } = record;
@@ -118,6 +130,10 @@ export class UndoWork {
         question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
         onDoubt: "ask",
       });
+    }
+    if (this.dispatch.asksLater === true) {
+      this.hasQuestions = questions.length + this.unasked.size > 0;
+      return;
     }
     await Promise.all(questions.map((question) => run(question, () => undefined)));
   }

@@ -358,6 +358,7 @@ export class StepRunner {
         serviceMs: this.serviceMs(held),
         next,
         ...extras,
+        ...(turn.effectsSoFar?.hasUndoQuestions && { hasUndoQuestions: true }),
         ...(files === undefined ? {} : { files }),
         bytes: bytes + (files?.length ?? 0) * FILE_BYTES,
         ...(quality === undefined ? {} : { quality }),

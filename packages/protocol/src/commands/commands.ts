@@ -213,6 +213,8 @@ const stepFinished = z.object({
   /** Time from the start in the thread to the end. */
   serviceMs: z.number().min(0).max(1e12),
   view: optional(viewReportSchema),
+  /** An undo with `asksLater` has left something for a person. From feature level 8. */
+  hasUndoQuestions: optional(z.literal(true)),
   /**
    * What a model said and what its tools returned, as JSON. Only workers read it. From feature
    * level 3, like the next two fields.
@@ -384,6 +386,8 @@ const effectDone = z.object({
   ...step,
   n: place,
   outcome: outcomeSchema,
+  /** Where a tool or an effect has thrown. Kept from feature level 8 on. */
+  stack: optional(text(limits.STACK_LENGTH_MAX)),
   /** Duration of the call. From feature level 1. */
   serviceMs: optional(z.number().min(0).max(1e12)),
   usage: optional(usageSchema),

@@ -224,6 +224,8 @@ export const dispatchBodySchema = z.object({
   level: optional(whole),
   /** The step starts only to undo what it did. From feature level 2. */
   undoes: optional(z.literal(true)),
+  /** The undo asks nobody in this start. From feature level 8. */
+  asksLater: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
   /** So many of the step's earlier attempts don't count towards its limit. */
   forgiven: optional(whole),

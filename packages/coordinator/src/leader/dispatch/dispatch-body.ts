@@ -115,7 +115,7 @@ export function buildDispatch(
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
-    ...(task.undoing === undefined ? {} : buildUndoFields(tx, effects)),
+    ...(task.undoing === undefined ? {} : buildUndoFields(tx, task, effects, openEffects)),
     ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),
     ...buildOutageFields(member),

@@ -23,6 +23,7 @@ import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sumStepUsage } from "../../rules/state/store/usage.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
+import { isInFirstPass, isUndoWaiting } from "../../rules/state/tasks/undo-passes.ts";
 import { findStepToUndo } from "../../rules/state/tasks/undoable.ts";
 
 export function buildInputFields(
@@ -80,18 +81,25 @@ export function buildGuardrailFields(
   };
 }
 
-/** For a step that undoes its work: names the subagent calls that have nothing to undo. */
+/**
+ * For a step that undoes its work: names the subagent calls that have nothing to undo, or that wait
+ * for a person and so come later.
+ */
 export function buildUndoFields(
   tx: StateReader,
+  task: TaskRecord,
   effects: readonly JournalEntry[],
-): Pick<DispatchBody, "undoes" | "callsWithoutUndo"> {
-  const callsWithoutUndo = effects
-    .filter(
-      ({ call: calledTaskId }) => calledTaskId !== undefined && hasNothingToUndo(tx, calledTaskId),
-    )
-    .map(({ n }) => n);
+  openEffects: readonly Pick<JournalEntry, "n" | "call">[],
+): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater"> {
+  const asksLater = tx.level() >= 8 && isInFirstPass(task);
+  const finished = effects.filter(({ call }) => call !== undefined && hasNothingToUndo(tx, call));
+  const waiting = [...effects, ...openEffects].filter(
+    ({ call }) => asksLater && call !== undefined && isUndoWaiting(tx, tx.task(call)),
+  );
+  const callsWithoutUndo = [...finished, ...waiting].map(({ n }) => n);
   return {
     undoes: true,
+    ...(asksLater && { asksLater }),
     ...(callsWithoutUndo.length > 0 && { callsWithoutUndo }),
   };
 }

@@ -30,6 +30,9 @@ export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): b
       const called = tx.task(call);
       // A call that was cancelled before a retry never gets an outcome.
       if (called?.phase === "ended") continue;
+      // The first pass of an undo goes on without such a subagent (undo-passes.ts).
+      if (called?.undoing?.mayAsk && task.undoing !== undefined && !task.undoing.mayAsk)
+        return false;
       if (!waitsForPeople(tx, called)) return false;
       awaitsPeople = true;
     }

@@ -67,6 +67,8 @@ export interface EffectRecord {
   /** Log time. */
   readonly startedAt?: number;
   readonly endedAt?: number;
+  /** Where its last try has thrown. From level 8 on. */
+  readonly stack?: string;
   /**
    * The position of its result in the order in which replays deliver them (result-order.ts of the
    * protocol). From level 2 on, like the fields below.
@@ -254,6 +256,8 @@ export interface JournalRecord {
   readonly redone?: number;
   /** How many of its effects are parts of an undo, from level 3 on. */
   readonly undos?: number;
+  /** Its undo needs a person, and was put off after this start (undo-passes.ts). From level 8 on. */
+  readonly putOffStart?: number;
   /**
    * The latest reports of calls that have no outcome, so that a repeated one counts once. From
    * level 3 on.

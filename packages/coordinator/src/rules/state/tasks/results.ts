@@ -66,7 +66,11 @@ export function writeResult(
   const { task, step, member } = place;
   const journal = readJournal(app.tx, place);
   const outcome = "kind" in result ? result : storeInlineOrAsChunk(app, effect, result, journal);
-  const start = app.tx.task(task)?.step?.members[member]?.start ?? 0;
+  const open = app.tx.task(task)?.step;
+  // A subagent may end its undo while its caller undoes another step.
+  const isOpen = open?.n === step && open.members.length - 1 === member;
+  const putOffStart = isOpen ? undefined : journal.putOffStart;
+  const start = putOffStart ?? open?.members[member]?.start ?? 0;
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));

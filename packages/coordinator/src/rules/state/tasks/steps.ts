@@ -32,6 +32,7 @@ import { finishCheck } from "./message-check.ts";
 import { applyStepFailed } from "./step-failures.ts";
 import { findOwnedStep, isOwned } from "./step-owner.ts";
 import { continueUndo } from "./task-lifecycle.ts";
+import { hasSkippedSubagent, isInFirstPass, openUndoStep, putOffStep } from "./undo-passes.ts";
 
 /** Assigns waiting steps to workers. Skips steps that no longer wait. */
 export function applyAssign(app: Application, command: Assign): CommandResult {
@@ -48,7 +49,11 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   if (!isOwned(found)) return found;
   const { task, member } = found;
   if (task.undoing !== undefined) {
-    continueUndo(app, task, command.assign);
+    const needsPerson =
+      isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));
+    const next = needsPerson ? putOffStep(app, task) : undefined;
+    if (next === undefined) continueUndo(app, task, command.assign);
+    else openUndoStep(app, task, next);
     return { ...ok, task: task.id };
   }
 

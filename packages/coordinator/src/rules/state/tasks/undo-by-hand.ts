@@ -12,6 +12,7 @@ import { noteAsked } from "../store/journal-index.ts";
 import { announceQuestion } from "./announce-question.ts";
 import { abortOtherMembers, replaceMember } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";
+import { isInFirstPass, openUndoStep, putOffStep } from "./undo-passes.ts";
 import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
@@ -47,6 +48,19 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     effects.some(({ undoes, state }) => undoes === "step" && state === "asked")
   )
     return;
+
+  const next = isInFirstPass(task) ? putOffStep(app, task) : undefined;
+  if (next !== undefined) {
+    const isSameStep = next.step.n === step.n && next.step.members.length === step.members.length;
+    if (isSameStep) {
+      askToUndo(app, { ...task, undoing: next.undoing }, why);
+    } else {
+      abortOtherMembers(app, step, -1);
+      openUndoStep(app, task, next);
+    }
+    return;
+  }
+
   const calls = effects
     .filter((effect) => canUndo(app.tx, effect))
     .map(({ name, n }) => `"${name}" (effect ${n})`);

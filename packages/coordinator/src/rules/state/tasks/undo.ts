@@ -31,6 +31,7 @@ import { abortOtherMembers, NO_MEMBER } from "./assignment.ts";
 import { countMembers, createMember } from "./members.ts";
 import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
 import { indexSteps } from "./step-search.ts";
+import { findNextUndo, openUndoStep } from "./undo-passes.ts";
 import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable.ts";
 import { revertUndoneWork } from "./undone-work.ts";
 
@@ -120,13 +121,17 @@ export function applyStepUndone(
   const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
   const { undoing: _, ...rest } = task;
   const taskAsStopped = { ...task, step: undoing.step };
-  const nextToUndo = findStepToUndo(app.tx, taskAsStopped, step.n);
-  if (nextToUndo?.n !== step.n) unmarkUndoable(app.tx, id, step.n, true);
+  const place = { task: id, step: step.n, member: memberIndex };
+  const { putOffStart, ...journal } = readJournal(app.tx, place);
+  if (putOffStart !== undefined) putJournal(app, place, journal);
+  const withPutOff = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
+  const isStepUndone = findStepToUndo(app.tx, withPutOff, step.n)?.n !== step.n;
+  if (isStepUndone) unmarkUndoable(app.tx, id, step.n, true);
   const { from: retryStepBefore = undoing.step } = undoing;
   // A retry begins at the earliest undone step, but does not repeat the input guardrails
   // (CHECK_STEP) that the message has passed.
   const retryStep =
-    retryStepBefore?.n === step.n || step.n === CHECK_STEP
+    (retryStepBefore !== null && retryStepBefore.n <= step.n) || step.n === CHECK_STEP
       ? retryStepBefore
       : rebuildStep(app.tx, taskAsStopped, step.n);
   const nextUndoing =
@@ -139,13 +144,9 @@ export function applyStepUndone(
             members: retryStep.members.map((member) => keepLatestStart(member, step)),
           },
         };
-  if (nextToUndo === undefined) end({ ...rest, step: undoing.step }, nextUndoing);
-  else {
-    app.putTask({ ...task, undoing: nextUndoing, step: nextToUndo });
-    passOnSharedUndos(app, task, nextToUndo);
-    app.emit({ kind: "waiting", task: task.id });
-    app.undoing.push(task.id);
-  }
+  const next = findNextUndo(app.tx, task, nextUndoing, step.n);
+  if (next === undefined) end({ ...rest, step: undoing.step }, nextUndoing);
+  else openUndoStep(app, task, next);
   return { ...ok, task: task.id };
 }
 

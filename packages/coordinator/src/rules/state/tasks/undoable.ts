@@ -22,7 +22,13 @@ export function findStepToUndo(
   const memberCount = countMembers(task);
   for (const n of listUndoableSteps(tx, task, newest, "newestFirst")) {
     for (let memberIndex = memberCount - 1; memberIndex >= 0; memberIndex--) {
-      if (!hasWorkToUndo(tx, task, n, memberIndex)) continue;
+      const { putOffStart } = tx.journal(task.id, n, memberIndex) ?? {};
+      // A step that was put off comes in the second pass (undo-passes.ts).
+      const isDue =
+        putOffStart === undefined
+          ? hasWorkToUndo(tx, task, n, memberIndex)
+          : task.undoing?.mayAsk === true;
+      if (!isDue) continue;
       const {
         agent = null,
         attempt = 1,
@@ -41,7 +47,12 @@ export function findStepToUndo(
         // repeat the call that killed them.
         members: [
           ...others,
-          { ...createMember(memberIndex, agent), attempt, start, ...(deaths && { deaths }) },
+          {
+            ...createMember(memberIndex, agent),
+            attempt,
+            start: putOffStart ?? start,
+            ...(deaths && { deaths }),
+          },
         ],
       };
     }
