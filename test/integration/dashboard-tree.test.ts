@@ -106,6 +106,10 @@ describe("a research run with a crash", () => {
     await findLine(page, "webSearch failed").click();
     const panel = page.getByRole("complementary", { name: /tool webSearch|model call/ });
     await panel.getByText("The search quota is used up").waitFor();
+    await panel
+      .getByLabel("Stack")
+      .getByText(/analysts\.ts:\d+/)
+      .waitFor();
     await page.keyboard.press("ArrowUp");
     await panel.getByText("Find the facts on this topic.").waitFor();
     await page.reload();
@@ -120,6 +124,11 @@ describe("a research run with a crash", () => {
     }
     await page.goto(`${url}/#/tasks?subagents=true`);
     await page.getByText("5 tasks, all shown").waitFor();
+    for (const order of ["slowest", "dearest"]) {
+      await page.getByLabel("Order").selectOption(order);
+      await page.getByText(`5 tasks, the ${order} of all`).waitFor();
+      expect(await page.locator("tr[data-task]").first().getAttribute("data-task")).toBe(run.task);
+    }
     expect(one.mistakes).toEqual([]);
   });
 

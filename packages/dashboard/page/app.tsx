@@ -67,6 +67,17 @@ function OpenCount() {
   return total === 0 ? null : <span class="count">{whole(total)}</span>;
 }
 
+/** The overview and the cluster's page have it among their faults. */
+function LoadError({ route }: { readonly route: Route }) {
+  const error = useStore(overview, (view) => view?.cluster.loadError);
+  if (error === undefined || route.view === "overview" || route.view === "cluster") return null;
+  return (
+    <p class="tone-bad" role="alert">
+      Tasks wait, because the team does not load: {error}
+    </p>
+  );
+}
+
 function Closed() {
   return (
     <section class="empty">
@@ -139,6 +150,7 @@ function viewOf(route: Route): ComponentChildren {
           refused={route.refused}
           low={route.low}
           failedCall={route.failedCall}
+          order={route.order}
           subagents={route.subagents}
         />
       );
@@ -260,6 +272,7 @@ export function App() {
         <Account />
       </header>
       <main ref={main} tabIndex={-1}>
+        <LoadError route={route} />
         {wanted !== undefined ? (
           <TokenForm why={wanted} />
         ) : isKnown || route.view === "experiments" ? (

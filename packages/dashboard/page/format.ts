@@ -4,7 +4,7 @@
  */
 import { number } from "@triad/protocol/words";
 
-export { costWords, duration, number, plural, usd, whole } from "@triad/protocol/words";
+export { costWords, duration, number, plural, sumUsage, usd, whole } from "@triad/protocol/words";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;

@@ -4,6 +4,8 @@
  */
 import { spaceOf } from "@triad/protocol/words";
 
+import { type Order, parseOrder } from "./tasks/ranking.ts";
+
 export type Route =
   | { readonly view: "overview" }
   | { readonly view: "cluster" }
@@ -17,6 +19,7 @@ export type Route =
       readonly low?: string;
       readonly failedCall?: string;
       readonly subagents?: true;
+      readonly order?: Order | undefined;
     }
   | {
       readonly view: "conversation";
@@ -81,6 +84,7 @@ export function parseRoute(hash: string): Route {
         agent: word("agent"),
         q: word("q"),
         since: word("since"),
+        order: parseOrder(word("order")),
         ...(word("refused") === "true" ? { refused: true } : {}),
         ...(word("failedCall") === "" ? {} : { failedCall: word("failedCall") }),
         ...(word("subagents") === "true" ? { subagents: true } : {}),
@@ -143,6 +147,7 @@ interface TaskFilter {
   readonly low?: string | undefined;
   readonly failedCall?: string | undefined;
   readonly subagents?: boolean | undefined;
+  readonly order?: Order | undefined;
 }
 
 export const hrefs = {
@@ -157,6 +162,7 @@ export const hrefs = {
     low = "",
     failedCall = "",
     subagents,
+    order,
   }: TaskFilter = {}): string =>
     withQuery("#/tasks", {
       status: status.join(","),
@@ -166,6 +172,7 @@ export const hrefs = {
       refused: refused === true ? "true" : "",
       low,
       failedCall,
+      order: order ?? "",
       subagents: subagents === true ? "true" : "",
     }),
   conversation: (

@@ -7,8 +7,11 @@
  * happened than can be kept, `isBehind` is set.
  */
 import { findFailedCall, type TaskRow, textSearch } from "@triad/protocol/words";
+import { type Order, rankRows } from "./tasks/ranking.ts";
 
 export interface Filter {
+  /** Default: the newest first. */
+  readonly order?: Order | undefined;
   readonly status: readonly string[];
   readonly agent: string;
   readonly q: string;
@@ -103,7 +106,8 @@ export function withNews(rows: Rows, news: readonly TaskRow[], filter: Filter): 
   const waiting = new Map(rows.waiting.map((row) => [row.task, row]));
   for (const [id, row] of byId) {
     waiting.delete(id);
-    if (fits(row, filter) && !isBelow(row, rows)) waiting.set(id, row);
+    if (filter.order === undefined && fits(row, filter) && !isBelow(row, rows))
+      waiting.set(id, row);
   }
   const newest = [...waiting.values()].sort(
     (a, b) => Date.parse(b.openedAt) - Date.parse(a.openedAt),
@@ -135,7 +139,12 @@ export function withPage(
   const known = new Set([...rows.shown, ...rows.waiting].map(({ task }) => task));
   const shown = [...rows.shown, ...page.filter(({ task }) => !known.has(task))];
   return withNews(
-    { ...rows, shown, isWhole, isBehind: rows.isBehind || heard.length >= WAITING_MAX },
+    {
+      ...rows,
+      shown: filter.order ? rankRows(shown, filter.order) : shown,
+      isWhole,
+      isBehind: rows.isBehind || heard.length >= WAITING_MAX,
+    },
     heard,
     filter,
   );

@@ -37,7 +37,7 @@ export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { answererWords } from "./display/effect-words.ts";
-export { isCostUnknown } from "./display/figures.ts";
+export { isCostUnknown, sumUsage } from "./display/figures.ts";
 export {
   type Branch,
   linkRows,

@@ -78,6 +78,18 @@ export function testAllChats(house: House): void {
       expect(tasks.map(({ user }) => user).sort()).toEqual(["ada", "bo", "cy", "di"]);
     });
 
+    it("are filtered by cost and duration", async () => {
+      const find = async (query: string): Promise<unknown> =>
+        (await house.fetchWith(token)(`${house.url}/v1/tasks?user=bo&${query}`)).json();
+      expect(await find("costUsdMin=0.5&durationMsMin=0")).toMatchObject({
+        tasks: [{ user: "bo" }],
+      });
+      for (const query of ["costUsdMin=100", "durationMsMin=3600000"]) {
+        expect(await find(query)).toEqual({ tasks: [] });
+      }
+      expect(await find("costUsdMin=-1")).toMatchObject({ error: { code: "TRIAD_BAD_REQUEST" } });
+    });
+
     it("are searched to the end of a large text", async () => {
       expect((await client.tasks({ q: "finale" })).tasks).toMatchObject([{ user: "cy" }]);
     });

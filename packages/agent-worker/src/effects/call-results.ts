@@ -25,6 +25,7 @@ import { createOutcome, readUsage, wasMade } from "./effect-outcome.ts";
 import { noteDoubtInTool } from "./enclosing-tool.ts";
 import type { Returned, Threw } from "./invocation.ts";
 import { RepeatedEffects } from "./repeated-effects.ts";
+import { readFrames } from "./step-failure.ts";
 import type { StepStart } from "./step-start.ts";
 import { errorToRecord, rebuildError, recordToError } from "./thrown-error.ts";
 
@@ -142,6 +143,7 @@ export class CallResults {
           ...this.numberDelivery(n, call),
           ...pickedModelErrors.get(error as object),
           ...describeDoubt(failure),
+          ...readFrames(error),
           ...(isSpent && { isSpent }),
         };
         const noted = keyNotes === undefined ? outcome : { ...outcome, keyNotes };

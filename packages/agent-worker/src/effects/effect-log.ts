@@ -159,7 +159,11 @@ export class EffectLog {
     const recorded = this.recorder
       .record(
         { type: "EffectDone", ...done },
-        COMMAND_BYTES + bytes + (sent?.bytes ?? 0) + JSON.stringify(sessions).length,
+        COMMAND_BYTES +
+          bytes +
+          (sent?.bytes ?? 0) +
+          JSON.stringify(sessions).length +
+          utf8Length(more.stack ?? ""),
         isApart,
       )
       .then((result) => {

@@ -5,6 +5,7 @@
  */
 import type { Delivery } from "./delivered-results.ts";
 import type { EffectLog } from "./effect-log.ts";
+import { readFrames } from "./step-failure.ts";
 import { errorToRecord } from "./thrown-error.ts";
 
 interface Failure {
@@ -33,6 +34,7 @@ export class HeldFailures {
     for (const { n, error, serviceMs, delivery } of caught)
       this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, {
         ...delivery,
+        ...readFrames(error),
         doubt: true,
       });
   }

@@ -8,6 +8,7 @@ import {
   isErrorCode,
   isJson,
   type Json,
+  limits,
   type TaskError,
 } from "@triad/protocol";
 import { blamesCustomer } from "@triad/protocol/internal";
@@ -246,4 +247,12 @@ function saysNotRetryable(details: Json | undefined): boolean {
  */
 export function isCancelled({ aborted, reason }: AbortSignal): boolean {
   return aborted && readErrorCode(reason) !== "TRIAD_STEP_TIMEOUT";
+}
+
+/** Only the places, because a message may quote the call's input. */
+export function readFrames(thrown: unknown): { readonly stack?: string } {
+  const frames = readStack(thrown)?.match(/^\s+at .+$/gm);
+  return frames
+    ? { stack: frames.join("\n").slice(0, limits.STACK_LENGTH_MAX).toWellFormed() }
+    : {};
 }

@@ -3,7 +3,7 @@
 import { limits } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
 import { callMarks } from "../effects/call-marks.ts";
-import { isCancelled, readStack, toStepFailure } from "../effects/step-failure.ts";
+import { isCancelled, readFrames, toStepFailure } from "../effects/step-failure.ts";
 import type { ToolRun } from "../ports.ts";
 import { shortenToolName } from "./tool-names.ts";
 
@@ -37,10 +37,7 @@ export function createCallObserver(ports: ObserverPorts): CallObserver {
       if (isCancelled(ports.signal())) throw error;
       count(false);
       const message = hideInput(toStepFailure(error).error.message, input);
-      const stack = readStack(error)
-        ?.match(/^\s+at .+$/gm)
-        ?.join("\n");
-      ports.log().warn({ tool, stack }, `the tool "${tool}" failed: ${message}`);
+      ports.log().warn({ tool, ...readFrames(error) }, `the tool "${tool}" failed: ${message}`);
       throw error;
     }
   };

@@ -13,6 +13,7 @@ import {
   parsedJson,
 } from "@triad/protocol/words";
 import { plural } from "../format.ts";
+import { indentJson } from "../indent-json.ts";
 import { LongText } from "./long-text.tsx";
 import { NamedValues } from "./named-values.tsx";
 
@@ -37,7 +38,7 @@ function Part({
   const value = kind === "call" ? parsedJson(text) : undefined;
   const body =
     value === undefined ? (
-      <LongText text={text} label={`Message: ${role}`} />
+      <LongText text={kind === "result" ? indentJson(text) : text} label={`Message: ${role}`} />
     ) : (
       <NamedValues of={value} />
     );

@@ -11,6 +11,7 @@ import {
   isSignalWait,
 } from "@triad/protocol/words";
 import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
+import { indentJson } from "../indent-json.ts";
 import { hrefs } from "../route.ts";
 import type { StepAction, StepTimes } from "../step-times.ts";
 import { FactChips } from "./fact-chips.tsx";
@@ -95,7 +96,7 @@ export function EffectText({
       {chat === undefined ? null : (
         <ModelCall call={chat} before={before && decodeModelCall(before)} />
       )}
-      {input === "" ? null : <LongText text={input} label={labels.input} isSmall />}
+      {input === "" ? null : <LongText text={indentJson(input)} label={labels.input} isSmall />}
       {output === "" ? null : (
         <>
           <p class="quiet action-given">
@@ -103,7 +104,7 @@ export function EffectText({
             {answerer === undefined ? "" : ` by ${answerer}`}
             {outputBytes === undefined ? "" : `, first part of ${bytes(outputBytes)}`}
           </p>
-          <LongText text={output} label={labels.output} isSmall />
+          <LongText text={indentJson(output)} label={labels.output} isSmall />
         </>
       )}
       {effect.facts === undefined ? null : (
@@ -114,6 +115,7 @@ export function EffectText({
           <code>{error.code}</code> {error.message}
         </p>
       )}
+      {effect.stack === undefined ? null : <LongText text={effect.stack} label="Stack" isSmall />}
     </>
   );
 }

@@ -2,7 +2,7 @@
  * The details of a step, also of a running or failed one: what it waits for, its actions, results
  * and changed facts, why this agent got it, and its prompt.
  */
-import { type StepDetailView, verdictWords } from "@triad/protocol/words";
+import { type StepDetailView, sumUsage, type Usage, verdictWords } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { bytes, costWords, duration, number, percent, plural, whole } from "../format.ts";
 import { isCommitted, type ShownStep, type StepTimes, timesOf } from "../step-times.ts";
@@ -39,24 +39,15 @@ export function FigureList({ of: figures }: { readonly of: readonly Figure[] }) 
 }
 
 /** The tokens and cost of a step. For an open or failed step, the sum of its model calls so far. */
-function usedBy(step: ShownStep): {
-  readonly tokensIn: number;
-  readonly tokensOut: number;
-  readonly costUsd: number;
-} {
+function usedBy(step: ShownStep): Usage {
   if (isCommitted(step)) return step.usage;
   const calls = step.effects.flatMap(({ usage }) => usage ?? []);
-  const sum = (of: (call: (typeof calls)[number]) => number): number =>
-    calls.reduce((total, call) => total + of(call), 0);
-  return {
-    tokensIn: sum((call) => call.tokensIn),
-    tokensOut: sum((call) => call.tokensOut),
-    costUsd: sum((call) => call.costUsd),
-  };
+  return calls.reduce(sumUsage, { tokensIn: 0, tokensOut: 0, costUsd: 0 });
 }
 
 function Figures({ step, times }: { readonly step: ShownStep; readonly times: StepTimes }) {
-  const { tokensIn, tokensOut, costUsd } = usedBy(step);
+  const usage = usedBy(step);
+  const { tokensIn, tokensOut } = usage;
   const { from, to, waitedMs } = times;
   const waited = waitedMs < 1 ? "" : `, including ${duration(waitedMs)} of waiting for a person`;
   const figures: readonly Figure[] = [
@@ -69,7 +60,7 @@ function Figures({ step, times }: { readonly step: ShownStep; readonly times: St
       "tokens",
       tokensIn + tokensOut === 0 ? "none" : `${whole(tokensIn)} in, ${whole(tokensOut)} out`,
     ],
-    ["cost", costWords({ tokensIn, tokensOut, costUsd })],
+    ["cost", costWords(usage)],
   ];
   return <FigureList of={figures} />;
 }

@@ -9,6 +9,7 @@ import {
 } from "@triad/protocol/words";
 import { useMemo, useState } from "preact/hooks";
 import { plural } from "../format.ts";
+import { indentJson } from "../indent-json.ts";
 import { hrefs } from "../route.ts";
 import { Ago } from "./ago.tsx";
 import { FactChips } from "./fact-chips.tsx";
@@ -55,7 +56,7 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
               <span class={hasFailed ? "tone-bad" : "quiet"}>
                 {hasFailed ? "failed" : "returned"}
               </span>{" "}
-              <JsonValue value={result} />
+              <JsonValue value={indentJson(result)} />
             </p>
           )}
         </div>

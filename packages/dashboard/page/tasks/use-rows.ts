@@ -8,6 +8,7 @@ import { ask } from "../cluster.ts";
 import { onTasks } from "../live.ts";
 import { hrefs, parseRoute } from "../route.ts";
 import { type Filter, heardMore, NO_ROWS, type Rows, withNews, withPage } from "../task-rows.ts";
+import { formatMinimum } from "./ranking.ts";
 import { pathOf } from "./task-query.ts";
 
 const PAGE = 100;
@@ -94,7 +95,9 @@ export function useRows(filter: Filter) {
     if (after === undefined) begunAt.current = performance.now();
     const examined = after === undefined ? 0 : paging.examined;
     setPaging({ state: "loading", next: after, examined });
-    ask<TaskListView>(pathOf(filter, after, PAGE), { signal }).then(
+    const ranked = after === undefined ? [] : rows.shown;
+    const minimum = filter.order === undefined ? "" : formatMinimum(ranked, filter.order);
+    ask<TaskListView>(pathOf(filter, after, PAGE) + minimum, { signal }).then(
       ({ tasks, next, examined: more = 0 }) => {
         if (signal.aborted) return;
         reading.current = undefined;

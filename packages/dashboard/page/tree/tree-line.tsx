@@ -91,6 +91,7 @@ export function Line({ id, line, axis, nowMs, isSelected, hasCursor }: LineProps
         {usage && whole(usage.tokensIn + usage.tokensOut)}
       </span>
       <span class="tree-cost" title={usage && costWords(usage)}>
+        {usage?.lacksPrices && "≥"}
         {usage && formatCost(usage.costUsd)}
       </span>
     </div>

@@ -27,6 +27,7 @@ import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
 import { type Filter, LOW_SCORE, letIn, listsSubagents } from "../task-rows.ts";
 import { AllMatching } from "../tasks/all-matching.tsx";
+import { ORDERS, parseOrder, RANKED_MAX } from "../tasks/ranking.ts";
 import { SPANS } from "../tasks/task-query.ts";
 import { type Position, useRows } from "../tasks/use-rows.ts";
 import { windowOf } from "../virtual-rows.ts";
@@ -189,6 +190,20 @@ function Filters({ filter }: { readonly filter: Filter }) {
             {Object.entries(SPANS).map(([word, { name }]) => (
               <option key={word} value={word}>
                 {name}
+              </option>
+            ))}
+          </select>
+        </label>
+        <label class="field">
+          <span class="only-read">Order</span>
+          <select
+            value={filter.order ?? ""}
+            onChange={(event) => go({ order: parseOrder(event.currentTarget.value) })}
+          >
+            <option value="">newest first</option>
+            {Object.keys(ORDERS).map((order) => (
+              <option key={order} value={order}>
+                the {RANKED_MAX} {order}
               </option>
             ))}
           </select>
@@ -432,14 +447,14 @@ export function TasksView(filter: Filter) {
   const isFirst = (paging.state === "loading" || paging.state === "more") && shown.length === 0;
   const searched = `${whole(paging.examined)} searched so far`;
   useEffect(() => {
-    if (isFirst && paging.state === "more") readOn();
+    if ((isFirst || filter.order !== undefined) && paging.state === "more") readOn();
   });
   const isFiltered = hrefs.tasks(filter) !== hrefs.tasks();
   return (
     <div class="stack is-tight">
       <div class="filters">
         <h1>Tasks</h1>
-        <AllMatching filter={filter} onChanged={readAnew} />
+        {filter.order === undefined ? <AllMatching filter={filter} onChanged={readAnew} /> : null}
       </div>
       <Filters filter={filter} />
       <NamedTask id={filter.q} />
@@ -480,7 +495,7 @@ export function TasksView(filter: Filter) {
         <p class="quiet" role="status">
           {plural(shown.length, "task")}
           {paging.state === "end"
-            ? ", all shown"
+            ? `, ${filter.order === undefined ? "all shown" : `the ${filter.order} of all`}`
             : paging.state === "failed"
               ? "; the next ones can't be read"
               : isFiltered

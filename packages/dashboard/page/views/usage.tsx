@@ -24,7 +24,7 @@ const SPANS = {
   365: "last 365 days",
 };
 
-type Sum = keyof UsageSums;
+type Sum = Exclude<keyof UsageSums, "lacksPrices">;
 const TITLES: Readonly<Record<Sum, string>> = {
   costUsd: "Cost",
   failedAttempts: "Failed attempts",

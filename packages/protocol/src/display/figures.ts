@@ -30,8 +30,24 @@ export function isCostUnknown({ tokensIn, tokensOut, costUsd }: Usage): boolean 
   return costUsd === 0 && tokensIn + tokensOut > 0;
 }
 
+/** The mark of a sum of both that has a cost, but not for all its tokens. */
+function markLackingPrices(a: Usage, b: Usage): Pick<Usage, "lacksPrices"> {
+  const lacksAny = a.lacksPrices || b.lacksPrices || isCostUnknown(a) || isCostUnknown(b);
+  return lacksAny && a.costUsd + b.costUsd > 0 ? { lacksPrices: true } : {};
+}
+
+export function sumUsage(a: Usage, b: Usage): Usage {
+  return {
+    tokensIn: a.tokensIn + b.tokensIn,
+    tokensOut: a.tokensOut + b.tokensOut,
+    costUsd: a.costUsd + b.costUsd,
+    ...markLackingPrices(a, b),
+  };
+}
+
 export function costWords(usage: Usage): string {
-  return isCostUnknown(usage) ? "unknown cost" : usd(usage.costUsd);
+  if (isCostUnknown(usage)) return "unknown cost";
+  return `${usage.lacksPrices ? "≥ " : ""}${usd(usage.costUsd)}`;
 }
 
 export function duration(ms: number): string {

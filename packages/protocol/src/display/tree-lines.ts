@@ -4,7 +4,7 @@
  * this. Pure.
  */
 import type { TreeRow } from "../api/api-types.ts";
-import { plural, whole } from "./figures.ts";
+import { plural, sumUsage, whole } from "./figures.ts";
 
 /** A run with more rows begins with its unremarkable subagents closed. */
 const OPEN_ROWS_MAX = 60;
@@ -143,16 +143,14 @@ function groupSiblings(siblings: readonly Branch[]): readonly Branch[][] {
 function sumRows(group: readonly Branch[]): TreeRow {
   const rows = group.map(({ row }) => row);
   const { depth, kind, task, step, member, startMs } = rows[0] as TreeRow;
-  const usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  let usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
   const counts = new Map<string, number>();
   let endMs = startMs;
   for (const row of rows) {
     const label = row.state === "done" ? row.name : `${row.name} (${row.state})`;
     counts.set(label, (counts.get(label) ?? 0) + 1);
     endMs = Math.max(endMs, row.endMs ?? Number.POSITIVE_INFINITY);
-    usage.tokensIn += row.usage?.tokensIn ?? 0;
-    usage.tokensOut += row.usage?.tokensOut ?? 0;
-    usage.costUsd += row.usage?.costUsd ?? 0;
+    if (row.usage !== undefined) usage = sumUsage(usage, row.usage);
   }
   const names = [...counts]
     .slice(0, FIRST_SHOWN)

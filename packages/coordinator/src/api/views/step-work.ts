@@ -258,6 +258,7 @@ async function effectView(
     ...(by === undefined ? {} : { answeredBy: by }),
     ...(who === undefined ? {} : { sentBy: who }),
     ...ended,
+    ...(outcome?.kind === "threw" && effect.stack !== undefined && { stack: effect.stack }),
     ...(effectKind(effect).operation === "chat" ? answerNotes(ended.output) : {}),
     ...(outcome?.kind === "returned" && outcome.facts !== undefined
       ? { facts: outcome.facts }

@@ -187,6 +187,7 @@ export const effectView = z
     ),
     output: optional(json).describe("Its result. With `outputBytes`: only the beginning, as text."),
     outputBytes: optional(whole),
+    stack: optional(z.string()).describe("Where a tool or an effect has thrown."),
     request: optional(requestView).describe(
       "For the model of a round, once the call has ended: what it was sent.",
     ),

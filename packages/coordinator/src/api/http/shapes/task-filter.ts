@@ -40,6 +40,12 @@ export const moment = z
   )
   .meta({ pattern: "^\\d{4}-\\d\\d-\\d\\d" })
   .transform((text) => Date.parse(text));
+const amount = z
+  .string()
+  .regex(/^\d{1,16}(?:\.\d{1,20})?$/, "must be a number of 0 or more")
+  .meta({ examples: ["0.5"] })
+  .transform(Number);
+
 const bound = z
   .string()
   .regex(/^(?:0?\.\d{1,16}|0|1|1\.0+)$/, "must be a number from 0 to 1")
@@ -97,6 +103,10 @@ export const taskFilter = z.strictObject({
   variant: z
     .exactOptional(z.string().max(limits.NAME_LENGTH_MAX))
     .describe("One of its agents had this variant."),
+  costUsdMin: z.exactOptional(amount).describe("It has cost at least this, with its subagents."),
+  durationMsMin: z
+    .exactOptional(amount)
+    .describe("It has ended, and has taken at least this long, with its waits."),
   from: z.exactOptional(moment).describe("Opened at this time or later, ISO 8601."),
   to: z.exactOptional(moment).describe("Opened at this time or earlier, ISO 8601."),
   ...labelsSchema.shape,

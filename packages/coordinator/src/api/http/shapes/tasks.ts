@@ -111,7 +111,14 @@ export const verdict = z
   })
   .meta({ id: "Verdict" });
 
-export const usage = z.object({ tokensIn: whole, tokensOut: whole, costUsd: z.number() });
+export const usage = z.object({
+  tokensIn: whole,
+  tokensOut: whole,
+  costUsd: z.number(),
+  lacksPrices: optional(z.literal(true)).describe(
+    "`costUsd` leaves out some of the tokens, because their model has no price.",
+  ),
+});
 
 export const joinedView = z
   .object({ from: whole.describe("Number of the first step. `n` is that of the last.") })

@@ -1,5 +1,5 @@
 /** The nodes of what went wrong and has no call of its own: crashes, attempts and hidden failures. */
-import { plural } from "@triad/protocol";
+import { calledName, isAgentsDeed, plural } from "@triad/protocol";
 import type { CrashRecord } from "../../../rules/state/records/effect-records.ts";
 import type {
   EffectRecord,
@@ -74,8 +74,17 @@ export function createAttemptNode(
     ({ attempt: of, outcome }) =>
       of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message),
   );
+  // A call that each attempt repeats has only its last record.
+  const tool = effects.find(
+    (effect) =>
+      isAgentsDeed(effect) &&
+      effect.attempt >= attempt &&
+      effect.outcome?.kind === "threw" &&
+      error.message.includes(effect.outcome.error.message),
+  );
   return {
     kind: "attempt",
+    note: tool && `in ${calledName(tool)}`,
     name: agent === part.agent ? `attempt ${attempt}` : `attempt ${attempt} of ${agent}`,
     text: beginning(error.message),
     state: "failed",

@@ -4,19 +4,14 @@
  */
 
 import type { Usage } from "@triad/protocol";
+import { sumUsage } from "@triad/protocol/internal";
 import type { OpenStep, TaskRecord } from "../records/records.ts";
 import { readJournal } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
 
 export const NO_USAGE: Usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
-export function sumUsage(a: Usage, b: Usage): Usage {
-  return {
-    tokensIn: a.tokensIn + b.tokensIn,
-    tokensOut: a.tokensOut + b.tokensOut,
-    costUsd: a.costUsd + b.costUsd,
-  };
-}
+export { sumUsage };
 
 /** The usage of all members and attempts of a step, or undefined if no answer reports any. */
 export function sumStepUsage(tx: StateReader, task: string, step: OpenStep): Usage | undefined {

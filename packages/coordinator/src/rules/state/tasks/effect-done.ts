@@ -72,6 +72,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     isWatchDoubt: _watch,
     keyUse: _use,
     writes: _writes,
+    stack: _stack,
     ...withoutDoubt
   } = before;
   const refusal = recordOutcome(app, command, {
@@ -80,6 +81,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     ...(at === undefined ? {} : { at }),
     ...(isInDoubt(before, command) ? { doubt: true } : {}),
     ...addToKeyHistory(before, command),
+    ...(command.stack !== undefined && { stack: command.stack }),
     ...(command.again && { again: true }),
   });
   if (refusal !== undefined) return refusal;
