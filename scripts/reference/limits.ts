@@ -33,7 +33,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "a model call, or a step without a result (the agent's `timeoutMs`)": `${seconds(ROUND_DEFAULTS.timeoutMs)} by default, at most ${seconds(limits.TIMEOUT_MS_MAX)}`,
   "a tool or an effect ([its own `timeoutMs`](../agents/workflows.md#time-limits))": `the agent's by default, at most ${seconds(limits.CALL_TIMEOUT_MS_MAX)}`,
   "queued tasks of a conversation": whole(limits.CONVERSATION_QUEUE_MAX),
-  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](../production/multi-tenancy.md#what-spaces-share) this limit and the next two`,
+  "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](tenant-limits.md#what-spaces-share) this limit and the next two`,
   "tasks that wait for a person, a signal or a time": whole(limits.RESTING_TASKS_MAX),
   schedules: whole(limits.SCHEDULES_MAX),
 };

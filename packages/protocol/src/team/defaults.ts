@@ -82,10 +82,7 @@ const ROWS = {
     without: [false, "it limits only the wait for the beginning"],
   }),
   userFileShare: defineRow<number | undefined>({
-    "0.6": [
-      0.25,
-      "[one user's files](../agents/files.md#limits-and-edge-cases) may take a quarter of the space's limit",
-    ],
+    "0.6": [0.25, "[one user's files](file-limits.md) may take a quarter of the space's limit"],
     without: [undefined, "they may take all of it"],
   }),
   editReplacesTasks: defineRow({
