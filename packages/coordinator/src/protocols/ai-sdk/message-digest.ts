@@ -3,6 +3,7 @@
  * and repeat work. So only the text and the files count, as they first arrived.
  */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { getAgentInput } from "../../rules/state/records/input-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { readUiMessage, type SentMessage } from "./ui-messages.ts";
@@ -34,4 +35,17 @@ export function isSameMessage(
   if (text === firstText) return true;
   const input = state.input(task);
   return input?.rewritten !== undefined && text === hash(getAgentInput(input).trim());
+}
+
+/** For a first message that is at hand. A route sends a whole chat again, so most need no digest. */
+export function isSentAgain(
+  state: StateReader,
+  task: string,
+  first: SentMessage,
+  sent: SentMessage,
+): boolean {
+  return (
+    isDeepStrictEqual(first.parts, sent.parts) ||
+    isSameMessage(state, task, digestMessage(first), sent)
+  );
 }

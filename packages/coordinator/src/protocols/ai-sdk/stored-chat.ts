@@ -16,7 +16,7 @@ import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
-import { digestMessage, isSameMessage } from "./message-digest.ts";
+import { isSentAgain } from "./message-digest.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
@@ -227,7 +227,7 @@ export class StoredChat {
       reply === undefined
         ? readUserMessage(state, task.id)
         : decodeMessageForm(reply.message, reply.form, reply.text);
-    return isSameMessage(state, task.id, digestMessage(first), sent);
+    return isSentAgain(state, task.id, first, sent);
   }
 
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {

@@ -8,7 +8,7 @@ import { Pace } from "../../../api/views/pace.ts";
 import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
-import { digestMessage, isSameMessage } from "../message-digest.ts";
+import { isSentAgain } from "../message-digest.ts";
 import { decodeMessageForm, readUserMessage } from "../message-form.ts";
 import type { StoredChat } from "../stored-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
@@ -41,7 +41,7 @@ export async function findRoutePlace(
     messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
   );
   const shownBranch = new Map([...chat.path(chat.head())].map((task) => [task.id, task]));
-  const others = [...chat.tasks()].filter(({ id }) => !shownBranch.has(id));
+  const others = chat.otherVersions(chat.head());
   const known: (KnownMessage | undefined)[] = messages.map(() => undefined);
   const pace = new Pace();
   let isEdit = false;
@@ -52,7 +52,7 @@ export async function findRoutePlace(
       const at = places.get(first.id) ?? -1;
       const sent = messages[at];
       if (sent === undefined || known[at]?.isSame) continue;
-      const isSame = isSameMessage(state, task.id, digestMessage(first), sent);
+      const isSame = isSentAgain(state, task.id, first, sent);
       if (isSame || known[at] === undefined) known[at] = { task, isSame, isReply: n > 0 };
       isEdit ||= !isSame && at === messages.length - 1;
     }
@@ -91,7 +91,7 @@ async function matchByContent(
   for (const [n, [at, sent]] of earlier.reverse().entries()) {
     const task = tasks[n];
     if (task === undefined) break;
-    if (!isSameMessage(state, task.id, digestMessage(readUserMessage(state, task.id)), sent)) break;
+    if (!isSentAgain(state, task.id, readUserMessage(state, task.id), sent)) break;
     known[at] = { task, isSame: true, isReply: false };
     if (pace.took()) await pace.rest();
   }
