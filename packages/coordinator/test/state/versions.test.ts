@@ -477,16 +477,17 @@ describe("the trial of each agent", () => {
     expect(listVersionFaults(state.tx, at)).toMatchObject([{ kind: "regression", name: "bob" }]);
   });
 
-  it.each([{ details: { isNonRetryable: true } }, { code: "TRIAD_CALL_FAILED" }])(
-    "never repeats %j, not even as a first step",
-    (error) => {
-      join("new", "two");
-      begin("a", "alice", "new");
-      fails("a", true, error);
-      expect(state.tx.task("a")?.status).toBe("failed");
-      expect(isVersionFailing(state.tx, "two")).toBe(false);
-    },
-  );
+  it.each([
+    { details: { isNonRetryable: true } },
+    { details: { isCustomersFault: true } },
+    { code: "TRIAD_CALL_FAILED" },
+  ])("never repeats %j, not even as a first step", (error) => {
+    join("new", "two");
+    begin("a", "alice", "new");
+    fails("a", true, error);
+    expect(state.tx.task("a")?.status).toBe("failed");
+    expect(isVersionFailing(state.tx, "two")).toBe(false);
+  });
 
   it("retries another error on the new version first", () => {
     passAlice("two");
