@@ -141,6 +141,28 @@ it("an id that is drawn inside an effect shifts no later one", async () => {
   expect(await job.run(work, "1111")).toBe(job.approved);
 });
 
+describe.each([false, true])("a call that is added to a loop (parallel: %s)", (isParallel) => {
+  const ROWS = [...Array(30).keys()];
+  const loop =
+    (ofRow: (row: number) => Work): Work =>
+    async (turn) => {
+      if (isParallel) return Promise.all(ROWS.map((row) => ofRow(row)(turn)));
+      const results: unknown[] = [];
+      for (const row of ROWS) results.push(await ofRow(row)(turn));
+      return results;
+    };
+
+  it.each<[string, (name: string, row: number) => Work]>([
+    ["an effect", (name, row) => (turn) => turn.effect(name, row, () => Math.random())],
+    ["a model", (name, row) => write(`${SUMMARY} Then ${name} row ${row}.`)],
+  ])("as %s keeps all results, and loses no start", async (_, call) => {
+    const job = await Job.approve(loop((row) => call("send", row)));
+    const edited = loop((row) => inOrder(call("check", row), call("send", row)));
+    expect(await job.run(edited)).toBe(job.approved);
+    expect(job.starts.journal.effects).toHaveLength(2 * ROWS.length + 1);
+  });
+});
+
 it("an added call keeps thousands of random values", async () => {
   const draw: Work = async (turn) => Array.from({ length: 3_000 }, () => turn.random());
   const job = await Job.approve(draw);

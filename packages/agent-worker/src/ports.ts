@@ -241,7 +241,7 @@ export type StepOutcome =
       readonly stack?: string;
     }
   /** Start again without using an attempt: a person must be asked whether a call was made. */
-  | { readonly kind: "again"; readonly serviceMs: number }
+  | { readonly kind: "again"; readonly isReplay?: true; readonly serviceMs: number }
   /**
    * Nothing to do until a called task has ended, a person has answered, a time has come or a
    * service is back.

@@ -61,7 +61,7 @@ export class CallResults {
 
     this.undeliveredFailures.delete(n);
     delivered.deliver(record, call);
-    this.start.edits.given.add(n, record.seq ?? 0);
+    this.start.edits.given.add(n, record.seq ?? 0, true);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
       if (record.doubt) noteDoubtInTool(call);

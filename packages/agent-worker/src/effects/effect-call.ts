@@ -178,9 +178,10 @@ export interface EffectCall {
  * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a
  * person. `again`: it starts anew, because a person must be asked first. `waits`: it starts anew
  * when a called task has ended, a person has answered, a time has come or a service may be back.
- * `rerun`: its code runs again at once, within this start (edits/past-fit.ts).
+ * `rerun`: its code runs again at once, within this start (edits/past-fit.ts). `replay`: the same
+ * in a new start, which does not count as a lost one.
  */
-export type Halt = "parked" | "again" | "waits" | "rerun";
+export type Halt = "parked" | "again" | "waits" | "rerun" | "replay";
 
 /** The journal, as the calls of a step use it. */
 export interface StepJournal {

@@ -130,7 +130,11 @@ export class EffectJournal implements StepJournal {
     const { match, input } = isOfUndo
       ? { match: found, input: read }
       : edits.review(call, read, found, origin);
-    if (this.start.hasMisfit) return this.start.leaveMisfit();
+    if (this.start.hasMisfit) {
+      // Other branches first claim the records that were lent, so that one more run is enough.
+      await activity.untilIdle("match");
+      return this.start.leaveMisfit();
+    }
 
     activity.noteMove();
     if (undoing?.stopsAt(call, invoke, match) === true) {

@@ -41,7 +41,13 @@ export function createOutcomeCommand(
       };
     case "again":
       return {
-        command: { type: "StepLost", ...id, alone: false, assign: [] },
+        command: {
+          type: "StepLost",
+          ...id,
+          alone: false,
+          ...(outcome.isReplay && { isReplay: true }),
+          assign: [],
+        },
         bytes: COMMAND_BYTES,
       };
     case "failed": {

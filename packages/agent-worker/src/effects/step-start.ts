@@ -104,8 +104,9 @@ export class StepStart {
     await this.log.allRecorded;
 
     if (misfit === "rerun") {
-      // After a new record, the code needs a new dispatch.
-      this.ports.halt(this.log.hasWritten ? "again" : "rerun");
+      // After a write, the code needs a new dispatch. Only progress makes that free, so it can't loop.
+      if (this.lastNumber > this.lastRecordedNumber) this.ports.halt("replay");
+      else this.ports.halt(this.log.hasWritten ? "again" : "rerun");
       return never();
     }
 

@@ -262,6 +262,7 @@ export class StepRunner {
         ...(outage && { outage }),
         ...(this.kept?.keep(held.dispatch, held.turn) && { isKept: true }),
       });
+    else if (how === "replay") this.close(fence, { kind: "again", isReplay: true, serviceMs });
     else this.close(fence, { kind: how === "parked" ? "aborted" : how, serviceMs });
   }
 

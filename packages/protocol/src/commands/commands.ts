@@ -281,7 +281,14 @@ const stepWaits = z.object({
 export interface StepWaits extends Shape<typeof stepWaits> {}
 
 /** `alone`: the thread died with several steps. The next start runs alone. */
-const stepLost = z.object({ type: z.literal("StepLost"), ...step, alone: z.boolean(), assign });
+const stepLost = z.object({
+  type: z.literal("StepLost"),
+  ...step,
+  alone: z.boolean(),
+  /** Nothing is lost: edited code must read its records anew. From feature level 8. */
+  isReplay: optional(z.literal(true)),
+  assign,
+});
 export interface StepLost extends Shape<typeof stepLost> {}
 
 const callOrder = z.object({

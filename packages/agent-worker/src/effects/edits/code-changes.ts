@@ -55,6 +55,7 @@ export class CodeChanges {
 
     const findings = findingsByStart.get(dispatch) ?? {
       owned: new Set(),
+      addedEffects: new Set(),
       hasLoanFailed: false,
       drawsEarly: false,
     };

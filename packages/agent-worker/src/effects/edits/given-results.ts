@@ -20,6 +20,8 @@ export class GivenResults {
   /** The highest number of an effect whose result the code has got, and the highest `seq`. */
   numberMax = 0;
   seqMax = 0;
+  /** The highest `seq` among the results of earlier starts. No later place is reached yet. */
+  replayedSeqMax = 0;
   private readonly results: GivenResult[] = [];
   private readonly indexBySeq = new Map<number, number>();
   private readonly numbers = new Set<number>();
@@ -29,7 +31,8 @@ export class GivenResults {
     return this.results.length;
   }
 
-  add(n: number, seq: number): void {
+  add(n: number, seq: number, isReplayed = false): void {
+    if (isReplayed) this.replayedSeqMax = Math.max(this.replayedSeqMax, seq);
     this.numberMax = Math.max(this.numberMax, n);
     this.seqMax = Math.max(this.seqMax, seq);
     this.indexBySeq.set(seq, this.results.length);

@@ -33,6 +33,8 @@ import type { CurrentCall, Stop } from "./stop-question.ts";
 export interface Findings {
   /** The records that calls have found as their own after they were lent. */
   readonly owned: Set<number>;
+  /** The names of the effects that had borrowed these. They are added, and not renamed. */
+  readonly addedEffects: Set<string>;
   hasLoanFailed: boolean;
   /** See recorded-draws.ts. */
   drawsEarly: boolean;
@@ -64,6 +66,7 @@ interface Rival {
 }
 
 const WORDED: ReadonlySet<KindName | undefined> = new Set(["model", "agent", "question"] as const);
+const ALL = Number.POSITIVE_INFINITY;
 const NEW = Number.POSITIVE_INFINITY;
 
 const describeReplaced = ({ name }: RecordedEffect): string =>
@@ -77,7 +80,7 @@ export class PastFit {
   private readonly parts: FitParts;
   /** Those that `check` has not confirmed yet. */
   private loans: Loan[] = [];
-  private readonly lentByIdentity = new Map<string, RecordedEffect>();
+  private readonly lentByIdentity = new Map<string, Loan>();
   /** By the free record that the call may have replaced. */
   private readonly rivals = new Map<RecordedEffect, Rival>();
 
@@ -187,21 +190,26 @@ export class PastFit {
     );
     if (lent === undefined) return false;
 
-    this.parts.findings.owned.add(lent.n);
+    const { owned, addedEffects } = this.parts.findings;
+    const { name } = lent.current.call;
+    owned.add(lent.recorded.n);
+    if (name !== lent.recorded.name) addedEffects.add(name);
     this.misfit = "rerun";
     return true;
   }
 
   /** Follows E1 and E3. */
   private borrow(current: CurrentCall): RecordedEffect | undefined {
-    const { past, given, matcher, findings, staffAnswers } = this.parts;
-    const { call, input, position } = current;
+    const { past, matcher, findings, staffAnswers } = this.parts;
+    const { call, input } = current;
     const isKept = staffAnswers.has("keep");
     if (findings.hasLoanFailed || call.isExact || (staffAnswers.has("redo") && !isKept))
       return undefined;
 
+    if (call.kind === "effect" && findings.addedEffects.has(call.name)) return undefined;
+
     const isQuestion = call.kind === "question";
-    const here = this.listCandidates(call).filter((record) => given.isAtPlace(record, position));
+    const here = this.listHere(current, input.sought.isWorded ? ALL : 1);
     const edited = here.filter((record) => this.mayBeReworded(record));
     const reworded = call.signal === undefined ? findReworded(edited, input.sought) : undefined;
     const recorded = reworded ?? here[0];
@@ -210,8 +218,9 @@ export class PastFit {
     // Another question is simply asked, unless the step has used the old answer.
     if (isQuestion && reworded === undefined && !past.isFollowed(recorded)) return undefined;
 
-    this.loans.push({ recorded, current, holds: reworded !== undefined || isKept });
-    for (const identity of listIdentities(recorded)) this.lentByIdentity.set(identity, recorded);
+    const loan = { recorded, current, holds: reworded !== undefined || isKept };
+    this.loans.push(loan);
+    for (const identity of listIdentities(recorded)) this.lentByIdentity.set(identity, loan);
     return matcher.claim(recorded);
   }
 
@@ -262,9 +271,9 @@ export class PastFit {
     const ahead = past.findAhead();
     if (ahead === undefined) return false;
 
-    const used = this.listCandidates(call).filter(
-      (record) => record.n < n && past.isFollowed(record),
-    );
+    const isAction = call.kind === "effect" && call.readOnly !== true;
+    const candidates = isAction ? this.listHere(current, ALL) : this.listCandidates(call);
+    const used = candidates.filter((record) => record.n < n && past.isFollowed(record));
     for (const record of used) {
       const isHere = given.isAtPlace(record, position);
       if (!isHere && record.name !== call.name) continue;
@@ -287,18 +296,28 @@ export class PastFit {
     return undefined;
   }
 
-  /** The free records that the call may be, in a changed form. */
   private listCandidates(call: EffectCall): readonly RecordedEffect[] {
-    const { past, findings } = this.parts;
-    if (past.findAhead() === undefined) return [];
+    return [...this.parts.past.listFree(call.kind)].filter((record) => this.mayBe(record, call));
+  }
 
-    return [...past.listFree(call.kind)].filter(
-      (record) =>
-        isUsable(record) &&
-        !findings.owned.has(record.n) &&
-        !past.isPassed(record) &&
-        this.isGuarded(record, call),
-    );
+  /** The candidates at the call's place. It reads no record of a later place. */
+  private listHere({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
+    const { past, given } = this.parts;
+    const here: RecordedEffect[] = [];
+    if (past.findAhead() === undefined) return here;
+
+    for (const record of past.listFree(call.kind)) {
+      if (here.length === countMax || (record.after ?? 0) > given.replayedSeqMax) break;
+      if (this.mayBe(record, call) && given.isAtPlace(record, position)) here.push(record);
+    }
+    return here;
+  }
+
+  /** Whether the call may be this free record, in a changed form. */
+  private mayBe(record: RecordedEffect, call: EffectCall): boolean {
+    const { past, findings } = this.parts;
+    const isTaken = findings.owned.has(record.n) || past.isPassed(record);
+    return !isTaken && isUsable(record) && this.isGuarded(record, call);
   }
 
   /** Follows E6. For another input of an action, a person is asked anyway (decide-call.ts). */

@@ -43,13 +43,11 @@ export class RecordedPast {
     this.version = version;
     this.isEdited = records.some((record) => this.isOfOtherCode(record));
 
-    const inOrder = records.toSorted((a, b) => a.n - b.n);
+    const inOrder = records.toSorted((a, b) => (a.after ?? 0) - (b.after ?? 0) || a.n - b.n);
     const kinds = [...Map.groupBy(inOrder, ({ kind }) => kind)];
     this.byNumber = new Map(inOrder.map((record) => [record.n, record]));
     this.freeByKind = new Map(kinds.map(([kind, group]) => [kind, new Set(group)]));
-    this.freeByPlace = inOrder
-      .filter(({ after }) => after !== undefined)
-      .sort((a, b) => a.after! - b.after!);
+    this.freeByPlace = inOrder.filter(({ after }) => after !== undefined);
     this.last = this.freeByPlace.at(-1);
     this.lastWait = this.freeByPlace.findLast(({ kind }) => WAITS.has(kind));
   }
@@ -71,7 +69,7 @@ export class RecordedPast {
     return this.matcher.isFree(record) && !isSettled(record.like);
   }
 
-  /** In the order of their numbers. */
+  /** In the order of their places. */
   *listFree(kind: KindName | undefined): Generator<RecordedEffect> {
     const group = this.freeByKind.get(kind);
     for (const record of group ?? []) {

@@ -187,7 +187,19 @@ function failMember(
 export function applyStepLost(app: Application, command: StepLost): CommandResult {
   const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
-  loseAssignment(app, found.task, found.member, command.alone, command.assign);
+
+  if (command.isReplay) {
+    const waiting: Member = {
+      ...found.member,
+      state: "waiting",
+      fence: 0,
+      workerToken: 0,
+      because: "lost",
+    };
+    app.putTask(assignPicks(app, replaceMember(found.task, waiting), command.assign));
+  } else {
+    loseAssignment(app, found.task, found.member, command.alone, command.assign);
+  }
   return { ...ok, task: found.task.id };
 }
 
