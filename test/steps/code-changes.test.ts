@@ -124,6 +124,7 @@ it.each<[string, Work, Work]>([
 ])("%s stops the task", async (_, before, after) => {
   const job = await Job.approve(before);
   expect(await job.run(after)).toMatch(STOPPED);
+  expect(job.starts.journal.effects).toHaveLength(2);
   job.answer("retry");
   expect(await job.run(before, "1111")).toBe(job.approved);
 });

@@ -93,6 +93,8 @@ export class CodeChanges {
   ): { match: Match; input: ReadInput } {
     const current: CurrentCall = { call, input, position };
     const match = this.fit.review(current, found);
+    const lent = typeof found === "string" && match === found && this.fit.findLoan(current);
+    if (lent) this.draws.noteReclaimed(lent.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
 
     const isMade = typeof match === "string" || !isUsable(match);

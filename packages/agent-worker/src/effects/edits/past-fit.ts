@@ -38,6 +38,8 @@ export interface Findings {
   hasLoanFailed: boolean;
   /** See recorded-draws.ts. */
   drawsEarly: boolean;
+  /** A record whose random values go to an added call. */
+  misdrawn?: number;
 }
 
 interface FitParts {
@@ -182,12 +184,15 @@ export class PastFit {
     past.noteReached(record);
   }
 
-  /** Returns whether the call's own record is lent to another call (E2). */
-  private reclaim({ input }: CurrentCall): boolean {
-    if (!this.hasLoans) return false;
-    const [lent] = listIdentities(input.sought).flatMap(
-      (one) => this.lentByIdentity.get(one) ?? [],
-    );
+  /** The loan of the call's own record to another call. */
+  findLoan({ input }: CurrentCall): Loan | undefined {
+    if (!this.hasLoans) return undefined;
+    return listIdentities(input.sought).flatMap((one) => this.lentByIdentity.get(one) ?? [])[0];
+  }
+
+  /** Returns whether the call's own record is lent (E2). */
+  private reclaim(current: CurrentCall): boolean {
+    const lent = this.findLoan(current);
     if (lent === undefined) return false;
 
     const { owned, addedEffects } = this.parts.findings;

@@ -40,6 +40,9 @@ interface DrawParts {
   readonly findings: Findings;
 }
 
+const hasValues = (drawn: Drawn | undefined): drawn is Drawn =>
+  drawn !== undefined && drawn.fresh.length + drawn.recorded.size > 0;
+
 export class RecordedDraws {
   private readonly parts: DrawParts;
   /** The runs with values that are not taken yet, in their order. */
@@ -78,6 +81,10 @@ export class RecordedDraws {
     const run = this.findOnPath(derived.path) ?? this.findAtPlace();
     if (run === undefined) return this.drawNew(derived, this.drawn.fresh);
 
+    if (run.n === this.parts.findings.misdrawn) {
+      this.stop("an added call would get the random value of a recorded one", run);
+    }
+
     const index = run.from + run.taken++;
     if (run.taken === run.count) this.left.delete(run);
     this.drawn.recorded.add(run);
@@ -109,6 +116,12 @@ export class RecordedDraws {
     const { fresh = [], recorded = new Set<RecordedRun>() } = this.drawn ?? {};
     this.drawn = { fresh: drawn.fresh.concat(fresh), recorded };
     return own;
+  }
+
+  /** If its call comes with other values, the call that had borrowed it has taken its own. */
+  noteReclaimed({ n }: RecordedEffect, drawn: Drawn | undefined): void {
+    const isTaken = this.byRecord.get(n)?.some((run) => run.taken > 0 && !drawn?.recorded.has(run));
+    if (isTaken && hasValues(drawn)) this.parts.findings.misdrawn ??= n;
   }
 
   /** Follows D1. After an edit, the path may be that of a later place. */
@@ -176,9 +189,8 @@ export class RecordedDraws {
     if (own === undefined) return;
 
     const unused = own.find((run) => this.left.has(run));
-    const hasValues = drawn !== undefined && drawn.fresh.length + drawn.recorded.size > 0;
-    const hasOnlyOthers = hasValues && !own.some((run) => drawn.recorded.has(run));
-    const isSkipped = unused !== undefined && (hasValues || this.hasNewValue);
+    const hasOnlyOthers = hasValues(drawn) && !own.some((run) => drawn.recorded.has(run));
+    const isSkipped = unused !== undefined && (hasValues(drawn) || this.hasNewValue);
     if (isSkipped || (hasOnlyOthers && this.hasNewValue)) this.takeEarlyOrStop(own[0]!);
   }
 
