@@ -17,7 +17,7 @@ import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../tasks/open-tasks.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, jsonLine, note } from "../terminal/output.ts";
-import { eachTask, withoutOldChats } from "./tasks-list.ts";
+import { eachTask } from "./tasks-list.ts";
 
 export interface WhoseFlags extends ClusterFlags {
   readonly user?: string;
@@ -78,7 +78,7 @@ async function ofUser(
     ofEarlierRelease(error);
   }
   // That list lacks the tasks of feature level 3.
-  const filter = await withoutOldChats(client, { user, ...(space ? { space } : {}) });
+  const filter = { user, oldChats: false, ...(space ? { space } : {}) };
   await eachTask(client, filter, ({ conversation }) => {
     if (isWanted(conversation)) conversations.add(conversation);
     return true;

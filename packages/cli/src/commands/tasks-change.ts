@@ -18,7 +18,7 @@ import { EXIT, errorLine, exitCodeOf } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { readKeptCalls } from "./kept-calls.ts";
-import { eachTask, filterOf, type ListFlags, withoutOldChats } from "./tasks-list.ts";
+import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
 
 /**
  * Upper bound for effect and member numbers. The coordinator checks whether the task waits at that
@@ -115,11 +115,7 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
   const keptCalls = new Map<string, string>();
   await withProgress(`${change} all tasks that match`, async (say) => {
     const rows: TaskRow[] = [];
-    await eachTask(
-      client,
-      await withoutOldChats(client, { ...filter, status }),
-      (row) => rows.push(row) > 0,
-    );
+    await eachTask(client, { ...filter, status, oldChats: false }, (row) => rows.push(row) > 0);
     const ids = withoutCalled(rows);
     for (const batch of batchesOf(ids)) {
       for (const id of change === "retry" ? batch : []) {

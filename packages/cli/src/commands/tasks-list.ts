@@ -237,15 +237,6 @@ export async function eachTask(
   }
 }
 
-/** Leaves out the tasks that only their chats still keep. Below level 7, no list has them. */
-export async function withoutOldChats(
-  client: TriadClient,
-  filter: TaskFilter,
-): Promise<TaskFilter> {
-  const { level = 0 } = await client.cluster();
-  return level < 7 ? filter : { ...filter, oldChats: false };
-}
-
 function checkFailedCall(filter: string): string {
   if (FAILED_CALL_FILTER.test(filter)) return filter;
   throw new TriadError(
