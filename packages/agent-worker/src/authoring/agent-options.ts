@@ -186,11 +186,9 @@ export interface AgentOptions<Tools = ToolTable>
 }
 
 /** The value that an agent's `input` gives its step. Without a schema, a step takes none. */
-type ParsedInput<Schema, None = void> = [Schema] extends [never]
-  ? None
-  : Schema extends AnswerSchema<infer Value>
-    ? Value
-    : never;
+type ParsedInput<Schema> = [Schema] extends [never]
+  ? []
+  : [input: Schema extends AnswerSchema<infer Value> ? Value : never];
 
 /** An agent whose step is your own code. It needs no model. */
 export interface StepAgentOptions<
@@ -207,7 +205,7 @@ export interface StepAgentOptions<
    * Handles one message, and returns `turn.finish(…)` or `turn.handoff(…)`. After a crash or a wait
    * it runs again, so put each action into `turn.effect`.
    */
-  step(turn: Turn, input: ParsedInput<Input>): StepResult | Promise<StepResult>;
+  step(turn: Turn, ...input: ParsedInput<Input>): StepResult | Promise<StepResult>;
   /**
    * The template that `turn.prompt()` fills in. `version` is a number for your own use. Default:
    * the prompt is the task's input.
