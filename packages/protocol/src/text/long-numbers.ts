@@ -5,8 +5,11 @@
  */
 import { findStringEnd } from "./json-string.ts";
 
-/** Most texts do not match this and need no further search. */
-const MAYBE = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+/**
+ * Most texts do not match this and need no further search. It looks only where a value can begin,
+ * because many ids have a piece such as `4e123`.
+ */
+const MAYBE = /(?:^|[[,:])\s*-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})/;
 const TOKEN = /"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
