@@ -658,8 +658,8 @@ export interface Turn extends TurnFiles {
   /**
    * The tools of an MCP server, for `generate` or `tools`: `await turn.mcp("https://…/mcp")`,
    * `await turn.mcp("npx some-server")`. The list of tools is recorded. Replays connect to the
-   * server only when a tool is called. Without `scope: "conversation"`, the session ends with the
-   * step.
+   * server only when a tool is called. The session lasts for the conversation, unless it has
+   * `scope: "step"`.
    * @example
    * const tools = await turn.mcp("https://tracker.example/mcp");
    * const { text } = await turn.generate({ tools });
