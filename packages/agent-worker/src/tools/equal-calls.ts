@@ -1,6 +1,6 @@
 /**
  * `once`: finds the result of an equal call in the same task. This start knows its step's own
- * calls, and the cluster knows all others (rules/state/tasks/equal-calls.ts).
+ * calls, and the cluster knows all others (rules/state/tasks/repeats/equal-calls.ts).
  */
 
 import { hash } from "node:crypto";

@@ -3,7 +3,7 @@ import type { RecordedCall, Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
 import { mergeFacts } from "../rules/state/conversations/facts.ts";
 import { Application } from "../rules/state/store/application.ts";
-import { createConversation } from "../rules/state/tasks/open-task.ts";
+import { createConversation } from "../rules/state/tasks/lifecycle/open-task.ts";
 import type { MemoryLeader } from "./memory-leader.ts";
 
 /**

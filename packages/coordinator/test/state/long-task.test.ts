@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandByType } from "../../../protocol/test/arbitraries.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { CallSearch } from "../../src/rules/state/tasks/call-search.ts";
+import { CallSearch } from "../../src/rules/state/tasks/call-history/call-search.ts";
 import {
   AT,
   begun,

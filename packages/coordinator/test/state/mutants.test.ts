@@ -12,14 +12,14 @@ const ENGINE = "packages/coordinator/src/leader";
 const MUTANTS: readonly Mutant[] = [
   {
     name: "fence not compared",
-    file: `${STATE}/tasks/step-owner.ts`,
+    file: `${STATE}/tasks/execution/step-owner.ts`,
     find: "if (task.step === null || member === undefined || member.fence !== report.fence)\n    return rejectFenced(app, task, member);",
     replace:
       "if (task.step === null || member === undefined) return rejectFenced(app, task, member);",
   },
   {
     name: "duplicate StepFinished applied",
-    file: `${STATE}/tasks/step-owner.ts`,
+    file: `${STATE}/tasks/execution/step-owner.ts`,
     find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned" || hasLostWorker(app.tx, member))\n    return rejectFenced(app, task, member);',
     replace: "",
   },
@@ -38,7 +38,7 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "two tasks of a conversation run at once",
-    file: `${STATE}/tasks/task-lifecycle.ts`,
+    file: `${STATE}/tasks/lifecycle/task-lifecycle.ts`,
     find: "!isUnchecked(task) && isFree(app.tx, conversation))",
     replace: "!isUnchecked(task))",
   },
@@ -56,26 +56,26 @@ const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "second outcome of an effect accepted",
-    file: `${STATE}/tasks/effect-done.ts`,
+    file: `${STATE}/tasks/effects/effect-done.ts`,
     find: "!isOpen || isKnownTry(before, command)",
     replace: "false",
   },
   {
     name: "outcome of an effect from another start accepted",
-    file: `${STATE}/tasks/effect-done.ts`,
+    file: `${STATE}/tasks/effects/effect-done.ts`,
     find: "if (before === undefined || (before.fence !== command.fence && !isAsleep)) {",
     replace: "if (before === undefined) {",
   },
   {
     name: "effect with a result called again",
-    file: `${STATE}/tasks/effect-intended.ts`,
+    file: `${STATE}/tasks/effects/effect-intended.ts`,
     find: "if (before.again === true) return callWithNewKey(app, owner, before, command);",
     replace:
       "if (before.again === true) return callWithNewKey(app, owner, before, command); else return markIntended(app, owner, before);",
   },
   {
     name: "no question asked about an effect in doubt",
-    file: `${STATE}/tasks/effect-intended.ts`,
+    file: `${STATE}/tasks/effects/effect-intended.ts`,
     find: 'case "ask":\n      return waitForAnswer(app, owner, before, command);',
     replace: 'case "ask":\n      return markIntended(app, owner, before);',
   },

@@ -19,10 +19,10 @@ import {
   type FoundCall,
   mayChangeSomething,
   summarizeCalls,
-} from "../../rules/state/tasks/call-search.ts";
-import { isStanding } from "../../rules/state/tasks/call-states.ts";
-import { countMembers } from "../../rules/state/tasks/members.ts";
-import { findWorkState } from "../../rules/state/tasks/work-states.ts";
+} from "../../rules/state/tasks/call-history/call-search.ts";
+import { isStanding } from "../../rules/state/tasks/call-history/call-states.ts";
+import { findWorkState } from "../../rules/state/tasks/call-history/work-states.ts";
+import { countMembers } from "../../rules/state/tasks/execution/members.ts";
 import { Pace } from "../views/pace.ts";
 
 /** The newest events come first. Beyond these, the note says that there may be more calls. */

@@ -2,7 +2,7 @@
 import type { OutageView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { findOutage } from "../../rules/state/tasks/outages.ts";
+import { findOutage } from "../../rules/state/tasks/failures/outages.ts";
 
 export function showOwnOutage(task: TaskRecord): OutageView | undefined {
   const wait = findOutage(task);

@@ -22,7 +22,11 @@ import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/
 import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { listCalls, readStepState, type StepState } from "../../rules/state/tasks/call-states.ts";
+import {
+  listCalls,
+  readStepState,
+  type StepState,
+} from "../../rules/state/tasks/call-history/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
 import { requestView } from "./request-view.ts";

@@ -27,8 +27,8 @@ import { rules as newestRules, type Rehearsal, type Rules } from "../../rules/st
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
-import { listCountedAttempts } from "../../rules/state/tasks/counted-attempts.ts";
-import { isSuspect } from "../../rules/state/tasks/suspects.ts";
+import { listCountedAttempts } from "../../rules/state/tasks/failures/counted-attempts.ts";
+import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";

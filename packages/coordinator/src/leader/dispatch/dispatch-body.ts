@@ -16,7 +16,7 @@ import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { isResumed } from "../../rules/state/tasks/kept-steps.ts";
+import { isResumed } from "../../rules/state/tasks/waits/kept-steps.ts";
 import { describeChoice } from "../router/doubt.ts";
 import {
   buildBudgetFields,

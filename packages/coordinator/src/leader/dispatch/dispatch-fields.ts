@@ -22,9 +22,9 @@ import type {
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sumStepUsage } from "../../rules/state/store/usage.ts";
-import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
-import { isInFirstPass, isUndoWaiting } from "../../rules/state/tasks/undo-passes.ts";
-import { findStepToUndo } from "../../rules/state/tasks/undoable.ts";
+import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
+import { isInFirstPass, isUndoWaiting } from "../../rules/state/tasks/undo/undo-passes.ts";
+import { findStepToUndo } from "../../rules/state/tasks/undo/undoable.ts";
 
 export function buildInputFields(
   record: InputRecord | undefined,

@@ -13,7 +13,7 @@
 import { type Assignment, spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { isSuspect } from "../../rules/state/tasks/suspects.ts";
+import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { getParty, NOBODY } from "./fair-queue.ts";
 import { comparePlaceCounts, countPlaces, type RunningSteps } from "./fair-shares.ts";
 import type { LiveIndex } from "./live-index.ts";

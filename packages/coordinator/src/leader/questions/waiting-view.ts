@@ -15,7 +15,7 @@ import { iso } from "../../iso-time.ts";
 import type { RecentCall } from "../../rules/state/records/effect-records.ts";
 import { formatQuestionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
-import { describeState } from "../../rules/state/tasks/call-states.ts";
+import { describeState } from "../../rules/state/tasks/call-history/call-states.ts";
 import { isQuestionCut } from "./whole-question.ts";
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */

@@ -37,7 +37,7 @@ import type {
   TaskRecord,
 } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { listAnswersToJoin } from "../../rules/state/tasks/joined-answer.ts";
+import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
 import type { ModelGate } from "../model-limits/model-gate.ts";
 import {
   type CandidateSelection,

@@ -1,7 +1,7 @@
 /** How a call ends for its reader, if it has no result of its own. */
 import type { ResultPart } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
-import type { Call } from "../../rules/state/tasks/call-states.ts";
+import type { Call } from "../../rules/state/tasks/call-history/call-states.ts";
 
 export type CallEnd = Pick<ResultPart, "output" | "error" | "refused">;
 

@@ -10,7 +10,7 @@ import { keys } from "./records/keys.ts";
 import type { TaskRecord } from "./records/records.ts";
 import type { Transaction } from "./store/transaction.ts";
 import { sumStepUsage } from "./store/usage.ts";
-import { updateRestingState } from "./tasks/resting.ts";
+import { updateRestingState } from "./tasks/lifecycle/resting.ts";
 
 export function raiseToLevel3(tx: Transaction): void {
   const { at } = tx.meta();

@@ -18,7 +18,7 @@ import {
   hasAsked,
   isDenied,
   type StepState,
-} from "../../../rules/state/tasks/call-states.ts";
+} from "../../../rules/state/tasks/call-history/call-states.ts";
 import { shownValue } from "../shown-value.ts";
 import { answerNotes, usageOf } from "../step-work.ts";
 import { beginning } from "../task-row.ts";

@@ -9,7 +9,7 @@
 import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { countMembers } from "../tasks/members.ts";
+import { countMembers } from "../tasks/execution/members.ts";
 
 export const TOO_MANY_FILES: TaskError = {
   code: "TRIAD_STEP_INVALID",

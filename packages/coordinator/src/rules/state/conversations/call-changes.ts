@@ -8,16 +8,16 @@ import type { WatchedTask } from "../records/effect-records.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { readToolResult } from "../tasks/call-results.ts";
+import { readToolResult } from "../tasks/call-history/call-results.ts";
 import {
   describeCallState,
   type FoundCall,
   findAgent,
   isAgentCall,
   summarizeCalls,
-} from "../tasks/call-search.ts";
-import { isInUndo } from "../tasks/call-states.ts";
-import { isExternalCall } from "../tasks/undoable.ts";
+} from "../tasks/call-history/call-search.ts";
+import { isInUndo } from "../tasks/call-history/call-states.ts";
+import { isExternalCall } from "../tasks/undo/undoable.ts";
 import { CALLS_SHOWN, formatCall, isPrivateCall, toToolCall } from "./call-notes.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 

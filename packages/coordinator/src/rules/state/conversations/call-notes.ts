@@ -21,9 +21,9 @@ import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/re
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
-import { formatResult } from "../tasks/call-results.ts";
-import { type FoundCall, isAgentCall } from "../tasks/call-search.ts";
-import { type Call, isInUndo } from "../tasks/call-states.ts";
+import { formatResult } from "../tasks/call-history/call-results.ts";
+import { type FoundCall, isAgentCall } from "../tasks/call-history/call-search.ts";
+import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
 import { listUserFactNames } from "./user-facts.ts";
 import { findTaskPerson } from "./user-memory.ts";

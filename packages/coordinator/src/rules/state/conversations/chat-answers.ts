@@ -7,9 +7,9 @@ import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/prot
 import { keys } from "../records/keys.ts";
 import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
-import { findDuplicate } from "../tasks/admission.ts";
-import { applyEffectResolved } from "../tasks/effect-resolved.ts";
-import { openTask } from "../tasks/open-task.ts";
+import { findDuplicate } from "../tasks/lifecycle/admission.ts";
+import { openTask } from "../tasks/lifecycle/open-task.ts";
+import { applyEffectResolved } from "../tasks/waits/effect-resolved.ts";
 import { checkRequestFiles, takeFiles } from "./files.ts";
 
 /** Each answer takes two events, and all must fit the message that sends a step to its worker. */

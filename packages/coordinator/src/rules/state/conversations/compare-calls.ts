@@ -18,8 +18,8 @@ import {
   hasLastingEffect,
   isAgentCall,
   isSuperseded,
-} from "../tasks/call-search.ts";
-import { isInUndo } from "../tasks/call-states.ts";
+} from "../tasks/call-history/call-search.ts";
+import { isInUndo } from "../tasks/call-history/call-states.ts";
 import type { CallChanges } from "./call-changes.ts";
 import { tellsItsCalls } from "./call-notes.ts";
 import { isInHistory } from "./watched-tasks.ts";

@@ -7,7 +7,7 @@ import type { CommandResult, EffectResolved } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { isUnchecked } from "../store/guardrail-state.ts";
-import { applyEffectResolved } from "../tasks/effect-resolved.ts";
+import { applyEffectResolved } from "../tasks/waits/effect-resolved.ts";
 
 /** The wait has a limit, because the message may be refused or never be sent. */
 const WAIT_MS = 10_000;

@@ -15,7 +15,7 @@ import type { WatchedTask } from "../records/effect-records.ts";
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { CallSearch, type FoundCall, READS_MAX } from "../tasks/call-search.ts";
+import { CallSearch, type FoundCall, READS_MAX } from "../tasks/call-history/call-search.ts";
 import { appendChanges } from "./call-changes.ts";
 import { appendCalls, isToldAsCall, tellsItsCalls } from "./call-notes.ts";
 import { type Comparison, compareCalls, toToldState } from "./compare-calls.ts";

@@ -100,7 +100,7 @@ export interface EffectRecord {
   /** For the model of a round: what it was sent (sent-texts.ts). */
   readonly request?: readonly [selection: string, ...digests: string[]];
   /**
-   * Identifies calls with the same tool and input (tasks/equal-calls.ts). From level 5 on, like the
+   * Identifies calls with the same tool and input (tasks/repeats/equal-calls.ts). From level 5 on, like the
    * fields below.
    */
   readonly equality?: NonNullable<EffectIntended["equality"]>;

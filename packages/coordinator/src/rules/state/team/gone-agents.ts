@@ -15,8 +15,8 @@ import { checkRequirements } from "../learning/candidates.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
-import { endTask } from "../tasks/task-lifecycle.ts";
-import { askToUndo } from "../tasks/undo-by-hand.ts";
+import { endTask } from "../tasks/lifecycle/task-lifecycle.ts";
+import { askToUndo } from "../tasks/undo/undo-by-hand.ts";
 
 /** Starts to check all unfinished tasks, and reads the first piece (G1). */
 export function beginGoneAgentScan(app: Application, gone: readonly string[]): void {

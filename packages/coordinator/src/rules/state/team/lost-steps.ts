@@ -9,9 +9,9 @@
 import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
 import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
-import { hasLostWorker, replaceMember } from "../tasks/assignment.ts";
-import { loseAssignment } from "../tasks/step-failures.ts";
-import { countDeath } from "../tasks/suspects.ts";
+import { hasLostWorker, replaceMember } from "../tasks/execution/assignment.ts";
+import { loseAssignment } from "../tasks/failures/step-failures.ts";
+import { countDeath } from "../tasks/failures/suspects.ts";
 import { failIfUnchecked } from "./gone-agents.ts";
 
 /** The cost of releasing one step, in a command's budget of records. */

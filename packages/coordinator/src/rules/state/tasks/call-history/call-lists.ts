@@ -1,0 +1,116 @@
+/**
+ * An index of the recent calls of the same tool with the same input. By it, a second `refund({
+ * order: 7 })` finds the first without reading every step. equal-calls.ts decides what follows from
+ * that.
+ *
+ * Each user has their own lists in a conversation. A called task uses those of its outermost
+ * caller, `root`.
+ */
+
+import { toNameKey } from "../../accounts/person.ts";
+import { listBranches } from "../../conversations/chat-store.ts";
+import type { EffectAddress, EqualCallsRecord } from "../../records/effect-records.ts";
+import { keys } from "../../records/keys.ts";
+import type { EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { Key } from "../../records/tables.ts";
+import type { Application } from "../../store/application.ts";
+import type { JournalAddress } from "../../store/journal.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+
+const CALLS_KEPT = 16;
+const ORIGINS = "origins";
+const ORIGINS_KEPT = 16;
+
+export interface PlacedEffect {
+  readonly task: TaskRecord;
+  readonly place: JournalAddress;
+  readonly effect: EffectRecord;
+}
+
+const getKey = ({ user = "" }: TaskRecord, name: string): Key<"equal"> =>
+  keys.equalCalls(toNameKey(user), name);
+
+export const isSameStep = (a: JournalAddress, b: JournalAddress): boolean =>
+  a.task === b.task && a.step === b.step && a.member === b.member;
+
+export const isSameEffect = (a: PlacedEffect, b: PlacedEffect): boolean =>
+  isSameStep(a.place, b.place) && a.effect.n === b.effect.n;
+
+/** Also for two effects inside one call of a tool with `effect: false`. */
+export const isSameToolCall = (a: PlacedEffect, b: PlacedEffect): boolean =>
+  isSameEffect(a, b) ||
+  (isSameStep(a.place, b.place) &&
+    a.effect.inTool !== undefined &&
+    a.effect.inTool.toolCall === b.effect.inTool?.toolCall);
+
+export const getAddress = ({ place, effect }: PlacedEffect): EffectAddress => [
+  place.task,
+  place.step,
+  place.member,
+  effect.n,
+];
+
+export function putEffect({ tx }: Application, placed: PlacedEffect): void {
+  tx.put(keys.effect(...getAddress(placed)), placed.effect);
+}
+
+/** The oldest first. */
+export function readList(
+  tx: StateReader,
+  root: TaskRecord,
+  name: string,
+  conversation: string = root.conversation,
+): readonly PlacedEffect[] {
+  const record = tx.get(`${getKey(root, name)}${conversation}`);
+  return (record?.calls ?? []).flatMap(([id, step, member, n]) => {
+    const task = tx.task(id);
+    const effect = tx.effect(id, step, member, n);
+    return task && effect ? { task, place: { task: id, step, member }, effect } : [];
+  });
+}
+
+export function writeList(
+  app: Application,
+  root: TaskRecord,
+  name: string,
+  effects: readonly PlacedEffect[],
+): void {
+  putList(app, root, name, { calls: effects.slice(-CALLS_KEPT).map(getAddress) });
+}
+
+function putList(
+  { tx }: Application,
+  root: TaskRecord,
+  name: string,
+  record: EqualCallsRecord,
+): void {
+  const list = getKey(root, name);
+  tx.put(`${list}${root.conversation}`, record);
+  tx.put(keys.listing(root.conversation, list), { list });
+}
+
+/** The conversations of all versions of the task's chat, with its own. */
+export function listRelatedConversations(tx: StateReader, root: TaskRecord): readonly string[] {
+  return [...new Set([...readOrigins(tx, root), ...listBranches(tx, root.conversation)])];
+}
+
+const readOrigins = (tx: StateReader, root: TaskRecord): readonly string[] =>
+  tx.get(`${getKey(root, ORIGINS)}${root.conversation}`)?.origins ?? [];
+
+/**
+ * A chat that Triad does not store gets a new conversation with each edit or Regenerate. This links
+ * it to the earlier ones.
+ * @param replaced the tasks that the new one replaces, the oldest first
+ */
+export function noteOrigins(app: Application, root: TaskRecord, replaced: readonly string[]): void {
+  if (replaced.length === 0) return;
+  const { tx } = app;
+  const known = listRelatedConversations(tx, root);
+  const added = replaced
+    .flatMap((id) => tx.task(id) ?? [])
+    .flatMap((task) => [...readOrigins(tx, task), task.conversation])
+    .filter((conversation) => !known.includes(conversation));
+  if (added.length === 0) return;
+  const origins = [...new Set([...readOrigins(tx, root), ...added])].slice(-ORIGINS_KEPT);
+  putList(app, root, ORIGINS, { calls: [], origins });
+}

@@ -1,0 +1,215 @@
+/**
+ * Lists what a task has done: its tool calls and those of its subagents, each with its state.
+ * Models get this as a summary, such as "refund (done), mail (done, 2 times)", so that they don't
+ * repeat a call.
+ *
+ * The calls are read from the journal records (effects) of each step. A long command would block
+ * the cluster, so a search has a limit, and leaves out the oldest calls.
+ */
+
+import { CHECK_STEP, isAgentsDeed, kindOf } from "@triad/protocol";
+import type { TaskRecord } from "../../records/records.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { listUndoableSteps } from "../../store/undo-index.ts";
+import { countMembers } from "../execution/members.ts";
+import { findMember } from "../undo/undoable.ts";
+import {
+  type Call,
+  describeState,
+  getEffectState,
+  isInUndo,
+  isStanding,
+  listCalls,
+  readStepState,
+  type StepState,
+} from "./call-states.ts";
+import { findWorkState, getCalledState, type WorkState } from "./work-states.ts";
+
+export interface FoundCall extends Call {
+  /** Unique among the calls of the task with which the search began. */
+  readonly id: string;
+  readonly task: TaskRecord;
+  readonly step: number;
+  /** Which agent of an ensemble has made it, from 0. Without an ensemble it is 0. */
+  readonly member: number;
+  /** The calls of agents that have led to it, the outermost first. */
+  readonly callers: readonly FoundCall[];
+}
+
+/** The steps and effects that one search reads. */
+export const READS_MAX = 512;
+/** The steps with an undo that are read first, however long ago they were. */
+const UNDO_STEPS_MAX = 64;
+/** The pairs of a name and a state in one summary. */
+const SUMMARY_ENTRIES_MAX = 24;
+
+export class CallSearch {
+  private readonly tx: StateReader;
+  /** The steps and effects read so far, including those of subagents. */
+  reads = 0;
+
+  constructor(tx: StateReader) {
+    this.tx = tx;
+  }
+
+  /** False if the limit was reached, so that older calls may be missing. */
+  get isComplete(): boolean {
+    return this.reads <= READS_MAX;
+  }
+
+  /**
+   * The calls of the task and its subagents, the oldest first.
+   * @param workState whether the task is active, has stopped, or is being undone. A call's state
+   * depends on it: one without a result may be running in an active task, but is unknown in a
+   * stopped one
+   */
+  find(
+    task: TaskRecord,
+    workState: WorkState = findWorkState(this.tx, task),
+    callers: readonly FoundCall[] = [],
+  ): readonly FoundCall[] {
+    const callsByStep = new Map<number, readonly FoundCall[]>();
+    for (const step of this.listSteps(task)) {
+      if (callsByStep.has(step)) continue;
+      if (++this.reads > READS_MAX) break;
+      const callsByMember = Array.from({ length: countMembers(task) }, (_, member) =>
+        this.findInStep(task, step, member, workState, callers),
+      );
+      callsByStep.set(step, callsByMember.flat());
+    }
+    return [...callsByStep].sort(([a], [b]) => a - b).flatMap(([, calls]) => calls);
+  }
+
+  findInStep(
+    task: TaskRecord,
+    step: number,
+    member: number,
+    workState: WorkState,
+    callers: readonly FoundCall[] = [],
+  ): readonly FoundCall[] {
+    const stepState = readStepState(this.tx, task, step, member, workState);
+    const idPrefix = task.parent === undefined ? "" : `${task.id} `;
+    const locate = (call: Call, suffix = ""): FoundCall => {
+      const id = `${idPrefix}${step}.${member}.${call.effects[0]?.n}${suffix}`;
+      return { ...call, id, task, step, member, callers };
+    };
+    // The newest subagents are searched first, so that the limit cuts off the oldest.
+    const newestFirst = listCalls(stepState)
+      .toReversed()
+      .map((call) => {
+        this.reads += call.effects.length;
+        const found = locate(call);
+        const parts = listUndoneParts(stepState, call).map((part) => locate(part, " inside"));
+        return [found, ...parts, ...this.findSubagentCalls(found, workState)];
+      });
+    return newestFirst.reverse().flat();
+  }
+
+  private findSubagentCalls(caller: FoundCall, workState: WorkState): readonly FoundCall[] {
+    return caller.effects.flatMap(({ call: calledTaskId }) => {
+      const calledTask =
+        calledTaskId === undefined || !this.isComplete ? undefined : this.tx.task(calledTaskId);
+      if (calledTask === undefined) return [];
+      const calledWorkState = getCalledState(calledTask, caller.task, workState);
+      return this.find(calledTask, calledWorkState, [...caller.callers, caller]);
+    });
+  }
+
+  /** The order of the search: steps with an undo, then all from the newest. Some come twice. */
+  private *listSteps(task: TaskRecord): Generator<number> {
+    const openStep = task.steps + 1;
+    let undoStepsLeft = UNDO_STEPS_MAX;
+    for (const step of listUndoableSteps(this.tx, task, openStep, "newestFirst", [
+      "steps",
+      "undone",
+    ])) {
+      // CHECK_STEP is step 0, which only runs the input guardrails.
+      if (step === CHECK_STEP || undoStepsLeft-- === 0) break;
+      yield step;
+    }
+    for (let step = openStep; step > 0; step--) yield step;
+  }
+}
+
+/**
+ * A tool with `effect: false` records each effect inside it (`inTool`). Some may be undone while
+ * the tool's call stays done. Those are listed as calls of their own.
+ */
+function listUndoneParts(step: StepState, { state, effects }: Call): readonly Call[] {
+  if (isInUndo(state)) return [];
+  return effects.flatMap(({ inTool, toolEnd: _, ...effect }) => {
+    if (inTool === undefined || effect.call !== undefined) return [];
+    const partState = getEffectState(step, effect);
+    const part = { name: effect.name, toolCall: undefined, input: undefined, hasBegun: true };
+    return isInUndo(partState) ? { ...part, state: partState, effect, effects: [effect] } : [];
+  });
+}
+
+/** The agent that has made the call. Empty if that is not known. */
+export function findAgent(tx: StateReader, { task, step, member }: FoundCall): string {
+  // A step that was not committed has no record. The task keeps it in one of these fields.
+  const unfinishedStep = task.undoing?.step ?? task.step ?? task.failedStep ?? null;
+  const openStep = step > task.steps ? unfinishedStep : null;
+  return findMember(tx, { ...task, step: openStep }, step, member)?.agent ?? "";
+}
+
+/** Whether it calls a subagent directly. `effect.call` is the id of the subagent's task. */
+export const isAgentCall = ({ effect }: Call): boolean =>
+  effect.call !== undefined && effect.inTool === undefined;
+
+/** Whether a repeat has taken over this call's idempotency key. The two then count as one call. */
+export const isSuperseded = ({ effect }: Call): boolean => effect.isSuperseded === true;
+
+/** Whether the call may have changed something outside, or still may. */
+export const hasLastingEffect = (call: Call): boolean =>
+  isStanding(call.state) && mayChangeSomething(call);
+
+/** The same whatever its state. */
+export const mayChangeSomething = (call: Call): boolean =>
+  !isAgentCall(call) && !isSuperseded(call) && (!call.hasBegun || call.effects.some(mayAct));
+
+/** A deed is a call of a tool or a service. An open question may still lead to one. */
+const mayAct = (effect: Call["effect"]): boolean =>
+  effect.readOnly !== true &&
+  (isAgentsDeed(effect) || kindOf(effect) === "browser" || effect.state === "asked");
+
+export const describeCallState = ({ state, hasBegun }: Call): string =>
+  state === "waiting" && !hasBegun ? "not called yet" : describeState(state);
+
+interface SummaryLimits {
+  readonly entriesMax: number;
+  readonly lengthMax: number;
+}
+
+/** Only names and states, such as `refund (done), mail (done, 2 times)`. Empty without calls. */
+export function summarizeCalls(
+  calls: readonly Call[],
+  isComplete: boolean,
+  { entriesMax, lengthMax }: SummaryLimits = {
+    entriesMax: SUMMARY_ENTRIES_MAX,
+    lengthMax: Number.POSITIVE_INFINITY,
+  },
+): string {
+  const counts = new Map<string, number>();
+  for (const call of calls) {
+    const words = `${call.name} (${describeCallState(call)}`;
+    counts.set(words, (counts.get(words) ?? 0) + 1);
+  }
+  const listed = [...counts]
+    .slice(-entriesMax)
+    .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
+  while (listed.join(", ").length > lengthMax) listed.shift();
+  const isWhole = isComplete && counts.size === listed.length;
+  return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
+}
+
+/**
+ * What a caller learns with a subagent's answer. Empty if none of its calls has a lasting effect.
+ */
+export function reportToCaller(tx: StateReader, called: TaskRecord): string {
+  const search = new CallSearch(tx);
+  const summary = summarizeCalls(search.find(called).filter(hasLastingEffect), search.isComplete);
+  return summary === ""
+    ? ""
+    : `Called agents have made these calls, which are not undone: ${summary}.`;
+}

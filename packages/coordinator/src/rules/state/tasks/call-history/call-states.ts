@@ -1,0 +1,244 @@
+/**
+ * Derives the state of a tool call, such as waiting, done or undone, from the records (effects) in
+ * its step's journal. The model's history, chat pages, approvals, `once` and the dashboard all read
+ * it here, so they agree. For example, a refund without an outcome is `running` while a worker has
+ * its step, and `unknown` once that step has failed.
+ *
+ * One call may have several records: its approval, and one for each run of a tool that asks a
+ * person. A tool with `effect: false` has no record of its own, only those of the calls inside it
+ * (`inTool`). A call stands if it has happened or still may, and is not undone.
+ */
+import { approvedCall, calledName, isAgentsDeed, kindOf } from "@triad/protocol";
+import { type CallState, isQuestionOutcome } from "@triad/protocol/internal";
+import type { EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { findWorkState, type WorkState } from "./work-states.ts";
+
+export interface Call {
+  readonly name: string;
+  /** The model's id for the call. */
+  readonly toolCall: string | undefined;
+  /** The beginning of a tool's arguments, as JSON text. No model gets those of other effects. */
+  readonly input: string | undefined;
+  readonly state: CallState;
+  /** False while there is only its approval. */
+  readonly hasBegun: boolean;
+  /** Its last record, with the outcome of the whole call. */
+  readonly effect: EffectRecord;
+  /** All its records, the oldest first. */
+  readonly effects: readonly EffectRecord[];
+}
+
+/** What the states of a step's calls depend on, beside their own records. */
+export interface StepState {
+  readonly tx: StateReader;
+  readonly work: WorkState;
+  /** Its code has run to its end. */
+  readonly isCommitted: boolean;
+  /** The state of a call that has no outcome. */
+  readonly unfinished: "running" | "waiting" | "unknown";
+  readonly effects: readonly EffectRecord[];
+}
+
+export { describeState } from "@triad/protocol/internal";
+
+/** Whether the call has happened, or still may. A model that does not know of it would repeat it. */
+export const isStanding = (state: CallState): boolean =>
+  state !== "failed" && state !== "refused" && state !== "undone";
+
+export const isInUndo = (state: CallState): boolean => state === "undoing" || state === "undone";
+
+export function readStepState(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+  member: number,
+  work: WorkState = findWorkState(tx, task),
+): StepState {
+  const isOpen = work === "active" && task.step?.n === step;
+  const { state = "finished" } = (isOpen ? task.step?.members[member] : undefined) ?? {};
+  let effects: readonly EffectRecord[] | undefined;
+  const isOver = state === "finished" || state === "failed";
+  return {
+    tx,
+    work,
+    isCommitted: step <= task.steps && hasFinished(tx, task, step, member),
+    unfinished: isOver ? "unknown" : state === "assigned" ? "running" : "waiting",
+    // Most states follow from one record, and a step may have thousands.
+    get effects() {
+      effects ??= tx.effects(task.id, step, member);
+      return effects;
+    },
+  };
+}
+
+/** An ensemble may decide without some of its members. */
+function hasFinished(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
+  if (task.strategy.kind === "single") return true;
+  const record = tx.step(task.id, step);
+  if (record === undefined) return task.step?.members[member]?.state === "finished";
+  return record.members?.[member]?.output !== null;
+}
+
+/** The calls of tools, services and agents that one member has made in a step, the oldest first. */
+export function readCalls(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+  member: number,
+): readonly Call[] {
+  return listCalls(readStepState(tx, task, step, member));
+}
+
+export function listCalls(step: StepState): readonly Call[] {
+  return groupRecordsByCall(step.effects).map((effects) => createCall(step, effects));
+}
+
+function groupRecordsByCall(effects: readonly EffectRecord[]): readonly EffectRecord[][] {
+  const calls: EffectRecord[][] = [];
+  // Some models use an id again, so only a call that has not ended takes further records.
+  const openCalls = new Map<string, EffectRecord[]>();
+  for (const effect of effects.filter(isPartOfCall)) {
+    const { toolCall } = effect.inTool ?? effect;
+    const id = `${getName(effect)} ${toolCall}`;
+    const records = openCalls.get(id) ?? [];
+    if (records.length === 0) calls.push(records);
+    records.push(effect);
+    if (toolCall !== undefined && leavesCallOpen(effect)) openCalls.set(id, records);
+    else openCalls.delete(id);
+  }
+  return calls;
+}
+
+const isApproval = (effect: EffectRecord): boolean =>
+  effect.toolCall !== undefined && approvedCall(effect) !== undefined;
+
+const isAction = (effect: EffectRecord): boolean =>
+  isAgentsDeed(effect) || kindOf(effect) === "browser" || effect.call !== undefined;
+
+const isPartOfCall = (effect: EffectRecord): boolean =>
+  effect.undoes === undefined &&
+  (isAction(effect) || isApproval(effect) || effect.inTool !== undefined);
+
+const getName = (effect: EffectRecord): string =>
+  (effect.inTool ?? approvedCall(effect))?.name ?? calledName(effect);
+
+/** For an approval. The answer is JSON text: `"no"`, or `{"no": …}` with a reason. */
+export const isDenied = ({ outcome }: EffectRecord): boolean =>
+  outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
+
+/** A tool that asks a person ends its record with the question, and goes on in a later one. */
+export const hasAsked = ({ outcome }: EffectRecord): boolean => isQuestionOutcome(outcome);
+
+function leavesCallOpen(effect: EffectRecord): boolean {
+  // A tool that has thrown may go on in the step's next attempt.
+  if (effect.toolEnd?.kind === "returned") return false;
+  if (isApproval(effect)) return !isDenied(effect);
+  return effect.inTool !== undefined || hasAsked(effect);
+}
+
+function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
+  const last = effects.at(-1) as EffectRecord;
+  const { inTool, toolEnd } = last;
+  const isTool = kindOf(last) === "tool" || kindOf(last) === "browser";
+  // The later runs of a tool have the person's answers in their input.
+  const firstRun = effects.find((effect) => !isApproval(effect));
+  const call = {
+    name: getName(last),
+    toolCall: (inTool ?? last).toolCall,
+    input: (inTool ?? approvedCall(last))?.arguments ?? (isTool ? firstRun?.input : undefined),
+    effects,
+  };
+  // An approved tool with `effect: false` may leave no record. If its step is committed, it has
+  // run.
+  const hasRun = isApproval(last) && last.outcome !== null && !isDenied(last) && step.isCommitted;
+  if (inTool !== undefined || toolEnd !== undefined || hasRun) {
+    const effect = { ...last, outcome: toolEnd ?? null };
+    return {
+      ...call,
+      effect,
+      hasBegun: true,
+      state: getStateFromInnerEffects(step, effects, toolEnd),
+    };
+  }
+  const state = isApproval(last) ? getApprovalState(step, last) : getEffectState(step, last);
+  return { ...call, effect: last, hasBegun: !isApproval(last), state };
+}
+
+function getApprovalState(step: StepState, approval: EffectRecord): CallState {
+  if (isDenied(approval)) return "refused";
+  // `unknown` means that the step is over, so the call will not be made any more.
+  return step.unfinished === "unknown" ? "refused" : "waiting";
+}
+
+/** A tool with `effect: false` stands as long as any effect inside it does. */
+function getStateFromInnerEffects(
+  step: StepState,
+  effects: readonly EffectRecord[],
+  end: EffectRecord["toolEnd"],
+): CallState {
+  const inner = effects
+    .filter((effect) => isAction(effect) && effect.readOnly !== true)
+    .map((effect) => getEffectState(step, effect))
+    .filter((state) => state !== "failed");
+  if (inner.length > 0 && inner.every(isInUndo))
+    return inner.includes("undoing") ? "undoing" : "undone";
+  if (end?.kind === "returned") return "done";
+  if (end?.kind === "threw") return inner.length === 0 ? "failed" : "unknown";
+  if (inner.includes("unknown")) return "unknown";
+  // Until level 5, the end of such a tool was not recorded.
+  const hasEnded = step.isCommitted && effects.every(({ outcome }) => outcome !== null);
+  return hasEnded ? "done" : step.unfinished;
+}
+
+/** The state of one call of a tool, a service or an agent, without its approval. */
+export function getEffectState(step: StepState, effect: EffectRecord): CallState {
+  const { outcome, doubt, state } = effect;
+  const isBetweenTries = effect.retryAt !== undefined && step.unfinished !== "unknown";
+  if (isBetweenTries && !effect.undone) return step.unfinished;
+  if (outcome?.kind === "threw" && (doubt !== true || effect.readOnly)) return "failed";
+  const undoState = getUndoState(step, effect);
+  if (undoState !== undefined) return undoState;
+  if (outcome?.kind === "threw") return "unknown";
+  if (outcome !== null) return hasAsked(effect) ? step.unfinished : "done";
+  // A person is asked whether it has happened.
+  return state === "asked" && isAgentsDeed(effect) ? "unknown" : step.unfinished;
+}
+
+function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undone" | undefined {
+  const { undo: hasUndo, undone, call: calledTaskId, undoneBy } = effect;
+  // A called task that had nothing to undo stays completed.
+  if (calledTaskId !== undefined)
+    return undone && effect.outcome !== null && step.tx.task(calledTaskId)?.status !== "completed"
+      ? "undone"
+      : undefined;
+  if (undone) return "undone";
+  // Another task has reused the result, and its record (the heir) has the duty to undo the call.
+  if (undoneBy !== undefined) {
+    const [heirTaskId, heirStep, member, heirEffect] = undoneBy;
+    const [task, heir] = [
+      step.tx.task(heirTaskId),
+      step.tx.effect(heirTaskId, heirStep, member, heirEffect),
+    ];
+    return task && heir && getUndoState(readStepState(step.tx, task, heirStep, member), heir);
+  }
+  if (!hasUndo || step.work !== "undoing") return undefined;
+  // The step's other undos may wait for a person long after this one has ended.
+  return hasUndone(step, effect) ? "undone" : "undoing";
+}
+
+/** The inputs of each step's finished undos. */
+const undoInputs = new WeakMap<StepState, ReadonlySet<string | undefined>>();
+
+/** An undo names its call in its input (undo-work.ts of the worker). */
+function hasUndone(step: StepState, { n, doubt, onDoubt }: EffectRecord): boolean {
+  const isFinishedUndo = ({ undoes, state }: EffectRecord): boolean =>
+    undoes === "call" && state === "done";
+  const inputs =
+    undoInputs.get(step) ?? new Set(step.effects.filter(isFinishedUndo).map(({ input }) => input));
+  undoInputs.set(step, inputs);
+  const isUndoneByHand = inputs.has(String(n));
+  // An earlier try under another idempotency key may have happened too, and an undo misses it.
+  const hasLostTry = doubt === true && onDoubt === "repeat";
+  return isUndoneByHand || (inputs.has(JSON.stringify({ effect: n })) && !hasLostTry);
+}

@@ -1,0 +1,228 @@
+/**
+ * Begins an effect that effect-intended.ts has allowed, and writes its record into the step's
+ * journal. There are three cases:
+ *
+ * - A call of a tool or a model is marked as intended, and the worker makes it.
+ * - A call of a subagent (`command.call`) also opens the subagent's task.
+ * - A question or a sleep (`command.question`) parks the step: suspends it, and frees its worker.
+ *
+ * `owner` is the task and the member (one agent's part in the step) that the worker runs. A start
+ * is one run of the step's code, and its fence (fencing token) identifies it.
+ */
+
+import {
+  type CommandResult,
+  type EffectIntended,
+  isAgentsDeed,
+  isSleep,
+  limits,
+} from "@triad/protocol";
+import { noteActingTask } from "../../conversations/acting-tasks.ts";
+import type { EffectRecord, Member } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
+import { ensureIndex, noteAsked, noteCalling } from "../../store/journal-index.ts";
+import type { OwnedStep } from "../execution/step-owner.ts";
+import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
+import { compareWithEqualCalls } from "../repeats/equal-calls.ts";
+import { readKeyHistory } from "../repeats/idempotency-keys.ts";
+import { inheritStepKey } from "../repeats/repeated-effects.ts";
+import { openCall } from "../subagents/calls.ts";
+import { addressRepairQuestion } from "../undo/undo-by-hand.ts";
+import { announceQuestion } from "../waits/announce-question.ts";
+import { parkStep } from "../waits/park-step.ts";
+import { awaitSignal } from "../waits/signal-waits.ts";
+import { describeStop, noteStopInTrial } from "../waits/stops.ts";
+
+/**
+ * What an effect keeps from one try to the next:
+ *
+ * - `round`: how often it was repeated under a new idempotency key.
+ * - `doubt`: one of its tries may have happened, but has no result.
+ * - `undoes`: it is a part of an undo, of one "call" or of a whole "step".
+ * - `equality`: the digest of its tool and input, by which equal calls are found.
+ * - `key`: the idempotency key that it has taken over from an equal call.
+ * - `keyUse`, `writes`, `isWatchDoubt`, `sharesKey` and `keyOrigins`: what was done with that key.
+ * - `failedTries` and `tries`: its tries in place.
+ */
+type LastingFields = Pick<
+  EffectRecord,
+  | "round"
+  | "doubt"
+  | "undoes"
+  | "key"
+  | "equality"
+  | "keyUse"
+  | "writes"
+  | "isWatchDoubt"
+  | "sharesKey"
+  | "keyOrigins"
+  | "failedTries"
+  | "tries"
+>;
+
+/** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
+export function addEffect(
+  app: Application,
+  owner: OwnedStep,
+  command: EffectIntended,
+): CommandResult {
+  const { count, undos = 0 } = readJournal(app.tx, command);
+  const isUndo = owner.task.undoing !== undefined;
+  // A step that has reached the limit must still be able to stop, and to be undone.
+  const isLimited = !isUndo && command.stop === undefined;
+  if (isLimited && Math.max(count + 1, command.n) - undos > limits.EFFECTS_MAX) {
+    const message = `more than ${limits.EFFECTS_MAX} effects and calls in one step: hand the rest on, to the same agent if you like`;
+    return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
+  }
+  ensureIndex(app, command, command.call !== undefined);
+
+  // The first effect fixes the last event that the step sees, so that replays read the same
+  // history.
+  const { sees } = owner.member;
+  const pinsHistory = count === 0 && command.pinned === true && sees !== undefined;
+  putJournal(app, command, {
+    ...readJournal(app.tx, command),
+    ...(pinsHistory && { sees }),
+    count: count + 1,
+    ...(isUndo && { undos: undos + 1 }),
+  });
+  return beginEffect(app, owner, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
+}
+
+/** Begins an effect that is new, or that is tried again. */
+export function beginEffect(
+  app: Application,
+  owner: OwnedStep,
+  command: EffectIntended,
+  lasting: LastingFields,
+): CommandResult {
+  const { task, member } = owner;
+  const { question, call: subagentCall } = command;
+  const fresh = createEffectRecord(app, member, command, lasting);
+  if (command.stop !== undefined) {
+    const stop = { ...fresh, ...describeStop(app, owner, command) };
+    return waitForAnswer(app, noteStopInTrial(app, owner, command), stop, command);
+  }
+
+  const asksOrDelegates = question !== undefined || subagentCall !== undefined;
+  const callsToolOrService = isAgentsDeed(fresh);
+  const mayActOutside = fresh.readOnly !== true && (callsToolOrService || asksOrDelegates);
+  if (mayActOutside) noteActingTask(app, task);
+  // Adds what earlier calls with the same tool and input mean for it, such as a warning in its
+  // approval.
+  const compared = compareWithEqualCalls(app, task, command, fresh);
+  const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
+  const draws = replaced?.draws ?? command.draws;
+  const record = inheritStepKey(app, command, draws ? { ...compared, draws } : compared, replaced);
+
+  app.retain(record.questionBody, record.argumentsBody);
+  app.release(replaced?.questionBody, replaced?.argumentsBody);
+
+  if (question !== undefined) return waitForAnswer(app, owner, record, command);
+  if (subagentCall !== undefined) {
+    // The undo of a subagent's work names the task that did the work.
+    const calledTaskId = subagentCall.undoes ?? subagentCall.task;
+    const reply = markIntended(app, owner, { ...record, call: calledTaskId });
+    openCall(app, task, command, command.n, subagentCall, command.assign ?? []);
+    return reply;
+  }
+  const reply = markIntended(app, owner, record);
+  updateOpenApprovals(app, task, record);
+  return reply;
+}
+
+/** Stores the effect as intended by this start. The reply lets the worker make the call. */
+export function markIntended(
+  app: Application,
+  { task, member }: OwnedStep,
+  record: EffectRecord,
+): CommandResult {
+  const { fence, attempt } = member;
+  const address = { task: task.id, step: task.step.n, member: member.member };
+  writeEffect(app, address, { ...record, fence, attempt, state: "intended", outcome: null });
+  if (record.call !== undefined) noteCalling(app, address, record.n);
+  app.emit({ kind: "journal", task: task.id, outcome: "intended" });
+  return { ...ok, task: task.id, effect: { round: record.round, parked: false } };
+}
+
+/**
+ * Releases the step's worker and waits for a person. If the step has more questions or calls
+ * (`more`), it keeps its worker until it sends StepWaits.
+ */
+export function waitForAnswer(
+  app: Application,
+  { task, member }: OwnedStep,
+  record: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  const open: EffectRecord = { ...record, fence: member.fence, state: "asked" };
+  writeEffect(app, command, open);
+  noteAsked(app, command, record.n);
+  if (open.signal !== undefined) awaitSignal(app, command, open);
+  app.emit({ kind: "journal", task: task.id, outcome: "asked" });
+
+  // A person who was already asked is not told again because another branch continued.
+  const isNewQuestion = record.state !== "asked" && open.signal === undefined;
+  const announced = isNewQuestion
+    ? { ...announceQuestion(app, task, member, record), step: task.step }
+    : task;
+  const isParked = command.more !== true;
+  if (isParked) parkStep(app, announced, member, command);
+  else app.putTask({ ...announced, status: isSleep(open) ? announced.status : "waiting" });
+  return { ...ok, task: task.id, effect: { round: record.round, parked: isParked } };
+}
+
+/** Most fields are copied from the command, if it has them. `EffectRecord` explains each. */
+function createEffectRecord(
+  app: Application,
+  { fence, attempt }: Member,
+  command: EffectIntended,
+  lasting: LastingFields,
+): EffectRecord {
+  const { round, doubt, undoes, key, equality } = lasting;
+  const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
+  // A person may have to say whether this call has happened, or undo it by hand.
+  const mayNeedRepair =
+    undoes !== undefined ||
+    (isAgentsDeed(command) && (onDoubt === "ask" || question !== undefined));
+  return {
+    n,
+    name,
+    inputDigest,
+    onDoubt,
+    question: question ?? null,
+    round,
+    fence,
+    attempt,
+    state: "intended",
+    outcome: null,
+    startedAt: app.at,
+    ...(doubt === undefined ? {} : { doubt }),
+    ...(undoes === undefined ? {} : { undoes }),
+    ...(mayNeedRepair && addressRepairQuestion(app)),
+    ...(like === undefined ? {} : { like }),
+    ...(input === undefined ? {} : { input }),
+    ...(answer === undefined ? {} : { answer }),
+    ...(after === undefined ? {} : { after }),
+    ...(command.kind === undefined ? {} : { kind: command.kind }),
+    ...(command.approves === undefined ? {} : { approves: command.approves }),
+    ...(command.undo === undefined ? {} : { undo: command.undo }),
+    ...(command.readOnly === undefined ? {} : { readOnly: command.readOnly }),
+    ...(command.toolCall === undefined ? {} : { toolCall: command.toolCall }),
+    ...(answer?.withinMs === undefined
+      ? {}
+      : { until: command.signal?.until ?? app.at + answer.withinMs }),
+    ...(command.signal && { signal: command.signal }),
+    ...(command.questionBody && { questionBody: command.questionBody }),
+    ...(command.argumentsBody && { argumentsBody: command.argumentsBody }),
+    ...(command.equality && { equality: command.equality }),
+    ...(command.inTool && { inTool: command.inTool }),
+    ...(command.edit && { edit: command.edit }),
+    ...readKeyHistory(lasting),
+    ...(lasting.failedTries !== undefined && { failedTries: lasting.failedTries }),
+    ...(lasting.tries && { tries: lasting.tries }),
+    // A key that was taken over from an equal call holds only for the same tool and input.
+    ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
+  };
+}

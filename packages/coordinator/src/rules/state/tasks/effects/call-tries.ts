@@ -1,0 +1,32 @@
+/**
+ * A worker may try a failed call again in place, before the step gets its error. All tries share one
+ * effect: each has its intent and its outcome, and the next intent replaces that outcome. The count
+ * is stored, so it goes on after a crash. It also tells a new command from one that is sent again.
+ */
+import { type EffectDone, type EffectIntended, limits } from "@triad/protocol";
+import { shortenError } from "../../accounts/call-outcomes.ts";
+import type { EffectRecord } from "../../records/records.ts";
+
+export function isNextTry(before: EffectRecord, { failedTries }: EffectIntended): boolean {
+  return before.retryAt !== undefined && failedTries === before.failedTries;
+}
+
+export function isKnownTry({ failedTries = 0 }: EffectRecord, { retry }: EffectDone): boolean {
+  return retry !== undefined && retry.failedTries <= failedTries;
+}
+
+/** The effect after one of its tries has ended, at this log time. */
+export function noteEndOfTry(effect: EffectRecord, done: EffectDone, at: number): EffectRecord {
+  const { retry, outcome, isSpent } = done;
+  if (retry === undefined || outcome.kind !== "threw") {
+    if (effect.failedTries === undefined && !isSpent) return effect;
+    const { failedTries: _, ...ended } = effect;
+    return isSpent ? { ...ended, isSpent } : ended;
+  }
+
+  const { startedAt = at, tries: earlier = [] } = effect;
+  const retryAt = at + retry.pauseMs;
+  const latest = { startedAt, endedAt: at, error: shortenError(outcome.error.message), retryAt };
+  const tries = [...earlier, latest].slice(-limits.RETRY_ATTEMPTS_MAX);
+  return { ...effect, failedTries: retry.failedTries, retryAt, tries };
+}

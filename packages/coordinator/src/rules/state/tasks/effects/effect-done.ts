@@ -1,0 +1,190 @@
+/**
+ * Records how a call has ended, so that a replay of the step gets the result and does not call
+ * again. The worker has announced the call before (effect-intended.ts), so the step's journal has a
+ * record of it: the effect. An effect never gets a second outcome.
+ *
+ * A start is one run of the step's code, and its fence (fencing token) identifies it. `owner` is
+ * the task and the member (one agent's part in the step) that the worker runs. `seq` is a result's
+ * position in the order in which replays get the results.
+ */
+
+import {
+  type CommandResult,
+  type EffectDone,
+  effectKind,
+  isSleep,
+  limits,
+  listOutcomeBodies,
+  seqOfOwn,
+} from "@triad/protocol";
+import { isQuestionOutcome } from "@triad/protocol/internal";
+import { chargeBudgets } from "../../accounts/budget.ts";
+import { noteCallOutcome } from "../../accounts/call-outcomes.ts";
+import { addUsageOfCall } from "../../accounts/usage-sums.ts";
+import { noteSessions } from "../../conversations/mcp-sessions.ts";
+import type { EffectRecord } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import {
+  computeNextSeq,
+  isUndelivered,
+  putJournal,
+  readJournal,
+  writeEffect,
+} from "../../store/journal.ts";
+import { noteSleepEnded } from "../../store/journal-index.ts";
+import { retainRequest } from "../../store/sent-texts.ts";
+import { NO_USAGE, sumUsage } from "../../store/usage.ts";
+import { replaceMember } from "../execution/assignment.ts";
+import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
+import { noteCallEnded } from "../failures/outages.ts";
+import { clearDeaths } from "../failures/suspects.ts";
+import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
+import { checkEqualCalls } from "../repeats/equal-calls.ts";
+import { addToKeyHistory } from "../repeats/idempotency-keys.ts";
+import { isKnownTry, noteEndOfTry } from "./call-tries.ts";
+import { countOutcomeBytes } from "./results.ts";
+
+export function applyEffectDone(app: Application, command: EffectDone): CommandResult {
+  // 1. Only the start that began a call may end it. A sleep may have begun in an earlier start.
+  const owner = findJournalWriter(app, command);
+  if (!isOwned(owner)) return owner;
+  const before = app.tx.effect(command.task, command.step, command.member, command.n);
+  const isAsleep = before !== undefined && isSleep(before);
+  if (before === undefined || (before.fence !== command.fence && !isAsleep)) {
+    return refuseCommand(
+      "TRIAD_EFFECT_MISMATCH",
+      `effect ${command.n} was not begun by this start of the step`,
+    );
+  }
+  const { outcome, at } = command;
+  if (isAsleep && isUndelivered(before, owner.member) && command.seq !== undefined) {
+    // Both the leader and the worker have ended this sleep. The worker's order and time count,
+    // because the step's code saw those.
+    writeEffect(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
+    return { ...ok, task: command.task };
+  }
+  const isOpen = before.state === "intended" || (isAsleep && before.state === "asked");
+  if (!isOpen || isKnownTry(before, command)) return { outcome: "duplicate", task: command.task };
+
+  // 2. Store the outcome.
+  const {
+    doubt: _doubt,
+    isWatchDoubt: _watch,
+    keyUse: _use,
+    writes: _writes,
+    stack: _stack,
+    ...withoutDoubt
+  } = before;
+  const refusal = recordOutcome(app, command, {
+    ...noteEndOfTry(withoutDoubt, command, app.at),
+    seq: command.seq ?? computeNextSeq(app.tx, command, seqOfOwn(owner.member.start)),
+    ...(at === undefined ? {} : { at }),
+    ...(isInDoubt(before, command) ? { doubt: true } : {}),
+    ...addToKeyHistory(before, command),
+    ...(command.stack !== undefined && { stack: command.stack }),
+    ...(command.again && { again: true }),
+  });
+  if (refusal !== undefined) return refusal;
+
+  // 3. Update what depends on it.
+  if (isAsleep) noteSleepEnded(app, command, command.n);
+  updateCallStatistics(app, owner, before, command);
+  updateOpenApprovals(app, owner.task, before);
+  if (command.sessions !== undefined)
+    noteSessions(app, command.task, owner.member.worker ?? "", command.sessions);
+  chargeUsage(app, command);
+  app.emit({
+    kind: "journal",
+    task: command.task,
+    outcome: outcome.kind === "returned" ? "done" : "failed",
+  });
+  return { ...ok, task: command.task };
+}
+
+/** Whether some try of the call may have happened without a result. */
+function isInDoubt(before: EffectRecord, command: EffectDone): boolean {
+  if (command.doubt === true) return true;
+  // With the same idempotency key, a result is that of all tries. `repeat` uses a new key.
+  const { outcome } = command;
+  // A repeat that has only asked a person says nothing about the call whose key it has.
+  const hasResult =
+    outcome.kind === "returned" && !(before.key !== undefined && isQuestionOutcome(outcome));
+  const coversAllTries = hasResult && before.onDoubt !== "repeat";
+  return before.doubt === true && !coversAllTries;
+}
+
+/**
+ * Writes an outcome if it is within the limits. Otherwise returns the refusal and changes nothing.
+ */
+function recordOutcome(
+  app: Application,
+  command: EffectDone,
+  before: EffectRecord,
+): CommandResult | undefined {
+  const { outcome } = command;
+  const outcomeBytes = countOutcomeBytes(outcome);
+  if (outcomeBytes > limits.INLINE_BODY_BYTES_MAX) {
+    return refuseCommand(
+      "TRIAD_BODY_TOO_LARGE",
+      `the ${outcomeBytes} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
+    );
+  }
+  const journal = readJournal(app.tx, command);
+  const bytes = journal.bytes + outcomeBytes;
+  if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
+    return refuseCommand(
+      "TRIAD_EFFECTS_TOO_LARGE",
+      `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
+    );
+  }
+  putJournal(app, command, { ...journal, bytes });
+  app.retain(...listOutcomeBodies(outcome));
+  writeEffect(app, command, {
+    ...before,
+    ...retainRequest(app, command.request),
+    state: outcome.kind === "returned" ? "done" : "failed",
+    outcome,
+    endedAt: app.at,
+  });
+  return undefined;
+}
+
+/** Notes that the step makes progress, what the call has used, and whether it has failed. */
+function updateCallStatistics(
+  app: Application,
+  owner: OwnedStep,
+  effect: EffectRecord,
+  command: EffectDone,
+): void {
+  // A note calls no service, and a step may make a new one at each start.
+  const isProgress = command.reached !== undefined || effectKind(effect).work !== "note";
+  if (isProgress) noteCallEnded(app, noteProgress(app, owner), command);
+  addUsageOfCall(app, owner.member, effect, command);
+  if (command.retry !== undefined) {
+    app.emit({ kind: "callRetried", agent: owner.member.agent ?? "" });
+    return;
+  }
+  // A call that the tool's option `once` has prevented has not failed.
+  const isPrevented =
+    command.outcome.kind === "threw" &&
+    checkEqualCalls(app.tx, owner.task, command, command.n)?.isDuplicate;
+  if (!isPrevented) noteCallOutcome(app, owner.member, effect, command);
+}
+
+/** A step that makes progress is no longer suspected of crashing its workers (suspects.ts). */
+function noteProgress(app: Application, owned: OwnedStep): OwnedStep {
+  if (owned.member.deaths === undefined) return owned;
+  const member = clearDeaths(owned.member);
+  const task = replaceMember(owned.task, member) as OwnedStep["task"];
+  app.putTask(task);
+  return { task, member };
+}
+
+/** Adds the call's cost to the task's budgets, and its usage to the step's total. */
+function chargeUsage(app: Application, command: EffectDone): void {
+  const { usage } = command;
+  if (usage === undefined) return;
+  chargeBudgets(app, command.task, usage.costUsd);
+  const journal = readJournal(app.tx, command);
+  putJournal(app, command, { ...journal, usage: sumUsage(journal.usage ?? NO_USAGE, usage) });
+}

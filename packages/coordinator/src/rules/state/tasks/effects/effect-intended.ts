@@ -1,0 +1,275 @@
+/**
+ * Decides whether a step may make a call. This is the basis of durable execution. Before a refund,
+ * the worker sends `EffectIntended`, and afterwards `EffectDone` (effect-done.ts). Both go into the
+ * step's journal. If the step runs again, the journal prevents a second refund.
+ *
+ * An effect is the journal's record of a call, a question or a sleep. A start is one run of the
+ * step's code, and each has a new fence (fencing token). `owner` is the task and the member (one
+ * agent's part in the step) that the worker runs. Raising an effect's `round` gives the call a new
+ * idempotency key.
+ *
+ * - J1: One (step, member, n) never has two outcomes.
+ * - J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
+ *   nothing.
+ * - J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is
+ *   called again only as the rule recorded with it allows.
+ */
+
+import {
+  type CallOrder,
+  type CommandResult,
+  type EffectIntended,
+  listOutcomeBodies,
+} from "@triad/protocol";
+import { findExhaustedBudget } from "../../accounts/budget.ts";
+import { checkChatQuestion } from "../../conversations/chat-agents.ts";
+import type { EffectRecord } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import {
+  isUndelivered,
+  type JournalAddress,
+  putJournal,
+  readJournal,
+  writeEffect,
+} from "../../store/journal.ts";
+import { releaseRequest } from "../../store/sent-texts.ts";
+import { setWaiter } from "../../store/signal-store.ts";
+import { markUndoable } from "../../store/undo-index.ts";
+import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
+import { checkEqualCalls } from "../repeats/equal-calls.ts";
+import { continueCall, openCall } from "../subagents/calls.ts";
+import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
+import { parkStep } from "../waits/park-step.ts";
+import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
+import { isNextTry } from "./call-tries.ts";
+import { countOutcomeBytes } from "./results.ts";
+
+export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
+  const owner = findJournalWriter(app, command);
+  if (!isOwned(owner)) return owner; // J2
+  const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
+  const isAccepted = reply.effect !== undefined;
+  if (!isAccepted) return reply;
+
+  // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
+  const equalCall = checkEqualCalls(app.tx, owner.task, command, command.n);
+  const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
+  const isBudgetSpent = findExhaustedBudget(app.tx, owner.task) !== undefined;
+  return isBudgetSpent ? { ...withEqualCall, isBudgetSpent } : withEqualCall;
+}
+
+function recordIntent(app: Application, owner: OwnedStep, command: EffectIntended): CommandResult {
+  const { task, member } = owner;
+  const before = app.tx.effect(command.task, command.step, command.member, command.n);
+  const wasSubagentCall = before?.call !== undefined;
+  // A subagent call that is repeated after an undo may still have work to undo.
+  const mayNeedUndo = command.undo === true || (wasSubagentCall && before.undone === true);
+  if (mayNeedUndo) markUndoable(app.tx, task.id, command.step);
+
+  // The usual case: the step reaches this call for the first time.
+  if (before === undefined) return addEffect(app, owner, command);
+
+  const hasUsableOutcome = before.outcome !== null && before.again !== true;
+  if (hasUsableOutcome && isUndelivered(before, member))
+    return waitForNextStart(app, owner, before, command);
+  if (!hasUsableOutcome && wasSubagentCall && command.call !== undefined)
+    return callSubagentAgain(app, owner, before, command, command.call);
+
+  const isSameStart = before.fence === member.fence;
+  const isSameCall = before.name === command.name && before.inputDigest === command.inputDigest;
+  // A failed effect is known not to have happened, so a later start may do something else instead.
+  const mayDiffer = before.state === "failed" && !isSameStart;
+  if (!isSameCall && !mayDiffer) return refuseMismatch(before, command);
+  if (isSameStart && isNextTry(before, command)) {
+    // For a replay, the code has made the call at its first try.
+    return handleEarlierRecord(app, owner, before, { ...command, after: before.after ?? 0 });
+  }
+  if (isSameStart)
+    return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
+  return handleEarlierRecord(app, owner, before, command);
+}
+
+/** An earlier start has recorded this effect. What follows depends on how far it got. */
+function handleEarlierRecord(
+  app: Application,
+  owner: OwnedStep,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  if (before.undone || before.isKeyFreed) return callWithNewKey(app, owner, before, command);
+  switch (before.state) {
+    case "done":
+      // `again` marks a result that must not be used twice, such as one that ended its attempt.
+      if (before.again === true) return callWithNewKey(app, owner, before, command);
+      // The worker was sent this outcome with the step, and must use it (J1).
+      return refuseCommand(
+        "TRIAD_EFFECT_MISMATCH",
+        `effect ${before.n} of this step has an outcome`,
+      );
+    case "failed":
+      subtractOutcome(app, command, before);
+      if (before.isWatchDoubt && before.onDoubt === "ask") {
+        const {
+          again: _again,
+          seq: _seq,
+          at: _at,
+          endedAt: _ended,
+          retryAt: _pause,
+          ...open
+        } = before;
+        return waitForAnswer(app, owner, { ...open, outcome: null }, command);
+      }
+      return beginEffect(app, owner, command, before);
+    case "released":
+      return handleReleased(app, owner, before, command);
+    case "asked":
+      return waitForAnswer(app, owner, before, command);
+    case "intended":
+      // An equal call had come first, so this one was not made.
+      if (before.isSuperseded) return beginEffect(app, owner, command, before);
+      return {
+        ...handleDoubt(app, owner, before, command),
+        ...(hasTimedOut(app, command, before) && { hasTimedOut: true }),
+      };
+  }
+}
+
+/** Whether the call's attempt has run out of time. A crash ends no attempt. */
+function hasTimedOut({ tx }: Application, place: JournalAddress, call: EffectRecord): boolean {
+  const { failures = 0 } = readJournal(tx, place);
+  const failure = tx.failure(place.task, place.step, place.member, failures);
+  if (failure?.attempt !== call.attempt || failure.endedAt < (call.startedAt ?? 0)) return false;
+  const { code, details } = failure.error;
+  return (
+    code === "TRIAD_STEP_TIMEOUT" ||
+    (code === "TRIAD_STEP_KILLED" && Object(details).isTimeout === true)
+  );
+}
+
+/** The receiver must not take this call for the earlier one. */
+function callWithNewKey(
+  app: Application,
+  owner: OwnedStep,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  subtractOutcome(app, command, before);
+  return beginEffect(app, owner, command, { round: before.round + 1 });
+}
+
+/**
+ * An earlier start recorded the intent but no outcome. Its worker may have died before, during or
+ * after the call (J3).
+ */
+function handleDoubt(
+  app: Application,
+  owner: OwnedStep,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  app.emit({ kind: "journal", task: owner.task.id, outcome: "doubt" });
+  switch (before.onDoubt) {
+    case "sameKey":
+      return markIntended(app, owner, {
+        ...before,
+        doubt: true,
+        ...(before.keyUse && { keyUse: "used" }),
+      });
+    case "repeat":
+      return markIntended(app, owner, { ...before, doubt: true, round: before.round + 1 });
+    case "ask":
+      return waitForAnswer(app, owner, before, command);
+  }
+}
+
+/**
+ * A person decided that the effect is called again. If the question was whether a call was made,
+ * the call is now made without asking. If the step itself asked, the question is asked again.
+ */
+function handleReleased(
+  app: Application,
+  owner: OwnedStep,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  if (before.question === null) {
+    // It has a new key.
+    const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = before;
+    return markIntended(app, owner, fresh);
+  }
+  if (command.question !== undefined) return waitForAnswer(app, owner, before, command);
+  const { onDoubt, like } = command;
+  return markIntended(app, owner, {
+    ...before,
+    question: null,
+    onDoubt,
+    ...(like === undefined ? {} : { like }),
+  });
+}
+
+/**
+ * A person, a timer or a subagent has supplied the result since this start began. Only the next
+ * start gets it, so the step is parked (suspended).
+ */
+function waitForNextStart(
+  app: Application,
+  { task, member }: OwnedStep,
+  { round }: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
+  // With more to ask (`more`), or at a subagent call, the worker itself says when the step waits.
+  const isParked = command.more !== true && command.call === undefined;
+  if (isParked) parkStep(app, task, member, command);
+  return { ...ok, task: task.id, effect: { round, parked: isParked } };
+}
+
+/**
+ * A replay reaches a subagent call again. A task that still runs is left alone. One that failed, or
+ * was cancelled with its caller, resumes where it stopped. So nothing is paid twice.
+ */
+function callSubagentAgain(
+  app: Application,
+  owner: OwnedStep,
+  before: EffectRecord,
+  command: EffectIntended,
+  order: CallOrder,
+): CommandResult {
+  const { task, member } = owner;
+  const calledTaskId = before.call ?? "";
+  cancelMarkedCall(app, calledTaskId);
+  const isRunning = before.outcome === null && app.tx.task(calledTaskId)?.phase !== "ended";
+  if (isRunning) return markIntended(app, owner, before);
+  if (before.outcome !== null) subtractOutcome(app, command, before);
+  const { again: _again, endedAt: _ended, seq: _seq, undone: _undone, ...rest } = before;
+  const record: EffectRecord = {
+    ...rest,
+    fence: member.fence,
+    attempt: member.attempt,
+    outcome: null,
+  };
+  const result = markIntended(app, owner, record);
+  const picks = command.assign ?? [];
+  const reusesTask = continueCall(app, task, command, record, order, picks);
+  if (reusesTask) return result;
+  writeEffect(app, command, { ...record, state: "intended", call: order.task });
+  openCall(app, task, command, command.n, order, picks);
+  return result;
+}
+
+/** Removes a replaced outcome from the totals. */
+function subtractOutcome(app: Application, place: JournalAddress, before: EffectRecord): void {
+  const journal = readJournal(app.tx, place);
+  const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
+  putJournal(app, place, { ...journal, bytes: journal.bytes - bytes });
+  app.release(...listOutcomeBodies(before.outcome));
+  releaseRequest(app, before);
+  setWaiter(app, place, before, false);
+}
+
+function refuseMismatch(before: EffectRecord, command: EffectIntended): CommandResult {
+  const what =
+    before.name === command.name
+      ? `"${before.name}" with another input`
+      : `"${before.name}", not "${command.name}"`;
+  return refuseCommand("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${what}`);
+}

@@ -1,0 +1,337 @@
+/**
+ * Commits a finished step, all in one log entry. It appends the output to the conversation, merges
+ * the facts (named values), and updates the agent's statistics. Then the task finishes, is handed
+ * off to another agent, or continues with the next round of its model's tool loop (`goesOn`).
+ *
+ * A member is one agent's part in the step, and `partial` is its result. Of an ensemble,
+ * ensemble.ts passes the deciding one. Picks are the agent and worker that the leader has chosen
+ * for the next step. A rehearsal is the leader's dry run of the command.
+ */
+
+import {
+  type FactsDelta,
+  holdsMessages,
+  type NextMove,
+  type RoutingDecision,
+  type TranscriptEvent,
+} from "@triad/protocol";
+import { addAnswerFiles, TOO_MANY_FILES } from "../../conversations/answer-files.ts";
+import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
+import { tellOpenStep } from "../../conversations/told-calls.ts";
+import { selectAllowedFacts, setFacts } from "../../conversations/user-facts.ts";
+import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
+import { keys } from "../../records/keys.ts";
+import type {
+  ConversationRecord,
+  EffectRecord,
+  Member,
+  OpenStep,
+  PartialRecord,
+  StepRecord,
+  TaskRecord,
+  TeamRecord,
+} from "../../records/records.ts";
+import { shareTexts } from "../../records/shared-texts.ts";
+import { addStep } from "../../records/step-pages.ts";
+import type { Application } from "../../store/application.ts";
+import { toEventText } from "../../store/bodies.ts";
+import { indexCalledFacts } from "../../store/called-facts.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { listStepBodies } from "../../store/step-outputs.ts";
+import { chargeTask, sumStepUsage, sumUsage } from "../../store/usage.ts";
+import { findVersionByWorkerId } from "../../store/version-choice.ts";
+import { keepRoutingChoice } from "../failures/failover.ts";
+import { endTask } from "../lifecycle/task-lifecycle.ts";
+import { clearStep } from "../undo/undo.ts";
+import { settleUndoable } from "../undo/undoable.ts";
+import { type CommitOptions, finishTask, handOff, openNextRound } from "./after-step.ts";
+import { createStep, getJob } from "./members.ts";
+
+interface FinishedStep {
+  readonly task: TaskRecord & { readonly step: OpenStep };
+  readonly member: Member;
+  readonly agent: string;
+  readonly routing: RoutingDecision;
+  /** The version of the team that has run it. */
+  readonly version: string | undefined;
+  readonly partial: PartialRecord;
+  readonly next: NextMove;
+  readonly options: CommitOptions;
+}
+
+interface TimeAndCost {
+  readonly serviceMs: number;
+  readonly costUsd: number;
+}
+
+/** Commits `partial` by `member` as the result of the task's open step. */
+export function commitStep(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+  partial: PartialRecord,
+  next: NextMove,
+  options: CommitOptions,
+): void {
+  const { tx } = app;
+  const team = tx.team();
+  const stored = tx.conversation(task.conversation);
+  const { agent, routing } = member;
+  if (team === undefined || stored === undefined || agent === null || routing === null) {
+    throw new Error(
+      `task ${task.id}: a step is committed without team, conversation or assignment`,
+    );
+  }
+  const version = findVersionByWorkerId(tx, member.worker);
+  const finished: FinishedStep = { task, member, agent, routing, version, partial, next, options };
+
+  // 1. Merge its facts and files. If they are refused, the task fails.
+  const allowedFacts = selectAllowedFacts(tx, task, partial.facts);
+  const { facts, conversation: before } = mergeConcurrentFacts(
+    app,
+    stored,
+    task,
+    member,
+    allowedFacts,
+  );
+  const withFiles = addAnswerFiles(task, options.refusal === undefined ? partial.files : []);
+  const factsResult = withFiles
+    ? setFacts(app, withFiles, before, facts, {
+        task: task.id,
+        step: task.step.n,
+        agent,
+      })
+    : { error: TOO_MANY_FILES };
+  if ("error" in factsResult) {
+    endTask(app, task, before, "failed", { error: factsResult.error, picks: options.picks });
+    return;
+  }
+
+  // 2. Append its messages to the conversation.
+  const { round, goesOn, refusal } = options;
+  const shown = toEventText(goesOn === undefined ? partial.output : (round ?? ""));
+  const event = {
+    task: task.id,
+    step: task.step.n,
+    by: agent,
+    ...shown,
+    facts: factsResult.facts,
+  };
+  let conversation = appendStepEvents(app, factsResult.conversation, task, event, options);
+  // If a judge chose an answer, that answer's agent counts as the last one.
+  if (refusal !== "input")
+    conversation = {
+      ...conversation,
+      lastAgent: options.verdict?.chosen ?? agent,
+      lastWorker: member.worker,
+    };
+
+  // 3. Update the statistics of the agent, and of the team's version.
+  const measure = measureRounds(task, partial);
+  updateStatistics(app, finished, measure);
+
+  // 4. Close the step, and store its record.
+  leaveSubagents(app, task, conversation);
+  const record = createStepRecord(app, finished, team, facts);
+  storeStep(app, task, conversation, record, shown.text);
+
+  // 5. Tell clients, and update the task.
+  const committed = advanceTask(app, factsResult.task, finished, record, measure);
+
+  // 6. Go on with the next round, hand off, or finish.
+  if (goesOn !== undefined) {
+    const nextRound = { ...createStep(record.n + 1, null, agent, 1), ...getJob(task.step) };
+    openNextRound(app, committed, conversation, nextRound, options.picks);
+  } else if (next.kind === "handoff") handOff(app, committed, conversation, next, options);
+  else if (next.kind === "finish")
+    finishTask(app, committed, conversation, partial, options, agent);
+}
+
+/** A step that goes on has only its round. Any other has its calls first, and then its output. */
+function appendStepEvents(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "type">,
+  { round, goesOn }: CommitOptions,
+): ConversationRecord {
+  const { step, by } = event;
+  const roundEvent = {
+    type: "round",
+    task: task.id,
+    step,
+    by,
+    ...toEventText(round ?? ""),
+    facts: goesOn === undefined ? {} : event.facts,
+  } as const;
+
+  const isOfToolLoop = round !== undefined || goesOn !== undefined;
+  const withRound = isOfToolLoop
+    ? app.append(before, roundEvent)
+    : tellOpenStep(app, before, task, "committed");
+  const conversation =
+    goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
+
+  const sharesTexts =
+    !app.rehearsal &&
+    task.strategy.kind === "single" &&
+    app.tx.agent(by)?.manifest.instructed !== undefined;
+  if (sharesTexts) {
+    // The step's recorded calls have the same texts as this event. They refer to it, to save space.
+    const sharedEvent = app.tx.event(
+      before.id,
+      (round === undefined ? conversation : withRound).events,
+    );
+    if (sharedEvent !== undefined)
+      shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
+  }
+
+  return holdsMessages(roundEvent.text) ? { ...conversation, hasMessages: true } : conversation;
+}
+
+/** The rounds of a tool loop are summed up, and count as one step in the agent's statistics. */
+function measureRounds({ rounds }: TaskRecord, partial: PartialRecord): TimeAndCost {
+  return {
+    serviceMs: (rounds?.serviceMs ?? 0) + partial.serviceMs,
+    costUsd: (rounds?.costUsd ?? 0) + partial.usage.costUsd,
+  };
+}
+
+function updateStatistics(app: Application, finished: FinishedStep, measure: TimeAndCost): void {
+  const { task, member, agent, version, partial } = finished;
+  const { goesOn, refusal } = finished.options;
+  const hasAgentFinished = goesOn === undefined && refusal !== "input";
+  if (!app.rehearsal && hasAgentFinished)
+    learnCommitted(app, task, agent, member.requires, measure, partial.quality, version, [
+      task.id,
+      task.step.n,
+    ]);
+}
+
+/** Subagents that still run are cancelled. The conversation learns what becomes of their calls. */
+function leaveSubagents(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  conversation: ConversationRecord,
+): void {
+  const { tx } = app;
+  const hasRunningSubagents = task.step.members.some(
+    (one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0,
+  );
+  // After this command, calls.ts cancels the subagents of the steps in `app.over`.
+  if (hasRunningSubagents) app.over.push({ task: task.id, step: task.step.n });
+  if (hasUnreportedCalls(tx, task)) watchTasks(app, conversation, [task.id], "own");
+}
+
+/**
+ * Whether the step has called an agent whose calls no result reports: the step did not wait for it,
+ * or a tool has called it. The calls of a failed agent may be undone later (shared-calls.ts).
+ */
+function hasUnreportedCalls(
+  tx: StateReader,
+  { id, step }: TaskRecord & { readonly step: OpenStep },
+): boolean {
+  const isUnreported = ({ call, outcome, inTool }: EffectRecord): boolean =>
+    call !== undefined && (outcome?.kind !== "returned" || inTool !== undefined);
+  return step.members.some(
+    ({ member, agent }) =>
+      tx.journal(id, step.n, member)?.fanOut !== undefined &&
+      tx.agent(agent ?? "")?.manifest.instructed !== undefined &&
+      tx.effects(id, step.n, member).some(isUnreported),
+  );
+}
+
+function createStepRecord(
+  app: Application,
+  { task, member, agent, routing, version, partial, next, options }: FinishedStep,
+  team: TeamRecord,
+  facts: FactsDelta,
+): StepRecord {
+  return {
+    n: task.step.n,
+    agent,
+    worker: member.worker,
+    attempt: member.attempt,
+    start: member.start,
+    fences: task.step.members
+      .filter((one) => one.state === "finished" || one.member === member.member)
+      .map((one) => one.fence),
+    outcome: options.goesOn === undefined ? next.kind : "continue",
+    // Answers that will be joined are stored with their members.
+    output: options.joins === true ? "" : partial.output,
+    facts,
+    requires: member.requires,
+    routing,
+    agreement: options.share ?? null,
+    terms: buildNegotiationTerms(team, app.tx.agent(agent)),
+    usage: partial.usage,
+    view: partial.view,
+    startedAt: member.assignedAt,
+    finishedAt: app.at,
+    members: options.members,
+    ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
+    ...(version === undefined ? {} : { version }),
+  };
+}
+
+/** @param text that of the conversation's last event. The step refers to it for its output */
+function storeStep(
+  app: Application,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+  record: StepRecord,
+  text: string,
+): void {
+  const { tx } = app;
+  // A rehearsal has no event for the output.
+  if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
+  else addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
+  // A task that is retried after an undo may still have an old record of the next step.
+  clearStep(app, task, record.n + 1);
+  indexCalledFacts(tx, task, record.n);
+  settleUndoable(tx, task, record.n);
+  for (const body of listStepBodies(record)) app.retain(body);
+}
+
+/** Returns the task with the step and its usage counted, and with no open step. */
+function advanceTask(
+  app: Application,
+  withFacts: TaskRecord,
+  { task, member, agent, partial, options }: FinishedStep,
+  record: StepRecord,
+  measure: TimeAndCost,
+): TaskRecord {
+  const { tx } = app;
+  const { round, goesOn } = options;
+  const { worker, attempt, fence } = member;
+  const announced = app.tell(withFacts, {
+    event: "step",
+    step: record.n,
+    agent,
+    worker,
+    attempt,
+    fence,
+  });
+
+  const charged = chargeTask(
+    announced,
+    sumStepUsage(tx, task.id, task.step) ?? sumUsage(partial.usage, options.others),
+  );
+
+  const countsAsRound = round !== undefined && goesOn !== "summary";
+  const rounds = {
+    count: (task.rounds?.count ?? 0) + (countsAsRound ? 1 : 0),
+    ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
+  };
+
+  return {
+    ...charged,
+    status: "running",
+    step: null,
+    steps: record.n,
+    agreement: record.agreement,
+    ...(goesOn === undefined ? {} : keepRoutingChoice(tx, task, member)),
+    ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
+  };
+}

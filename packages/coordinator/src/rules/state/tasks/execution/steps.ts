@@ -1,0 +1,160 @@
+/**
+ * Applies the commands that assign a step to a worker, and that report it as finished. Usually its
+ * result (`partial`) is then committed (commit-step.ts). There are three other cases: the step has
+ * undone earlier work, it has run the input guardrails (a check), or its agent is one member of an
+ * ensemble, whose other members may still be at work.
+ */
+
+import {
+  type Assign,
+  type CommandResult,
+  limits,
+  type StepFinished,
+  type TaskError,
+  utf8Length,
+} from "@triad/protocol";
+import { addUsageOfStep } from "../../accounts/usage-sums.ts";
+import { buildFilesField, listStepFiles } from "../../conversations/answer-files.ts";
+import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
+import { chargeVariant } from "../../learning/draws.ts";
+import { keys } from "../../records/keys.ts";
+import type { PartialRecord, TaskRecord } from "../../records/records.ts";
+import { type Application, ok } from "../../store/application.ts";
+import { isInGuardrailStep } from "../../store/guardrail-state.ts";
+import { removePartials } from "../../store/step-outputs.ts";
+import { NO_USAGE } from "../../store/usage.ts";
+import { noteVersionSuccess } from "../../team/version-trial.ts";
+import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
+import { buildJoinedAnswer } from "../ensembles/joined-answer.ts";
+import { applyStepFailed } from "../failures/step-failures.ts";
+import { finishCheck } from "../lifecycle/message-check.ts";
+import { continueUndo } from "../lifecycle/task-lifecycle.ts";
+import {
+  hasSkippedSubagent,
+  isInFirstPass,
+  openUndoStep,
+  putOffStep,
+} from "../undo/undo-passes.ts";
+import { abortOtherMembers, assignPicks, replaceMember } from "./assignment.ts";
+import { commitStep } from "./commit-step.ts";
+import { findOwnedStep, isOwned } from "./step-owner.ts";
+
+/** Assigns waiting steps to workers. Skips steps that no longer wait. */
+export function applyAssign(app: Application, command: Assign): CommandResult {
+  const tasks = new Set(command.assign.map((pick) => pick.task));
+  for (const id of tasks) {
+    const task = app.tx.task(id);
+    if (task?.phase === "open") app.putTask(assignPicks(app, task, command.assign));
+  }
+  return ok;
+}
+
+export function applyStepFinished(app: Application, command: StepFinished): CommandResult {
+  const found = findOwnedStep(app, command);
+  if (!isOwned(found)) return found;
+  const { task, member } = found;
+  if (task.undoing !== undefined) {
+    const needsPerson =
+      isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));
+    const next = needsPerson ? putOffStep(app, task) : undefined;
+    if (next === undefined) continueUndo(app, task, command.assign);
+    else openUndoStep(app, task, next);
+    return { ...ok, task: task.id };
+  }
+
+  const failAsInvalid = (error: TaskError): CommandResult =>
+    applyStepFailed(app, {
+      ...command,
+      type: "StepFailed",
+      cause: "invalid",
+      terminal: true,
+      error,
+      retryAt: 0,
+    });
+  const error = checkResult(command, task);
+  if (error !== undefined) return failAsInvalid(error);
+  if (isInGuardrailStep(task)) {
+    finishCheck(app, task, member, command);
+    noteVersionSuccess(app, task, member, command);
+    return { ...ok, task: task.id };
+  }
+
+  const partial: PartialRecord = {
+    output: command.output,
+    facts: command.facts,
+    ...buildFilesField(listStepFiles(app.tx, command)),
+    quality: command.quality ?? null,
+    usage: command.usage,
+    serviceMs: command.serviceMs,
+    view: command.view ?? null,
+  };
+  // A step with `joins` merges or judges the answers of an ensemble.
+  const joined =
+    task.step.joins === true && command.refusal === undefined
+      ? buildJoinedAnswer(app, task, partial)
+      : undefined;
+  if (joined !== undefined && "code" in joined) return failAsInvalid(joined);
+  app.emit({
+    kind: "attempt",
+    agent: member.agent ?? "",
+    outcome: "committed",
+    serviceMs: command.serviceMs,
+  });
+  addUsageOfStep(app, member, command);
+  chargeVariant(app, task, member, command);
+
+  const { round, goesOn, refusal } = command;
+  // One refusal ends an ensemble too.
+  if (!isEnsembleStep(task) || refusal !== undefined) {
+    abortOtherMembers(app, task.step, member.member);
+    if (refusal !== undefined) removePartials(app, task.id);
+    const verdict = joined === undefined ? {} : { verdict: joined.verdict };
+    const commitOptions = {
+      picks: command.assign,
+      missing: [],
+      members: null,
+      others: NO_USAGE,
+      round,
+      goesOn,
+      refusal,
+      ...verdict,
+    };
+    commitStep(app, task, member, joined?.partial ?? partial, command.next, commitOptions);
+    noteVersionSuccess(app, task, member, command);
+    return { ...ok, task: task.id };
+  }
+
+  // The answer of an ensemble's member is kept until the ensemble can decide.
+  app.tx.put(keys.partial(task.id, task.step.n, member.member), partial);
+  app.retain(partial.output);
+  settleEnsemble(app, replaceMember(task, { ...member, state: "finished" }), command.assign, false);
+  noteVersionSuccess(app, task, member, command);
+  return { ...ok, task: task.id };
+}
+
+/**
+ * Checks a result again, although workers check it before sending. Only a faulty worker fails here.
+ */
+function checkResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
+  // The size of a stored output does not count here. The schema limits it, and its reference is
+  // small.
+  const bytes = typeof command.output === "string" ? utf8Length(command.output) : 0;
+  if (bytes > limits.INLINE_BODY_BYTES_MAX) {
+    return {
+      code: "TRIAD_BODY_TOO_LARGE",
+      message: `${bytes} bytes of output are above ${limits.INLINE_BODY_BYTES_MAX}`,
+    };
+  }
+  if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
+    return { ...FACTS_TOO_LARGE, code: "TRIAD_BODY_TOO_LARGE" };
+  if (
+    task.strategy.kind === "ensemble" &&
+    (command.next.kind !== "finish" || command.goesOn !== undefined)
+  ) {
+    return {
+      code: "TRIAD_STEP_INVALID",
+      message: "a member of an ensemble, and whoever joins its answers, can only finish",
+    };
+  }
+  return undefined;
+}

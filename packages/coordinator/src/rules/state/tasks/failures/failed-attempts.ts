@@ -1,0 +1,29 @@
+/** Keeps the error of an attempt with its step, for the people who look at the task later. */
+import type { StepFailed } from "@triad/protocol";
+import { keys } from "../../records/keys.ts";
+import type { Member } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { type JournalAddress, putJournal, readJournal } from "../../store/journal.ts";
+
+export function recordFailedAttempt(
+  app: Application,
+  place: JournalAddress,
+  { agent, worker, attempt, assignedAt }: Member,
+  { error, stack }: Pick<StepFailed, "error" | "stack">,
+): void {
+  const journal = readJournal(app.tx, place);
+  const failureNumber = (journal.failures ?? 0) + 1;
+  putJournal(app, place, { ...journal, failures: failureNumber });
+  const failure = {
+    attempt,
+    agent: agent ?? "",
+    worker,
+    startedAt: assignedAt,
+    endedAt: app.at,
+    error,
+  };
+  app.tx.put(
+    keys.failure(place.task, place.step, place.member, failureNumber),
+    stack === undefined ? failure : { ...failure, stack },
+  );
+}

@@ -1,0 +1,249 @@
+/**
+ * Handles a step that has failed or was lost. A failed step, whose code threw, is retried until its
+ * attempts are used up. A lost one, whose worker or thread died, runs again without using an
+ * attempt. If nothing helps, the task fails.
+ *
+ * All this applies per member: a step has one, or one for each agent of an ensemble. Its journal
+ * records its calls (effects) and failures. Picks (`assign`) are the agents and workers that the
+ * leader has chosen for steps that start now.
+ */
+
+import {
+  type CommandResult,
+  getDefaults,
+  limits,
+  type StepFailed,
+  type StepLost,
+  type TaskError,
+} from "@triad/protocol";
+import { blamesCustomer } from "@triad/protocol/internal";
+import { addUsageOfFailure } from "../../accounts/usage-sums.ts";
+import { learnFailed } from "../../learning/learning.ts";
+import type { CrashRecord } from "../../records/effect-records.ts";
+import type { Member, TaskRecord } from "../../records/records.ts";
+import { type Application, ok } from "../../store/application.ts";
+import {
+  isUndelivered,
+  type JournalAddress,
+  putJournal,
+  readJournal,
+  writeEffect,
+} from "../../store/journal.ts";
+import {
+  findVersionByWorkerId,
+  getWorkerVersion,
+  selectWorkers,
+} from "../../store/version-choice.ts";
+import { noteRegression } from "../../team/regressions.ts";
+import { isRejected, noteVersionFailure } from "../../team/version-trial.ts";
+import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
+import {
+  assignPicks,
+  clearOutage,
+  hasLostWorker,
+  releaseLost,
+  replaceMember,
+} from "../execution/assignment.ts";
+import { findOwnedStep, isOwned } from "../execution/step-owner.ts";
+import { endTask } from "../lifecycle/task-lifecycle.ts";
+import { askToUndo } from "../undo/undo-by-hand.ts";
+import { keepCountedAttempts, listCauses, listCountedAttempts } from "./counted-attempts.ts";
+import { recordFailedAttempt } from "./failed-attempts.ts";
+import { failOverTask, routeAgain } from "./failover.ts";
+
+export function applyStepFailed(app: Application, command: StepFailed): CommandResult {
+  const found = findOwnedStep(app, command);
+  if (!isOwned(found)) return found;
+  const { task, member } = found;
+  const agentName = member.agent ?? "";
+
+  // 1. Record the failure.
+  app.emit({ kind: "attempt", agent: agentName, outcome: "failed", serviceMs: 0 });
+  addUsageOfFailure(app, member, task.id);
+  const version = findVersionByWorkerId(app.tx, member.worker);
+  const isTeamsFault = !blamesCustomer(command.error);
+  if (isTeamsFault) {
+    learnFailed(app, task, agentName, member.requires, version);
+    noteRegression(app, agentName);
+  }
+  noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
+
+  const attemptsMax =
+    app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
+  // An undo retries each of its calls itself. It also replays the step to find them, and code that
+  // reads `turn.attempt` could take another path in a new attempt.
+  const mayRetry = !command.terminal && task.undoing === undefined;
+  const earlier = listCountedAttempts(app.tx, command, member);
+  const willRetry = mayRetry && earlier.length + 1 < attemptsMax;
+
+  // 2. The failure may be blamed on a new version of the team.
+  const repeating = noteVersionFailure(app, task, member, command.error, willRetry);
+  const isVersionAtFault = repeating !== undefined;
+  // Only the rejected version has this agent, so no other can repeat the step.
+  const isStranded =
+    isVersionAtFault &&
+    isRejected(app.tx, version) &&
+    selectWorkers(app.tx, agentName, task, member).own.every(
+      (worker) => getWorkerVersion(app.tx, worker) === version,
+    );
+  const rerouted = isStranded ? routeAgain(app, task, member) : undefined;
+  if (rerouted !== undefined) {
+    app.putTask(assignPicks(app, rerouted, command.assign));
+    return { ...ok, task: task.id };
+  }
+
+  // 3. Retry. A version's fault costs the step no attempt (`forgiven`).
+  const retriesOnOldVersion = isVersionAtFault && !isStranded;
+  if (retriesOnOldVersion || willRetry) {
+    const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
+    const waiting: Member = {
+      ...keepCountedAttempts(clearOutage(repeating ?? member), counted),
+      state: "waiting",
+      fence: 0,
+      workerToken: 0,
+      attempt: member.attempt + 1,
+      retryAt: retriesOnOldVersion ? 0 : command.retryAt,
+      because: "retry",
+      error: command.error,
+    };
+    app.putTask(assignPicks(app, replaceMember(task, waiting), command.assign));
+    return { ...ok, task: task.id };
+  }
+
+  // 4. Otherwise give up.
+  failMember(
+    app,
+    task,
+    { ...member, state: "failed", fence: member.fence, error: command.error },
+    command.error,
+    command.assign,
+  );
+  return { ...ok, task: task.id };
+}
+
+/** Records the failure for display, and marks the calls that the next attempt must repeat. */
+function noteFailure(
+  app: Application,
+  place: JournalAddress,
+  member: Member,
+  command: StepFailed,
+): void {
+  recordFailedAttempt(app, place, member, command);
+  if (readJournal(app.tx, place).count > 0) markCallsToRepeat(app, place, member, command);
+}
+
+/** The next attempt makes these calls again, and does not use their recorded outcomes. */
+function markCallsToRepeat(
+  app: Application,
+  place: JournalAddress,
+  member: Member,
+  command: StepFailed,
+): void {
+  const again = new Set(command.again);
+  for (const effect of app.tx.effects(place.task, place.step, place.member)) {
+    // A failure that arrived from outside during this attempt never reached the step's code, so
+    // that call is repeated too.
+    const mustRepeat =
+      again.has(effect.n) || (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
+    if (mustRepeat && effect.outcome !== null) writeEffect(app, place, { ...effect, again: true });
+  }
+}
+
+/**
+ * A member has failed for good. The task fails with it, unless an ensemble can continue without it,
+ * or another agent takes its step.
+ */
+function failMember(
+  app: Application,
+  task: TaskRecord,
+  failed: Member,
+  error: TaskError,
+  picks: StepFailed["assign"],
+): void {
+  if (task.undoing !== undefined) {
+    askToUndo(app, task, error);
+    return;
+  }
+  if (isEnsembleStep(task)) {
+    settleEnsemble(app, replaceMember(task, failed), picks, false);
+    return;
+  }
+  const replaced = failOverTask(app, task, failed, error);
+  if (replaced !== undefined) {
+    app.putTask(assignPicks(app, replaced, picks));
+    return;
+  }
+  const conversation = app.tx.conversation(task.conversation);
+  if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
+  const failedStep = replaceMember(task, failed).step;
+  // A missing key for `runtimeContext` is the operator's fault. Nothing is undone, so that a retry
+  // can continue when the key is back.
+  const lacksKey =
+    error.code === "TRIAD_CONTEXT_KEY" && getDefaults(app.tx.team()).waitsForContextKey;
+  endTask(app, task, conversation, "failed", {
+    error,
+    picks,
+    ...(failedStep === null ? {} : { failedStep }),
+    ...(lacksKey && { keepsWork: true }),
+  });
+}
+
+export function applyStepLost(app: Application, command: StepLost): CommandResult {
+  const found = findOwnedStep(app, command);
+  if (!isOwned(found)) return found;
+
+  if (command.isReplay) {
+    const waiting: Member = {
+      ...found.member,
+      state: "waiting",
+      fence: 0,
+      workerToken: 0,
+      because: "lost",
+    };
+    app.putTask(assignPicks(app, replaceMember(found.task, waiting), command.assign));
+  } else {
+    loseAssignment(app, found.task, found.member, command.alone, command.assign);
+  }
+  return { ...ok, task: found.task.id };
+}
+
+/**
+ * The worker or thread is gone. The same attempt gets another start, and this does not count as a
+ * failure.
+ */
+export function loseAssignment(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  alone: boolean,
+  picks: StepLost["assign"],
+): void {
+  // A step also starts anew without a crash, for example to ask a person first.
+  if (hasLostWorker(app.tx, member)) noteCrash(app, task, member, "worker");
+  else if (alone) noteCrash(app, task, member, "thread");
+  const released = releaseLost(app, member, alone);
+  if ("unstable" in released) {
+    failMember(
+      app,
+      task,
+      { ...member, state: "failed", error: released.unstable },
+      released.unstable,
+      picks,
+    );
+    return;
+  }
+  app.putTask(assignPicks(app, replaceMember(task, released.member), picks));
+}
+
+function noteCrash(
+  app: Application,
+  { id, step }: TaskRecord,
+  { member, worker, fence }: Member,
+  lost: CrashRecord["lost"],
+): void {
+  if (step === null) return;
+  const place = { task: id, step: step.n, member };
+  const journal = readJournal(app.tx, place);
+  const crashes = [...(journal.crashes ?? []), { at: app.at, lost, worker, fence }];
+  putJournal(app, place, { ...journal, crashes: crashes.slice(-limits.STARTS_MAX) });
+}

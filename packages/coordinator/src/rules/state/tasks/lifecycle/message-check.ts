@@ -1,0 +1,158 @@
+/**
+ * Applies the verdict of the input guardrails. They run in an extra step before a task's first: the
+ * check of its message. A message that passes, perhaps rewritten, waits for its turn in the
+ * conversation. A refused one completes its task with the guardrail's text, and no agent sees it.
+ *
+ * A message steers if it takes over the running task's work, and interrupts if it cancels that
+ * task.
+ *
+ * - K1: Until a message has passed, it changes nothing. It adds no event, sets no fact, and neither
+ *   steers nor interrupts.
+ * - K2: A check does not take the conversation. Its task stays in the queue, so no later message
+ *   overtakes it.
+ * - K3: A check begins when its task's turn has come, so that guardrails see all that was said
+ *   before. That of a message that steers or interrupts begins at once.
+ */
+
+import { CHECK_STEP, type StepFinished } from "@triad/protocol";
+import { addUsageOfStep } from "../../accounts/usage-sums.ts";
+import { addAnswerFiles, listStepFiles } from "../../conversations/answer-files.ts";
+import { applyImportVerdicts } from "../../conversations/imported-checks.ts";
+import { putInput } from "../../conversations/input-store.ts";
+import type { InputRecord } from "../../records/input-records.ts";
+import { keys } from "../../records/keys.ts";
+import type { Member, OpenStep, StepRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { chargeTask, sumStepUsage } from "../../store/usage.ts";
+import { findVersionByWorkerId } from "../../store/version-choice.ts";
+import { interruptEarlierTasks } from "./open-task.ts";
+import { endTask, getConversation, startIfFree } from "./task-lifecycle.ts";
+
+export function finishCheck(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+  command: StepFinished,
+): void {
+  // After this command, calls.ts cancels any subagents that the check has left running.
+  app.over.push({ task: task.id, step: CHECK_STEP });
+  const charged: TaskRecord = {
+    ...chargeTask(task, sumStepUsage(app.tx, task.id, task.step) ?? command.usage),
+    step: null,
+  };
+  if (command.refusal !== undefined) {
+    refuseMessage(app, charged, member, command);
+    return;
+  }
+  const input = app.tx.input(task.id);
+  if (input === undefined) throw new Error(`task ${task.id} has no input record`);
+  const { dropped = [], facts, rewritten } = command;
+  if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
+    putInput(app, task, {
+      ...dropRefusedMessages(input, dropped),
+      ...applyImportVerdicts(input, command),
+      facts: { ...input.facts, ...facts },
+      ...(rewritten && { rewritten }),
+    });
+  admitMessage(
+    app,
+    task,
+    {
+      ...(addAnswerFiles(charged, listStepFiles(app.tx, command)) ?? charged),
+      check: {
+        ...task.check,
+        state: "passed",
+        ...(member.agent === null ? {} : { passedFor: member.agent }),
+      },
+    },
+    command.assign,
+  );
+}
+
+/**
+ * Drops the refused messages of a history that the client has sent, with their files and the
+ * replies to them.
+ */
+function dropRefusedMessages(input: InputRecord, refusedIndexes: readonly number[]): InputRecord {
+  const { files = [], ...rest } = input;
+  // `observations` has the texts. An entry of `history` names its text and its files by index.
+  const refusedMessages = (input.history ?? []).filter(({ observation }) =>
+    refusedIndexes.includes(observation),
+  );
+  if (refusedMessages.length === 0) return input;
+  const dropped: number[] = [];
+  for (const [n, { by }] of input.observations.entries())
+    if (
+      refusedMessages.some(({ observation }) => observation === n) ||
+      (by === "assistant" && dropped.at(-1) === n - 1)
+    )
+      dropped.push(n);
+  const keptFiles = files.filter(
+    (_file, n) => !refusedMessages.some((message) => message.files.includes(n)),
+  );
+  return { ...rest, dropped, ...(keptFiles.length === 0 ? {} : { files: keptFiles }) };
+}
+
+/**
+ * Queues a message that has passed. If it interrupts, the earlier tasks are cancelled before it is
+ * marked as passed, so that no later task starts in between.
+ */
+function admitMessage(
+  app: Application,
+  before: TaskRecord,
+  admitted: TaskRecord,
+  picks: StepFinished["assign"],
+): void {
+  if (before.check?.interrupts === true) interruptEarlierTasks(app, before);
+  app.putTask({ ...admitted, phase: "queued", status: "queued" });
+  startIfFree(app, getConversation(app, before), picks);
+}
+
+/**
+ * Clients get the guardrail's text as the output of the task's only step. That step has no event in
+ * the conversation.
+ */
+function refuseMessage(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  command: StepFinished,
+): void {
+  const { agent, worker, attempt, start, fence, requires, routing } = member;
+  if (agent === null || routing === null)
+    throw new Error(`task ${task.id}: a check is finished without an assignment`);
+  const { output, usage, serviceMs } = command;
+  const version = findVersionByWorkerId(app.tx, worker);
+  const record: StepRecord = {
+    n: 1,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences: [fence],
+    outcome: "finish",
+    output,
+    facts: {},
+    requires,
+    routing,
+    usage,
+    agreement: null,
+    view: null,
+    members: null,
+    startedAt: member.assignedAt,
+    finishedAt: app.at,
+    ...(version === undefined ? {} : { version }),
+  };
+  app.tx.put(keys.step(task.id, record.n), record);
+  app.retain(output);
+  addUsageOfStep(app, member, command);
+  app.emit({ kind: "attempt", agent, outcome: "committed", serviceMs });
+  app.emit({ kind: "refused", agent, refusal: "input" });
+  const about = { step: record.n, agent, worker, attempt, fence };
+  const { outputFiles: _, ...told } = app.tell(app.tell(task, { event: "routed", ...about }), {
+    event: "step",
+    ...about,
+  });
+  const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
+  endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
+}

@@ -1,0 +1,131 @@
+/**
+ * A task is resting if it only waits for a person, a signal or a time. That may take weeks, and
+ * there may be millions. So resting tasks don't count against the limit of running ones, and
+ * coordinators keep them on disk.
+ *
+ * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record
+ * has `rests`.
+ * R2: A caller rests if all tasks that it waits for do.
+ * R3: `rests` changes only at the end of a command. So the rules may write a task's record again
+ * and again without regard to it.
+ */
+import { isSleep, spaceOf } from "@triad/protocol";
+import { addToShare } from "../../accounts/shares.ts";
+import { keys } from "../../records/keys.ts";
+import type { TaskRecord } from "../../records/records.ts";
+import type { ListedQuestion, Rest } from "../../records/rest-records.ts";
+import { listStepQuestions, readAskedEffects } from "../../store/journal.ts";
+import { readOpenCalls } from "../../store/journal-index.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import type { Transaction } from "../../store/transaction.ts";
+
+/**
+ * Moves the task between the open and the resting ones, and updates the counts. Call this for each
+ * task that a command has written.
+ */
+export function updateRestingState(tx: Transaction, id: string): void {
+  const task = tx.task(id);
+  if (task === undefined || task.scores !== undefined) return;
+  const rests = computeRest(tx, task);
+  if (rests === undefined && task.rests === undefined) return;
+  const { rests: before, ...plain } = task;
+  const { openedAt, parent } = task;
+  if (rests === undefined) {
+    tx.put(keys.task(id), plain);
+    tx.remove(keys.rest(id));
+    if (task.phase !== "ended") tx.put(keys.open(id), { openedAt });
+  } else {
+    tx.put(keys.task(id), { ...plain, rests });
+    tx.remove(keys.open(id));
+    tx.put(keys.rest(id), { ...rests, openedAt });
+  }
+  // Each change is 1, 0 or -1. The input of a resting task does not count among the open bytes.
+  const restingChange = Number(rests !== undefined) - Number(before !== undefined);
+  const forPeopleChange =
+    Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
+  if (restingChange === 0 && forPeopleChange === 0) return;
+  const openBytesChange = -restingChange * (tx.input(id)?.bytes ?? 0);
+  const meta = tx.meta();
+  tx.put(keys.meta, {
+    ...meta,
+    resting: (meta.resting ?? 0) + restingChange,
+    openBytes: meta.openBytes + openBytesChange,
+  });
+  addToShare(tx, spaceOf(id), {
+    resting: restingChange,
+    bytes: openBytesChange,
+    forPeople: parent === undefined ? forPeopleChange : 0,
+  });
+  if (parent === undefined) return;
+  // Its caller may now rest or wake too (R2). A task that wakes changes nothing for a caller that
+  // is awake.
+  const hasWoken = rests === undefined && task.phase !== "ended";
+  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateRestingState(tx, parent.task);
+}
+
+/** What the task waits for, and when it must be woken (`dueAt`). Undefined if it does not rest. */
+function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
+  const { id, phase, step, startAt, deadlineAt } = task;
+  if (phase === "queued" && startAt !== undefined)
+    return { isForPerson: false, dueAt: pickEarlierTime(deadlineAt, startAt), questions: [] };
+  // A member in the state "waiting" waits for a worker. Only a "parked" one can rest.
+  if (
+    phase !== "open" ||
+    step === null ||
+    step.members.some(({ state }) => state === "waiting" || state === "assigned")
+  )
+    return undefined;
+  let isForPerson = false;
+  let isForSignal = false;
+  let isForUser = false;
+  let dueAt = deadlineAt;
+  for (const { member, state } of step.members) {
+    if (state !== "parked") continue;
+    const place = { task: id, step: step.n, member };
+    for (const called of readOpenCalls(tx, place, "newestFirst")) {
+      const subagentRest = tx.task(called)?.rests;
+      if (subagentRest === undefined) return undefined;
+      isForPerson ||= subagentRest.isForPerson;
+    }
+    for (const effect of readAskedEffects(tx, place)) {
+      isForPerson ||= !isSleep(effect);
+      isForSignal ||= effect.signal !== undefined;
+      isForUser ||= effect.answer?.answeredBy === "user";
+      dueAt = pickEarlierTime(dueAt, effect.until);
+    }
+  }
+  return {
+    isForPerson,
+    ...(isForSignal && { isForSignal }),
+    ...(isForUser && { isForUser }),
+    dueAt,
+    questions: isForPerson ? listInboxQuestions(tx, task) : [],
+  };
+}
+
+/** The task's questions for the staff's inbox, without those that only the user may answer. */
+export function listInboxQuestions(
+  tx: StateReader,
+  { id, step, openedAt, deadlineAt }: TaskRecord,
+): readonly ListedQuestion[] {
+  if (step === null) return [];
+  const listed = listStepQuestions(tx, id, step).filter(
+    ({ effect }) => effect.answer?.answeredBy !== "user",
+  );
+  return listed.map(
+    ({ member: { member, agent }, effect: { n, until, stop, startedAt: askedAt = openedAt } }) => {
+      return {
+        step: step.n,
+        member,
+        n,
+        agent: agent ?? "",
+        askedAt,
+        ...(stop && { stop: stop.group }),
+        dueAt: pickEarlierTime(deadlineAt, until),
+      };
+    },
+  );
+}
+
+const pickEarlierTime = (a: number | null, b: number | undefined): number | null =>
+  b === undefined ? a : Math.min(a ?? b, b);

@@ -1,0 +1,157 @@
+/**
+ * Continues a failed task from the step in which it failed. What the step had done is recorded and
+ * not repeated.
+ */
+
+import {
+  type Assignment,
+  type CommandResult,
+  limits,
+  type RetryTask,
+  type TaskStatus,
+} from "@triad/protocol";
+import { checkOverload } from "../../accounts/shares.ts";
+import { checkSpaceLimits } from "../../accounts/spaces.ts";
+import { keys } from "../../records/keys.ts";
+import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import { removeCancelMark } from "../../store/cancel-marks.ts";
+import { removeEndedTask } from "../../store/ended-tasks.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { NO_USAGE, refundTask, sumStepUsage } from "../../store/usage.ts";
+import { findRootTask } from "../../store/version-choice.ts";
+import { clearWaits } from "../execution/assignment.ts";
+import { clearDeaths } from "../failures/suspects.ts";
+import { rewindTask } from "../undo/undo.ts";
+import { removeScores } from "./scoring.ts";
+import { countTask } from "./task-counts.ts";
+import { resumeTask } from "./task-lifecycle.ts";
+
+export function retryTask(app: Application, command: RetryTask): CommandResult {
+  const { tx } = app;
+  const task = tx.task(command.task);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  // The task keeps the ids of its latest requests, so one that is sent twice counts once.
+  if (task.resolutions.includes(command.request))
+    return { outcome: "duplicate", task: task.id, status: task.status };
+  if (
+    task.phase !== "ended" ||
+    task.status !== "failed" ||
+    task.failedStep === undefined ||
+    task.endedAt === null
+  ) {
+    const why =
+      task.phase !== "ended"
+        ? "it has not ended"
+        : task.status !== "failed"
+          ? `it is ${task.status}`
+          : "it did not fail in a step";
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
+  }
+  if (findRootTask(tx, task).isForChatAgent) {
+    const message = `task ${task.id} can't be retried: the page of a chat agent sends its request again. Only tasks of \`defineAgent\` can be retried`;
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
+  }
+  if (!isAwaited(tx, task)) {
+    const message = `task ${task.id} can't be retried: its caller has gone on without it or has ended for good, so its work could be done twice`;
+    return refuseCommand("TRIAD_TASK_NOT_RETRYABLE", message);
+  }
+  const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
+  if (overload !== undefined) return overload;
+  const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
+  return {
+    ...ok,
+    task: task.id,
+    status: reopenTask(app, { ...task, resolutions }, command.assign),
+  };
+}
+
+/**
+ * Whether a retry of the caller would need the task. Always true for a task that no agent called.
+ */
+function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
+  if (parent === undefined) return true;
+  const caller = tx.task(parent.task);
+  const effect = tx.effect(parent.task, parent.step, parent.member, parent.n);
+  return (
+    caller?.phase === "ended" &&
+    caller.failedStep?.n === parent.step &&
+    (effect?.outcome === null || effect?.again === true) &&
+    // A subagent resumes with its own caller. Any other task can be retried only if it has failed.
+    (caller.parent === undefined ? caller.status === "failed" : isAwaited(tx, caller))
+  );
+}
+
+/** Opens an ended task again, at the step in which it ended. Returns its status. */
+export function reopenTask(
+  app: Application,
+  task: TaskRecord,
+  picks: readonly Assignment[],
+): TaskStatus {
+  const { failedStep } = task;
+  if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
+  removeCancelMark(app.tx, task.id);
+  const open: TaskRecord = {
+    ...rewindTask(app, markTaskOpen(app, task), failedStep.n),
+    step: resetStep(failedStep),
+    // Removes a deadline that has passed, because it would end the task immediately.
+    deadlineAt: task.deadlineAt !== null && task.deadlineAt <= app.at ? null : task.deadlineAt,
+  };
+  // The task's end has added the failed step's usage. The step's next end adds it again.
+  const unpaid = refundTask(open, sumStepUsage(app.tx, task.id, failedStep) ?? NO_USAGE);
+  return resumeTask(app, app.tell(unpaid, { event: "retried", step: open.steps + 1 }), picks);
+}
+
+/** An ended task counts as open again. The caller stores it. */
+export function markTaskOpen(app: Application, task: TaskRecord): TaskRecord {
+  const { tx } = app;
+  const { failedStep: _, keepsWork: _keepsWork, endedAt, ...rest } = task;
+  if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
+  countTask(app, task, 1);
+  tx.put(keys.open(task.id), { openedAt: app.at });
+  removeEndedTask(app, task.id, endedAt);
+  // Its idempotency key must not expire while the task is open.
+  if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
+  const open: TaskRecord = {
+    ...rest,
+    phase: "open",
+    status: "running",
+    endedAt: null,
+    error: null,
+  };
+  removeScores(app, open);
+  return open;
+}
+
+/** Gives failed members all their attempts again. Those that were interrupted go on. */
+function resetStep(step: OpenStep): OpenStep {
+  return {
+    ...step,
+    members: step.members
+      .map(clearWaits)
+      .map(clearDeaths)
+      .map((member) => (member.state === "failed" ? restartMember(member) : resumeMember(member))),
+  };
+}
+
+/** It waits for a worker again. As after a lost worker, this uses up no attempt. */
+function resumeMember(member: Member): Member {
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  return { ...rest, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "lost" };
+}
+
+/** Its attempts so far are `forgiven`: they don't count towards the limit. No worker owns fence 0. */
+function restartMember(member: Member): Member {
+  return {
+    ...member,
+    state: "waiting",
+    fence: 0,
+    workerToken: 0,
+    attempt: member.attempt + 1,
+    forgiven: member.attempt,
+    losses: 0,
+    retryAt: 0,
+    because: "retry",
+    error: null,
+  };
+}

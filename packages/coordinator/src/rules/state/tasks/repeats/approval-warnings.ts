@@ -1,0 +1,183 @@
+/**
+ * Adds to an approval what its reader must know of earlier calls, in all versions of its chat.
+ * leader/questions/waiting-view.ts puts that into words.
+ *
+ * - W1: It shows the equal calls that stand, and this user's recent calls of the tool whatever their
+ *   arguments. That includes those that run while it is open.
+ * - W2: It says whether the call will have the idempotency key of an earlier one.
+ * - W3: If a person had edited that earlier call, it proposes the edited arguments. The model may
+ *   ask for 650 euros again, but the key belongs to the 65 that were approved.
+ */
+import { approvedCall, calledName, getDefaults, kindOf } from "@triad/protocol";
+import { writeApprovalQuestion } from "@triad/protocol/internal";
+import { truncateText } from "../../conversations/notes.ts";
+import type { EarlierCall, RecentCall } from "../../records/effect-records.ts";
+import type { EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { chooseVersion, findRootTask, readTeamSettings } from "../../store/version-choice.ts";
+import {
+  isSameEffect,
+  isSameToolCall,
+  listRelatedConversations,
+  type PlacedEffect,
+  putEffect,
+  readList,
+  writeList,
+} from "../call-history/call-lists.ts";
+import { formatResult } from "../call-history/call-results.ts";
+import { isStanding } from "../call-history/call-states.ts";
+import { findKeyBorrower, findKeyHolder, listKeys, usesKey } from "./idempotency-keys.ts";
+import {
+  compareStarts,
+  type ListedCall,
+  listDigests,
+  readEqualCallsOfChat,
+  readListedCall,
+} from "./listed-calls.ts";
+
+const CALLS_SHOWN = 5;
+const SHOWN_LENGTH_MAX = 200;
+
+/** The names of the lists. Open approvals are listed by their digest, and by their tool. */
+const getToolList = (tool: string): string => `tool ${encodeURIComponent(tool.toWellFormed())}`;
+const getApprovalList = (calls: string): string => `asked ${calls}`;
+
+/** The list of the call's tool, if that may need an approval. */
+function findToolList(effect: EffectRecord): string | undefined {
+  const { inTool, equality } = effect;
+  if (inTool?.digest !== undefined) return getToolList(inTool.name);
+  return equality?.mayNeedApproval && getToolList(calledName(effect));
+}
+
+export function indexCallOfTool(app: Application, begun: PlacedEffect): void {
+  const list = findToolList(begun.effect);
+  if (list === undefined) return;
+  const root = findRootTask(app.tx, begun.task);
+  const others = readList(app.tx, root, list).filter((one) => !isSameToolCall(one, begun));
+  writeList(app, root, list, [...others, begun]);
+}
+
+/** Lists a new approval, and returns it with its warnings. */
+export function indexApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
+  const { tx } = app;
+  const root = findRootTask(tx, asked.task);
+  const addTo = (list: string): readonly PlacedEffect[] => {
+    const open = readOpenApprovals(tx, root, list).filter((one) => !isSameEffect(one, asked));
+    writeList(app, root, getApprovalList(list), [...open, asked]);
+    return open;
+  };
+  addTo(getToolList(approvedCall(asked.effect)?.name ?? ""));
+  const isAskedTwice = addTo(digest).some(({ task }) => task.id !== asked.task.id);
+  const holder = findKeyHolder(tx, asked, readEqualCallsOfChat(tx, root, digest));
+  // The approval of another try of the same call has no `toolCall`, and its arguments are fixed.
+  const isNewCall = asked.effect.toolCall !== undefined;
+  const effect = isNewCall ? proposeEdit(asked.effect, holder?.effect.edit) : asked.effect;
+  return { ...addWarnings(app, root, { ...asked, effect }), ...(isAskedTwice && { isAskedTwice }) };
+}
+
+/** W3. A yes to this approval is stored as that edit (effect-resolved.ts). */
+function proposeEdit(approval: EffectRecord, edit: EffectRecord["edit"]): EffectRecord {
+  const { answer, equality } = approval;
+  const isOfOtherArguments = edit !== undefined && edit.digest !== equality?.digest;
+  if (!isOfOtherArguments || edit.arguments === undefined || answer?.tool === undefined)
+    return approval;
+  const { name } = answer.tool;
+  // These have the model's arguments.
+  const { questionBody: _question, argumentsBody: _arguments, ...rest } = approval;
+  return {
+    ...rest,
+    edit,
+    question: writeApprovalQuestion(name, edit.arguments),
+    approves: { name, arguments: edit.arguments },
+    answer: { ...answer, tool: { ...answer.tool, arguments: edit.arguments } },
+  };
+}
+
+/** W3. @param answer as JSON text */
+export function applyProposedEdit(approval: EffectRecord, answer: string): string {
+  const edited = kindOf(approval) === "approval" ? approval.edit?.arguments : undefined;
+  return edited !== undefined && answer === '"yes"' ? `{"arguments":${edited}}` : answer;
+}
+
+function readOpenApprovals(
+  tx: StateReader,
+  root: TaskRecord,
+  list: string,
+  conversation?: string,
+): readonly PlacedEffect[] {
+  return readList(tx, root, getApprovalList(list), conversation).filter(
+    ({ task, place, effect }) => effect.state === "asked" && task.step?.n === place.step,
+  );
+}
+
+/** Call this when a call begins, ends, is undone or loses its key (W1). */
+export function updateOpenApprovals(
+  app: Application,
+  task: TaskRecord,
+  changed: EffectRecord,
+): void {
+  const { tx } = app;
+  const lists = [...listDigests(changed), findToolList(changed) ?? []].flat();
+  if (lists.length === 0) return;
+  const root = findRootTask(tx, task);
+  for (const conversation of listRelatedConversations(tx, root))
+    for (const open of lists.flatMap((list) => readOpenApprovals(tx, root, list, conversation)))
+      putEffect(app, { ...open, effect: addWarnings(app, findRootTask(tx, open.task), open) });
+}
+
+function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): EffectRecord {
+  const { tx } = app;
+  const { earlierCalls: _earlier, recent: _recent, promisedKeys, ...approval } = asked.effect;
+  const equal = readEqualCallsOfChat(tx, root, (approval.edit ?? approval.equality)?.digest ?? "");
+  const usesPromisedKey = (call: ListedCall): boolean =>
+    usesKey(call) && listKeys(app, call).some((key) => promisedKeys?.includes(key));
+  const holder =
+    findKeyHolder(tx, asked, equal) ??
+    findKeyBorrower(tx, asked, equal) ??
+    (promisedKeys && equal.findLast(usesPromisedKey));
+  const standing = equal.filter(({ state }) => isStanding(state)).slice(-CALLS_SHOWN);
+
+  const toolList = getToolList(approvedCall(approval)?.name ?? "");
+  const others = listRelatedConversations(tx, root)
+    .flatMap((conversation) => readList(tx, root, toolList, conversation))
+    .filter((one) => !equal.some((call) => isSameToolCall(call, one)))
+    .flatMap((one) => readListedCall(tx, one, "tool") ?? []);
+  const calls = [...equal, ...others]
+    .sort(compareStarts)
+    .filter((call, i, all) => call === holder || i >= all.length - CALLS_SHOWN);
+  // A repeat of a tool with `effect: false` takes over one key after the other.
+  const keys = [...(promisedKeys ?? []), ...(holder ? listKeys(app, holder) : [])];
+  if (calls.length === 0) return approval;
+
+  // The question of an older team keeps its words, unless something could be paid twice unnoticed.
+  const { listsRecentCalls } = getDefaults(readTeamSettings(tx, chooseVersion(tx, asked.task)));
+  const isRisky = ({ state, effect }: ListedCall): boolean =>
+    state === "unknown" || (state === "failed" && effect.writes !== undefined);
+  return {
+    ...approval,
+    ...(keys.length > 0 && { promisedKeys: [...new Set(keys)] }),
+    ...(standing.length > 0 && { earlierCalls: standing.map(toEarlierCall) }),
+    recent: {
+      calls: calls.map((call) => toRecentCall(call, call === holder, standing.includes(call))),
+      isInQuestion: listsRecentCalls || approval.edit !== undefined || calls.some(isRisky),
+    },
+  };
+}
+
+function toRecentCall(listed: ListedCall, hasSameKey: boolean, isEarlierCall: boolean): RecentCall {
+  const { task, effect, state, call } = listed;
+  const input = truncateText(call?.input ?? effect.input ?? "", SHOWN_LENGTH_MAX);
+  return { task: task.id, at: effect.startedAt ?? 0, state, input, hasSameKey, isEarlierCall };
+}
+
+function toEarlierCall({ task, effect, state, call }: ListedCall): EarlierCall {
+  const earlier = { task: task.id, at: effect.startedAt ?? 0 };
+  if (state === "undoing")
+    return { ...earlier, state: effect.state === "done" ? "done" : "unknown", isBeingUndone: true };
+  if (state !== "done") return { ...earlier, state: state === "unknown" ? state : "waiting" };
+  // Only the result of a tool is shown, and not that of an effect inside it.
+  const outcome = kindOf(effect) === "tool" ? effect.outcome : call?.effect.outcome;
+  const result = outcome?.kind === "returned" ? formatResult(outcome) : "";
+  return { ...earlier, state, ...(result && { result: truncateText(result, SHOWN_LENGTH_MAX) }) };
+}

@@ -1,0 +1,176 @@
+/**
+ * A model may call the same tool with the same input twice, for example to repeat a payment that
+ * has timed out. These rules keep it from happening twice unnoticed. call-lists.ts finds such equal
+ * calls.
+ *
+ * An effect is the journal record of a call, and `digest` is the hash of its tool and input. A call
+ * stands if it has happened or still may, and is not undone. `root` is the outermost caller of a
+ * task.
+ *
+ * - Q1: An approval shows the calls that have run before (approval-warnings.ts).
+ * - Q2: The repeat of a failed call takes over its idempotency key (idempotency-keys.ts).
+ * - Q3: With `once`, a step asks for an earlier result before it calls. Two steps may both find
+ *   none, so the intent of the second is told that it is a duplicate, and it waits for the result.
+ *   Within a step, the worker decides.
+ */
+
+import { type CommandResult, type EffectOutcome, isAgentsDeed, kindOf } from "@triad/protocol";
+import { waitsForPeople } from "../../conversations/conversation-order.ts";
+import { findLastModelCall, isInRounds } from "../../conversations/pinned-view.ts";
+import type { EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import type { JournalAddress } from "../../store/journal.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { findRootTask } from "../../store/version-choice.ts";
+import {
+  isSameEffect,
+  isSameStep,
+  isSameToolCall,
+  type PlacedEffect,
+  writeList,
+} from "../call-history/call-lists.ts";
+import { isStanding } from "../call-history/call-states.ts";
+import { indexApproval, indexCallOfTool } from "./approval-warnings.ts";
+import { chooseKey, getInheritedKey, hasSameRoot, supersede } from "./idempotency-keys.ts";
+import {
+  type ListedCall,
+  listDigests,
+  readEqualCalls,
+  readEqualCallsOfChat,
+} from "./listed-calls.ts";
+import { isLookup, noteLookup } from "./shared-calls.ts";
+
+/** The equal calls that stand, of the task and all that share its root. The oldest comes first. */
+function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly ListedCall[] {
+  const root = findRootTask(tx, task);
+  return readEqualCalls(tx, root, digest).filter(
+    (call) => isStanding(call.state) && findRootTask(tx, call.task).id === root.id,
+  );
+}
+
+/** A repeat may take over the key of such a call, but not while a person is asked what happened. */
+const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
+  state === "unknown" && effect.state !== "asked";
+
+/**
+ * Whether the worker of this step learns of the call by its own replay. After an undo, a round asks
+ * its model anew, and so never replays the calls of the answer before.
+ */
+function isKnownToStep(tx: StateReader, call: ListedCall, place: JournalAddress): boolean {
+  if (!isSameStep(call.place, place)) return false;
+  const agent = call.task.step?.members[place.member]?.agent ?? "";
+  if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
+  // Each start of a step has a higher fence than the one before.
+  const { fence: answerFence = 0 } = findLastModelCall(tx, place) ?? {};
+  return call.effect.fence >= answerFence;
+}
+
+/**
+ * Empty if an equal call stands, but no result is to be expected soon: it may wait for a person.
+ */
+interface Lookup {
+  /** The result of another step's call, to be reused. */
+  readonly outcome?: EffectOutcome;
+  /** Another step is making the call now, or is undoing it. */
+  readonly isRunning?: true;
+  /** No call stands in the way of a new one. */
+  readonly isFree?: true;
+}
+
+/**
+ * For a tool with `once`: whether another step of the task has made this call, or is making it
+ * (Q3).
+ */
+export function lookUpEqualCall(
+  tx: StateReader,
+  task: TaskRecord,
+  place: JournalAddress,
+  digest: string,
+): Lookup {
+  const calls = readCallsOfTask(tx, task, digest);
+  const outcome = calls.find((call) => call.state === "done" && !isKnownToStep(tx, call, place))
+    ?.effect.outcome;
+  if (outcome != null) return { outcome };
+  const [oldest] = calls;
+  if (oldest === undefined || isSameStep(oldest.place, place) || hasUnknownOutcome(oldest))
+    return { isFree: true };
+  const isWithWorker = oldest.effect.state === "intended" || oldest.effect.retryAt !== undefined;
+  const isCalling = oldest.state === "running" && isWithWorker;
+  const isUndoing = oldest.task.undoing !== undefined && !waitsForPeople(tx, oldest.task);
+  return isCalling || isUndoing ? { isRunning: true } : {};
+}
+
+/** Lists an effect that begins. Returns its record with what the equal calls add to it. */
+export function compareWithEqualCalls(
+  app: Application,
+  task: TaskRecord,
+  place: JournalAddress,
+  effect: EffectRecord,
+): EffectRecord {
+  const { equality } = effect;
+  const begun = { task, place, effect };
+  if (equality !== undefined && kindOf(effect) === "approval")
+    return indexApproval(app, begun, equality.digest);
+  if (equality !== undefined && isLookup(effect)) noteLookup(app, begun, equality.digest);
+  // A deed is a call of a tool or a service.
+  if (!isAgentsDeed(effect)) return effect;
+
+  // Without a rule, the call is only listed, so that approvals can show it (Q1).
+  const record = equality?.rule === undefined ? effect : applyRule(app, begun, equality.digest);
+  for (const digest of listDigests(record)) indexCall(app, begun, digest);
+  indexCallOfTool(app, begun);
+  return record;
+}
+
+/** Q2, Q3 */
+function applyRule(app: Application, begun: PlacedEffect, digest: string): EffectRecord {
+  const { tx } = app;
+  const others = readEqualCallsOfChat(tx, findRootTask(tx, begun.task), digest).filter(
+    (call) => !isSameEffect(call, begun),
+  );
+  const isUnderWay = (call: ListedCall): boolean =>
+    isStanding(call.state) &&
+    hasSameRoot(tx, call, begun) &&
+    !isKnownToStep(tx, call, begun.place) &&
+    !hasUnknownOutcome(call);
+  const isDuplicate = begun.effect.equality?.rule === "once" && others.some(isUnderWay);
+  return isDuplicate ? supersede(begun.effect) : chooseKey(app, begun, others);
+}
+
+/** Adds the call to the list of this digest, and drops the calls that no longer matter. */
+function indexCall(app: Application, begun: PlacedEffect, digest: string): void {
+  const root = findRootTask(app.tx, begun.task);
+  const isSame = begun.effect.equality?.digest === digest ? isSameEffect : isSameToolCall;
+  // A retry of the call whose key it has inherited must learn what has become of that key.
+  const matters = ({ state, holdsKey, effect }: ListedCall): boolean =>
+    isStanding(state) || holdsKey || effect.key !== undefined;
+  const others = readEqualCalls(app.tx, root, digest).filter(
+    (call) => matters(call) && !isSame(call, begun),
+  );
+  writeList(app, root, digest, [...others, begun]);
+}
+
+/**
+ * Tells the worker, before it calls, to use an inherited key (Q2) or that the call is a duplicate
+ * (Q3).
+ */
+export function checkEqualCalls(
+  tx: StateReader,
+  task: TaskRecord,
+  place: JournalAddress,
+  n: number,
+): CommandResult["equalCall"] {
+  const effect = tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined || (effect.equality ?? effect.key) === undefined) return undefined;
+  if (effect.equality?.rule === "once") {
+    const [oldest] = readCallsOfTask(tx, task, effect.equality.digest);
+    // An intent of level 5 was not marked as superseded.
+    const isSecond =
+      oldest !== undefined && !isSameStep(oldest.place, place) && !hasUnknownOutcome(oldest);
+    if (effect.isSuperseded || isSecond) return { isDuplicate: true };
+  }
+  const key = getInheritedKey(effect);
+  if (key === undefined) return effect.doubt && { isInDoubt: true };
+  const { doubt, sharesKey } = effect;
+  return { key, ...(doubt && { isInDoubt: true }), ...(sharesKey && { sharesKey }) };
+}

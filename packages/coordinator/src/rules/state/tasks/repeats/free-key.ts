@@ -1,0 +1,21 @@
+/** A provider replays a stored error for its key. So the staff can let the repeat have a new one. */
+import type { CommandResult } from "@triad/protocol";
+import type { FreeKey } from "@triad/protocol/internal";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import { putEffect } from "../call-history/call-lists.ts";
+import { updateOpenApprovals } from "./approval-warnings.ts";
+import { readListedCall } from "./listed-calls.ts";
+
+export function freeKey(app: Application, command: FreeKey): CommandResult {
+  const { tx } = app;
+  const task = tx.task(command.task);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  const effect = tx.effect(task.id, command.step, command.member, command.n);
+  if (effect?.isKeyFreed) return { outcome: "duplicate", task: task.id };
+  const listed = effect && readListedCall(tx, { task, place: command, effect }, "effect");
+  if (listed?.holdsKey !== true || listed.effect.fence !== command.fence)
+    return refuseCommand("TRIAD_KEY_NOT_HELD", "the call was tried again, or holds no key");
+  putEffect(app, { ...listed, effect: { ...listed.effect, isKeyFreed: true } });
+  updateOpenApprovals(app, task, listed.effect);
+  return { ...ok, task: task.id };
+}

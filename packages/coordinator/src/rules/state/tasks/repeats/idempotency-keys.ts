@@ -1,0 +1,243 @@
+/**
+ * Chooses the idempotency key of a tool call that begins. A model that repeats a failed payment
+ * must send the old key, so that the provider pays once.
+ *
+ * - K1: The repeat of a call that holds its key (listed-calls.ts) takes over that key and its undo.
+ *   Of all records with one key, only one is not superseded, and only that one is undone.
+ * - K2: Later messages of the same user inherit a key for a day. That is judged when the model
+ *   calls, because the approval may take much longer.
+ * - K3: A key belongs to its arguments. If a person sets others, the call gets a new one.
+ * - K4: An approval that has said "the same key" keeps its word, also if another repeat is approved
+ *   first.
+ * - K5: While a task waits, another message may take over the key of its failed call. Its model does
+ *   not know that, so its own repeat still gets that key.
+ */
+import { type EffectDone, encodeEffectKey, kindOf } from "@triad/protocol";
+import { addTry, isQuestionOutcome, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";
+import type { EffectRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { findRootTask } from "../../store/version-choice.ts";
+import {
+  getAddress,
+  isSameStep,
+  type PlacedEffect,
+  putEffect,
+} from "../call-history/call-lists.ts";
+import { hasAsked, isInUndo, isStanding } from "../call-history/call-states.ts";
+import type { ListedCall } from "./listed-calls.ts";
+
+const INHERITANCE_MS = 24 * 3_600_000;
+const PROMISED_KEYS_MAX = 64;
+const KEY_ORIGINS_MAX = 16;
+
+/** @param others the equal calls in all versions of the chat, the oldest first */
+export function chooseKey(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): EffectRecord {
+  const { place, effect } = begun;
+  const isRefused = effect.keyUse === "refused" && !effect.doubt;
+  const wasTriedBefore = effect.doubt || effect.round > 0 || effect.keyUse !== undefined;
+  if (wasTriedBefore && !isRefused) return keepOwnKey(app, begun, others);
+
+  // After a question, a tool goes on with its first key.
+  const runThatAsked = others.find(
+    (call) =>
+      isSameStep(call.place, place) &&
+      hasAsked(call.effect) &&
+      call.effect.toolCall === effect.toolCall,
+  );
+  if (runThatAsked !== undefined) {
+    const { doubt, ...asked } = runThatAsked.effect;
+    if (doubt) putEffect(app, { ...runThatAsked, effect: asked });
+    return {
+      ...effect,
+      ...readKeyHistory(asked),
+      ...(doubt && { doubt }),
+      key: getKey(app, runThatAsked),
+    };
+  }
+
+  const fitsEdit = (other: ListedCall): boolean =>
+    effect.edit === undefined || other.effect.equality?.digest === effect.equality?.digest; // K3
+  const fitting = effect.round > 0 ? [] : others.filter(fitsEdit);
+  if (fitting.length === 0) return effect;
+  const holder = findKeyHolder(app.tx, begun, fitting);
+  if (holder !== undefined) return takeOverKey(app, begun, holder);
+
+  const user = findKeyBorrower(app.tx, begun, fitting) ?? findPromisedCall(app, begun, fitting);
+  if (user === undefined) return effect;
+  const sharing: EffectRecord = { ...effect, key: getKey(app, user), sharesKey: true };
+  return shareKey(app, { ...begun, effect: sharing }, user);
+}
+
+/** K4 */
+function findPromisedCall(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  const { equality, inTool } = begun.effect;
+  // Only a tool that may need an approval is worth the search.
+  if (!equality?.mayNeedApproval && inTool?.digest === undefined) return undefined;
+  const promised = listRecordsOfCall(app.tx, begun).flatMap((one) => one.promisedKeys ?? []);
+  return others.findLast((call) => usesKey(call) && promised.includes(getKey(app, call)));
+}
+
+/** K5: the call of another task that has this task's key, unless this task has used it since. */
+export function findKeyBorrower(
+  tx: StateReader,
+  repeat: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  const root = findRootTask(tx, repeat.task).id;
+  const isUsedSince = (key: string | undefined): boolean =>
+    others.some((call) => call.effect.key === key && hasSameRoot(tx, call, repeat));
+  return others.findLast((call) => {
+    const key = getInheritedKey(call.effect);
+    const isBorrowed = key !== undefined && call.effect.keyOrigins?.includes(root) === true;
+    return isBorrowed && usesKey(call) && !isUsedSince(key);
+  });
+}
+
+/** False if the provider would replay an error, or a payment that was taken back. */
+export const usesKey = ({ state, effect }: ListedCall): boolean =>
+  isStanding(state) && !isInUndo(state) && !effect.isKeyFreed;
+
+/** A tool with `effect: false` has a key for each of its effects. */
+export function listKeys(app: Application, listed: ListedCall): readonly string[] {
+  const effects = listed.call?.effects.slice(-PROMISED_KEYS_MAX) ?? [listed.effect];
+  return effects.map((effect) => getKey(app, { ...listed, effect }));
+}
+
+/** K1, K2. @param repeat a call, or its approval */
+export function findKeyHolder(
+  tx: StateReader,
+  repeat: PlacedEffect,
+  others: readonly ListedCall[],
+): ListedCall | undefined {
+  return others.findLast((other) => {
+    if (!other.holdsKey) return false;
+    if (hasSameRoot(tx, other, repeat)) return true;
+    const { startedAt = 0, endedAt = startedAt, onDoubt } = other.effect;
+    return onDoubt !== "repeat" && findCallTime(tx, repeat) - endedAt <= INHERITANCE_MS;
+  });
+}
+
+export const hasSameRoot = (tx: StateReader, a: PlacedEffect, b: PlacedEffect): boolean =>
+  findRootTask(tx, a.task).id === findRootTask(tx, b.task).id;
+
+/** When the model made the call. */
+function findCallTime(tx: StateReader, call: PlacedEffect): number {
+  const times = [call.effect, ...listRecordsOfCall(tx, call)].map((record) =>
+    isModelAnswer(record) ? record.endedAt : record.startedAt,
+  );
+  return times.findLast((time) => time !== undefined) ?? 0;
+}
+
+const isModelAnswer = (record: EffectRecord): boolean =>
+  kindOf(record) === "model" && record.inTool === undefined;
+
+/** The earlier records of a tool call, such as its approval, back to the model's answer. */
+function listRecordsOfCall(tx: StateReader, { place, effect }: PlacedEffect): EffectRecord[] {
+  const { toolCall } = effect.inTool ?? effect;
+  const records: EffectRecord[] = [];
+  for (let n = effect.n - 1; n > 0; n--) {
+    const earlier = tx.effect(place.task, place.step, place.member, n);
+    if (earlier === undefined) continue;
+    if (isModelAnswer(earlier)) return [...records, earlier];
+    if ((earlier.inTool ?? earlier).toolCall === toolCall) records.push(earlier);
+  }
+  return records;
+}
+
+/** A call that was made before keeps its key. A repeat may have taken that over meanwhile. */
+function keepOwnKey(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly ListedCall[],
+): EffectRecord {
+  const { effect } = begun;
+  const repeat = others.findLast(
+    (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
+  );
+  if (repeat === undefined) return effect;
+  if (repeat.holdsKey) return takeOverKey(app, begun, repeat);
+  if (usesKey(repeat)) return shareKey(app, begun, repeat);
+  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...fresh } = effect;
+  return { ...fresh, round: effect.round + 1 };
+}
+
+function shareKey(app: Application, begun: PlacedEffect, repeat: ListedCall): EffectRecord {
+  const { effect } = begun;
+  if (hasSameRoot(app.tx, repeat, begun)) return supersede(effect);
+  // `once` shares no result between tasks. So the provider gives it, and the repeat keeps the undo.
+  const { undo: _undo, ...withoutUndo } = effect;
+  return { ...withoutUndo, undoneBy: getAddress(repeat) };
+}
+
+/** Another record now stands for this call, so this one must not be undone too (K1). */
+export const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord => ({
+  ...effect,
+  isSuperseded: true,
+});
+
+function takeOverKey(app: Application, repeat: PlacedEffect, holder: ListedCall): EffectRecord {
+  const { effect, state } = holder;
+  const mayHaveHappened = state !== "failed" || effect.writes !== undefined;
+  const isBorrowed = mayHaveHappened && !hasSameRoot(app.tx, holder, repeat);
+  const origins = [...(effect.keyOrigins ?? []), findRootTask(app.tx, holder.task).id];
+  putEffect(app, { ...holder, effect: supersede(effect) });
+  const keyUse: KeyUse = effect.outcome?.kind === "threw" ? (effect.keyUse ?? "used") : "used";
+  return {
+    ...(effect.edit && { edit: effect.edit }),
+    ...repeat.effect,
+    ...readKeyHistory(effect),
+    key: getKey(app, holder),
+    keyUse,
+    ...(state !== "failed" && { doubt: true }),
+    ...(mayHaveHappened && { sharesKey: true }),
+    ...(isBorrowed && { keyOrigins: origins.slice(-KEY_ORIGINS_MAX) }),
+  };
+}
+
+type KeyHistory = Pick<
+  EffectRecord,
+  "keyUse" | "writes" | "isWatchDoubt" | "sharesKey" | "keyOrigins"
+>;
+
+/** What the earlier tries with a key have done. It goes with that key. */
+export function readKeyHistory(history: KeyHistory): KeyHistory {
+  const { keyUse, writes, isWatchDoubt, sharesKey, keyOrigins } = history;
+  return {
+    ...(keyUse && { keyUse }),
+    ...(writes && { writes }),
+    ...(isWatchDoubt && { isWatchDoubt }),
+    ...(sharesKey && { sharesKey }),
+    ...(keyOrigins && { keyOrigins }),
+  };
+}
+
+export const getKey = (app: Application, { place, effect }: Omit<PlacedEffect, "task">): string =>
+  getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
+
+/** `round` counts the repeats that asked for a new key. The first of them ends the inheritance. */
+export const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
+  round === 0 ? key : undefined;
+
+/** The history of a call's key, with the try that has just ended. A result makes it needless. */
+export function addToKeyHistory(before: EffectRecord, done: EffectDone): KeyHistory {
+  if (done.outcome.kind === "returned" && !isQuestionOutcome(done.outcome)) return {};
+  // A try that nobody has watched may have done anything.
+  const earlier = before.keyUse ?? (before.doubt && "used");
+  const isUnwatchedFailure = done.outcome.kind === "threw" && (earlier ?? done.doubt) !== undefined;
+  const latest = done.keyUse ?? (isUnwatchedFailure ? "used" : earlier);
+  const writes = [...new Set([before.writes ?? [], done.writes ?? []].flat())];
+  return {
+    ...(latest && before.equality?.rule && { keyUse: addTry(earlier, latest) }),
+    ...(writes.length > 0 && { writes: writes.slice(0, WRITES_KEPT) }),
+    ...((before.isWatchDoubt || done.isWatchDoubt) && { isWatchDoubt: true }),
+  };
+}

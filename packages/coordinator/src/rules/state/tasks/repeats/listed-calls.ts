@@ -1,0 +1,112 @@
+/**
+ * Reads the calls of a list (call-lists.ts) with their states, and says which of them hold their
+ * idempotency key for a repeat. `digest` is the hash of a tool and its input, and `root` is the
+ * outermost caller of a task.
+ */
+import type { CallState } from "@triad/protocol/internal";
+import type { EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import {
+  listRelatedConversations,
+  type PlacedEffect,
+  readList,
+} from "../call-history/call-lists.ts";
+import {
+  type Call,
+  getEffectState,
+  hasAsked,
+  listCalls,
+  readStepState,
+} from "../call-history/call-states.ts";
+
+export interface ListedCall extends PlacedEffect {
+  readonly state: CallState;
+  /** The tool's whole call. Only an effect inside a tool, or a tool that has asked, has this. */
+  readonly call: Call | undefined;
+  /** It has failed or has no result, and its repeat gets its key. */
+  readonly holdsKey: boolean;
+}
+
+/** A call that a person has edited is equal to calls with either set of arguments. */
+export function listDigests({ equality, inTool, edit }: EffectRecord): readonly string[] {
+  const digests = [equality?.digest, inTool?.digest, edit?.proposedDigest, edit?.digest];
+  return [...new Set(digests)].filter((digest) => digest !== undefined);
+}
+
+/** The calls with this digest, the oldest first. */
+export function readEqualCalls(
+  tx: StateReader,
+  root: TaskRecord,
+  digest: string,
+  conversation?: string,
+): readonly ListedCall[] {
+  return readList(tx, root, digest, conversation)
+    .filter(({ effect }) => listDigests(effect).includes(digest))
+    .flatMap((listed) => {
+      // An effect inside a tool is listed for itself, and for that tool.
+      const isForItself = listed.effect.equality?.digest === digest;
+      return readListedCall(tx, listed, isForItself ? "effect" : "tool") ?? [];
+    });
+}
+
+/** The same in all versions of the chat. */
+export function readEqualCallsOfChat(
+  tx: StateReader,
+  root: TaskRecord,
+  digest: string,
+): readonly ListedCall[] {
+  return listRelatedConversations(tx, root)
+    .flatMap((conversation) => readEqualCalls(tx, root, digest, conversation))
+    .sort(compareStarts);
+}
+
+export const compareStarts = (a: PlacedEffect, b: PlacedEffect): number =>
+  (a.effect.startedAt ?? 0) - (b.effect.startedAt ?? 0);
+
+/** Undefined if another record stands for the call. */
+export function readListedCall(
+  tx: StateReader,
+  listed: PlacedEffect,
+  standsFor: "effect" | "tool",
+): ListedCall | undefined {
+  const { task, place, effect } = listed;
+  if (effect.isSuperseded) return undefined;
+  const step = readStepState(tx, task, place.step, place.member);
+  const isInTool = effect.inTool !== undefined;
+  const call =
+    isInTool || hasAsked(effect)
+      ? listCalls(step).find(({ effects }) => effects.some(({ n }) => n === effect.n))
+      : undefined;
+  // A tool that has asked a person goes on in a later record. Only its last record counts.
+  if (hasAsked(effect) && call?.effect.n !== effect.n) return undefined;
+
+  const hasToolFailed =
+    isInTool &&
+    call?.state === "unknown" &&
+    (call.effect.toolEnd !== undefined || step.unfinished === "unknown");
+  const holdsKey = (one: EffectRecord): boolean =>
+    keepsKey(one, getEffectState(step, one), hasToolFailed);
+  if (isInTool && standsFor === "tool" && call !== undefined)
+    return { ...listed, call, state: call.state, holdsKey: call.effects.some(holdsKey) };
+  return { ...listed, call, state: getEffectState(step, effect), holdsKey: holdsKey(effect) };
+}
+
+/** The rule is in key-rule.ts of the protocol. Its result is the record's `keyUse`. */
+function keepsKey(effect: EffectRecord, state: CallState, hasToolFailed: boolean): boolean {
+  const { equality, keyUse, outcome, onDoubt, isKeyFreed, isSuperseded } = effect;
+  // While a person is asked what has happened, the key is theirs to decide about.
+  if (equality?.rule === undefined || isKeyFreed || isSuperseded || effect.state === "asked")
+    return false;
+  switch (state) {
+    case "unknown":
+      return outcome === null || keyUse !== "refused";
+    case "failed":
+      // Before level 7, nobody watched whether a failure was a refusal.
+      return keyUse !== undefined && keyUse !== "refused" && onDoubt !== "repeat";
+    case "done":
+      // The tool has paid, and then failed. Its repeat runs this effect again.
+      return hasToolFailed;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * A step's own loop may repeat a failed effect, with the same name, `id` and input. If that one may
+ * have happened, the repeat takes over its idempotency key and its undo, as that of a tool does
+ * (idempotency-keys.ts). The worker names the failed effect, so healthy steps need no list of calls.
+ */
+import type { EffectIntended } from "@triad/protocol";
+import type { EffectRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { writeEffect } from "../../store/journal.ts";
+import { getKey, readKeyHistory, supersede } from "./idempotency-keys.ts";
+
+/** @param replaced the effect's own record of an earlier attempt, whose key may have been passed on */
+export function inheritStepKey(
+  app: Application,
+  command: EffectIntended,
+  effect: EffectRecord,
+  replaced: EffectRecord | undefined,
+): EffectRecord {
+  const holder = findHolder(app, command, replaced?.keyHeir ?? command.repeats);
+  if (holder === undefined || holder.n === effect.n) return effect;
+
+  const hadThisKey = replaced?.keyHeir !== undefined;
+  if (holder.undone || holder.isKeyFreed) {
+    const { doubt: _doubt, isWatchDoubt: _watch, writes: _writes, ...fresh } = effect;
+    return hadThisKey ? { ...fresh, round: effect.round + 1 } : effect;
+  }
+  const mayInherit = holder.doubt === true && effect.round === 0 && effect.doubt !== true;
+  if (!hadThisKey && !mayInherit) return effect;
+
+  writeEffect(app, command, { ...supersede(holder), keyHeir: effect.n });
+  const key = getKey(app, { place: command, effect: holder });
+  return { ...effect, ...readKeyHistory(holder), key, doubt: true };
+}
+
+/** Follows a key from heir to heir. */
+function findHolder(
+  { tx }: Application,
+  { task, step, member }: EffectIntended,
+  first: number | undefined,
+): EffectRecord | undefined {
+  let holder: EffectRecord | undefined;
+  const seen = new Set<number>();
+  for (let n = first; n !== undefined && !seen.has(n); n = holder?.keyHeir) {
+    seen.add(n);
+    holder = tx.effect(task, step, member, n);
+  }
+  return holder;
+}

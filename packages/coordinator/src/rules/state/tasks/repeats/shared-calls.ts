@@ -1,0 +1,111 @@
+/**
+ * Decides who undoes a call that several subagents share. With a tool's `once` option, agent A
+ * books a room, and agent B's equal call reuses the result. If A then fails, the booking must stay,
+ * because B relies on it. So the duty to undo moves from A's record (the owner) to B's (the heir).
+ * The call is undone once, and only when nobody needs it.
+ *
+ * B's record is its lookup: the journal entry (effect) with which a worker asks for an earlier
+ * result before each such call.
+ */
+
+import { kindOf } from "@triad/protocol";
+import type { EffectRecord, OpenStep, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { listCallChain } from "../../store/callers.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { markUndoable } from "../../store/undo-index.ts";
+import { findRootTask } from "../../store/version-choice.ts";
+import {
+  getAddress,
+  isSameEffect,
+  type PlacedEffect,
+  putEffect,
+  readList,
+  writeList,
+} from "../call-history/call-lists.ts";
+import { hasAsked } from "../call-history/call-states.ts";
+import { findWorkState } from "../call-history/work-states.ts";
+import { listDigests } from "./listed-calls.ts";
+
+/**
+ * `digest` is the hash of a tool and its input. The list of this name has the lookups, and the list
+ * named by the bare digest has the calls themselves.
+ */
+const getListName = (digest: string): string => `reused ${digest}`;
+
+export const isLookup = (effect: EffectRecord): boolean =>
+  kindOf(effect) === "note" && effect.equality !== undefined;
+
+/** What a lookup returns if it has found no earlier result. */
+const NOT_FOUND = "";
+
+/** A lookup without an outcome counts, because its worker may have read the result already. */
+const mayHaveResult = ({ outcome, undone }: EffectRecord): boolean =>
+  undone !== true &&
+  (outcome === null || (outcome.kind === "returned" && outcome.value !== NOT_FOUND));
+
+function listReuses(tx: StateReader, root: TaskRecord, digest: string): readonly PlacedEffect[] {
+  return readList(tx, root, getListName(digest)).filter(({ effect }) => mayHaveResult(effect));
+}
+
+export function noteLookup(app: Application, lookup: PlacedEffect, digest: string): void {
+  const root = findRootTask(app.tx, lookup.task);
+  const others = listReuses(app.tx, root, digest).filter((one) => !isSameEffect(one, lookup));
+  writeList(app, root, getListName(digest), [...others, lookup]);
+}
+
+/** `undoneBy` names the heir, which would undo the call. `undone` says that this has happened. */
+const isLeftToHeir = ({ undoneBy, undone }: EffectRecord): boolean =>
+  undoneBy !== undefined && undone !== true;
+
+/** The other records that rely on the owner's call. */
+function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
+  const { equality, undo: hasUndoDuty, state } = owner.effect;
+  const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");
+  if (equality === undefined || hasUndoDuty !== true || !isShared) return [];
+  // This run of the tool has only asked a person, so it has no result that others could reuse.
+  if (hasAsked(owner.effect)) return [];
+  const root = findRootTask(tx, owner.task);
+  const formerOwners = readList(tx, root, equality.digest).filter(({ effect }) =>
+    isLeftToHeir(effect),
+  );
+  const reuses = listDigests(owner.effect).flatMap((digest) => listReuses(tx, root, digest));
+  // The lists cover a whole conversation, but a result is shared only under one outermost task.
+  return [...formerOwners, ...reuses].filter(
+    (one) => !isSameEffect(one, owner) && findRootTask(tx, one.task).id === root.id,
+  );
+}
+
+function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
+  const keepsItsCalls = ({ phase, status, keepsWork }: TaskRecord): boolean =>
+    phase !== "ended" || status === "completed" || keepsWork === true;
+  return findWorkState(tx, task) !== "undoing" && listCallChain(tx, task).every(keepsItsCalls);
+}
+
+/** Call this before the step starts its undo. The task's record must say that it undoes its work. */
+export function passOnSharedUndos(app: Application, task: TaskRecord, step: OpenStep): void {
+  const { tx } = app;
+  // If the outermost task is undone, so are all its subagents, and no heir is left.
+  if (task.parent === undefined) return;
+  // A step that is opened for an undo has the member to undo as its last.
+  const place = { task: task.id, step: step.n, member: step.members.length - 1 };
+  for (const effect of tx.effects(place.task, place.step, place.member)) {
+    const owner = { task, place, effect };
+    const sharers = effect.undone ? [] : listSharers(tx, owner);
+    const heir = sharers.find((one) => needsItsWork(tx, one.task));
+    if (heir === undefined) continue;
+    for (const one of [owner, ...sharers]) {
+      const { undo: _undo, undoneBy: _undoneBy, ...rest } = one.effect;
+      const duty = one === heir ? { undo: true as const } : { undoneBy: getAddress(heir) };
+      putEffect(app, { ...one, effect: { ...rest, ...duty } });
+    }
+    markUndoable(tx, heir.place.task, heir.place.step);
+  }
+}
+
+/** The call was undone. A retry of the other tasks must not use its result again. */
+export function markSharersUndone(app: Application, owner: PlacedEffect): void {
+  for (const one of listSharers(app.tx, owner))
+    if (one.effect.outcome !== null)
+      putEffect(app, { ...one, effect: { ...one.effect, undone: true, again: true } });
+}

@@ -1,0 +1,191 @@
+/**
+ * Collects what a subagent gets from its caller: the messages, the facts (named values), a
+ * deadline and a budget. The subagent has its own conversation, so it knows only what it inherits.
+ *
+ * `view` is the caller's conversation as the calling step sees it. `order` is what that step has
+ * asked for.
+ */
+
+import {
+  type CallOrder,
+  type FactsDelta,
+  getDefaults,
+  type Heard,
+  limits,
+  utf8Length,
+} from "@triad/protocol";
+import { findTightestBudget, getRemainingUsd } from "../../accounts/budget.ts";
+import { countDeltaBytes, countFactBytes } from "../../conversations/facts.ts";
+import { truncateText } from "../../conversations/notes.ts";
+import { getPinnedView, type PinnedView } from "../../conversations/pinned-view.ts";
+import { inheritFacts } from "../../conversations/shared-facts.ts";
+import { inheritHistory, pickMessage } from "../../conversations/shared-history.ts";
+import { listUserFactNames } from "../../conversations/user-facts.ts";
+import type { SharedFactsRecord } from "../../records/inherited-records.ts";
+import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import type { JournalAddress } from "../../store/journal.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
+import { collectCallerMessages } from "./copied-context.ts";
+import { findEarlierCalls, recallEvents, recallFacts } from "./earlier-calls.ts";
+
+/** Smaller facts are copied. That takes fewer records than sharing them. */
+const COPIED_FACT_BYTES_MAX = 2_048;
+/** Kept free for the notes of what is left out. */
+const NOTE_BYTES = 1_024;
+
+export interface CallContext {
+  /** These two become part of the subagent's request. */
+  readonly facts: FactsDelta;
+  readonly observations: readonly Heard[];
+  /** Gives its new conversation what is shared, and what it remembers of earlier calls. */
+  readonly inherit: (empty: ConversationRecord) => ConversationRecord;
+}
+
+export function collectCallContext(
+  app: Application,
+  caller: TaskRecord,
+  place: JournalAddress,
+  order: CallOrder,
+): CallContext {
+  const { tx } = app;
+  const view = getPinnedView(tx, caller, place.member);
+  const earlierCalls = findEarlierCalls(tx, caller, place, view, order);
+  const recalled = recallFacts(tx, earlierCalls);
+  if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).sharesCallerContext) {
+    const { facts, notes } = fitFacts(
+      order.facts,
+      readCallerFacts(tx, caller, view, recalled),
+      limits.CALL_FACT_BYTES_MAX,
+    );
+    const room =
+      limits.INLINE_BODY_BYTES_MAX - utf8Length(order.input) - countDeltaBytes(facts) - NOTE_BYTES;
+    return {
+      facts,
+      observations: [...collectCallerMessages(app, caller, view, room), ...notes],
+      inherit: (empty) => recallEvents(app, empty, earlierCalls),
+    };
+  }
+
+  const { factBytes, factChanges = 0 } = view.conversation;
+  const sharesFacts = factBytes > COPIED_FACT_BYTES_MAX;
+  const copied = sharesFacts
+    ? omitSeen(tx, caller, view, recalled)
+    : readCallerFacts(tx, caller, view, recalled);
+  const room =
+    limits.FACTS_BYTES_MAX - countDeltaBytes(order.facts) - (sharesFacts ? factBytes : 0);
+  const { facts, notes } = fitFacts(order.facts, copied, room);
+  const onlyFiles = order.withoutMessages === true;
+  const answers = onlyFiles
+    ? []
+    : view.answered.flatMap((seq) => tx.event(view.conversation.id, seq) ?? []);
+  const inherit = (empty: ConversationRecord): ConversationRecord => {
+    if (app.rehearsal) return empty;
+    let conversation = recallEvents(
+      app,
+      inheritHistory(app, empty, caller, view, onlyFiles),
+      earlierCalls,
+    );
+    for (const message of answers.flatMap((event) => pickMessage(event) ?? []))
+      conversation = app.append(conversation, {
+        type: "observed",
+        task: order.task,
+        step: 0,
+        facts: {},
+        ...message,
+      });
+    if (!sharesFacts) return conversation;
+    const id = `${caller.id} ${place.step} ${place.member} ${view.sees} ${factChanges}`;
+    return inheritFacts(app, conversation, id, () =>
+      toSharedFacts(readCallerFacts(tx, caller, view)),
+    );
+  };
+  return { facts, observations: notes, inherit };
+}
+
+/** Those that the caller sees, and then those that the subagent has set in earlier calls. */
+function readCallerFacts(
+  tx: StateReader,
+  caller: TaskRecord,
+  view: PinnedView,
+  recalled: FactsDelta = {},
+): FactsDelta {
+  const seen = Object.fromEntries(
+    Object.entries(view.facts()).map(([name, { value }]) => [name, value]),
+  );
+  return { ...omitUserFacts(tx, caller, seen), ...omitSeen(tx, caller, view, recalled) };
+}
+
+function omitSeen(
+  tx: StateReader,
+  caller: TaskRecord,
+  view: PinnedView,
+  recalled: FactsDelta,
+): FactsDelta {
+  if (Object.keys(recalled).length === 0) return recalled;
+  const seen = view.facts();
+  return omitUserFacts(
+    tx,
+    caller,
+    Object.fromEntries(Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name))),
+  );
+}
+
+/** One that the conversation has from before the team had memory would be written to that memory. */
+function omitUserFacts(tx: StateReader, caller: TaskRecord, facts: FactsDelta): FactsDelta {
+  const ofUser = listUserFactNames(tx, caller, facts);
+  return Object.fromEntries(Object.entries(facts).filter(([name]) => !ofUser.includes(name)));
+}
+
+function toSharedFacts(values: FactsDelta): SharedFactsRecord {
+  const facts = Object.entries(values).map(([name, value]) => [
+    name,
+    { value, version: 1, task: "", step: 0, agent: "" },
+  ]);
+  return { shared: Object.fromEntries(facts), bytes: countDeltaBytes(values) };
+}
+
+/** The given facts, the others as far as they fit, and a note that names the rest. */
+function fitFacts(
+  given: FactsDelta,
+  others: FactsDelta,
+  bytesMax: number,
+): { readonly facts: FactsDelta; readonly notes: readonly Heard[] } {
+  const facts = { ...given };
+  const leftOut: string[] = [];
+  let bytesLeft = bytesMax;
+  for (const [name, value] of Object.entries(others)) {
+    if (Object.hasOwn(given, name)) continue;
+    bytesLeft -= countFactBytes(name, value);
+    if (bytesLeft >= 0) facts[name] = value;
+    else leftOut.push(name);
+  }
+  const text = `These facts are left out, because they are too large: ${truncateText(leftOut.join(", "), NOTE_BYTES / 5)}`;
+  return { facts, notes: leftOut.length === 0 ? [] : [{ by: "triad", text }] };
+}
+
+/**
+ * A call must end before its caller's deadline, and shares what is left of the caller's budget
+ * (budget.ts).
+ */
+export function computeCallLimits(
+  app: Application,
+  caller: TaskRecord,
+  order: CallOrder,
+): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
+  const { deadlineAt } = caller;
+  const budget = findTightestBudget(app.tx, caller);
+  const deadlines = [
+    deadlineAt ?? undefined,
+    order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs,
+  ].filter((at) => at !== undefined);
+  const budgetsUsd = [
+    budget === undefined ? undefined : Math.max(0, getRemainingUsd(budget)),
+    order.budgetUsd,
+  ].filter((usd) => usd !== undefined);
+  return {
+    ...(deadlines.length === 0 ? {} : { deadlineAt: Math.min(...deadlines) }),
+    ...(budgetsUsd.length === 0 ? {} : { budgetUsd: Math.min(...budgetsUsd) }),
+  };
+}

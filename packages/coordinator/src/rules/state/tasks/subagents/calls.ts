@@ -1,0 +1,280 @@
+/**
+ * Lets a step call a subagent. The call is an effect (a record in the step's journal), and its work
+ * is a separate task. The log entry that records the call also opens that task, and the entry that
+ * ends the task also records the result. So no crash can separate them.
+ *
+ * For example, a planner calls a researcher (`openCall`) and is suspended (`parkStep`). When the
+ * researcher ends, `settleCalls` stores its answer, and `resumeStep` runs the planner's code again.
+ * Each such run is a start. Picks are the agents and workers that the leader has chosen for steps
+ * that open now.
+ *
+ * - C1: A called task has its own conversation. It starts with the texts and facts that its caller
+ *   sees (call-context.ts), and writes nothing there.
+ * - C2: A waiting step occupies no worker (park-step.ts).
+ * - C3: When a step or its task ends, the calls that it did not wait for are cancelled
+ *   (cancel-calls.ts).
+ */
+
+import {
+  type Assignment,
+  type CallOrder,
+  type EffectOutcome,
+  labelsOf,
+  limits,
+  type TaskError,
+} from "@triad/protocol";
+import { blamesCustomer } from "@triad/protocol/internal";
+import { storeSpentTotal } from "../../accounts/budget.ts";
+import { chargeCallers } from "../../accounts/paid-calls.ts";
+import { buildFilesField } from "../../conversations/answer-files.ts";
+import { reportsAllCalls } from "../../conversations/call-notes.ts";
+import { findTaskPerson, readUser } from "../../conversations/user-memory.ts";
+import type { EffectRecord, ParentRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { readCalledTaskFacts } from "../../store/called-facts.ts";
+import { type JournalAddress, putJournal, readJournal } from "../../store/journal.ts";
+import { createWorkBudget, postponeEnd } from "../../store/postponed.ts";
+import { PAGE_STEPS } from "../../store/step-index.ts";
+import { reportToCaller } from "../call-history/call-search.ts";
+import { createStoredResult, type EffectResult, writeResult } from "../effects/results.ts";
+import { indexSteps } from "../execution/step-search.ts";
+import { openTask } from "../lifecycle/open-task.ts";
+import { markTaskOpen, reopenTask } from "../lifecycle/retry.ts";
+import { beginUndo } from "../undo/undo.ts";
+import { findStepToUndo } from "../undo/undoable.ts";
+import { resumeStep } from "../waits/park-step.ts";
+import { collectCallContext, computeCallLimits } from "./call-context.ts";
+import { cancelCalls } from "./cancel-calls.ts";
+
+/**
+ * Opens the subagent's task. If that fails, the reason becomes the effect's outcome.
+ * @param n the number of the calling effect in the journal at `place`
+ */
+export function openCall(
+  app: Application,
+  caller: TaskRecord,
+  place: JournalAddress,
+  n: number,
+  order: CallOrder,
+  picks: readonly Assignment[],
+): void {
+  if (order.undoes !== undefined) {
+    undoCall(app, place, n, order.undoes);
+    return;
+  }
+  const depth = (caller.parent?.depth ?? 0) + 1;
+  const parent: ParentRecord = {
+    task: place.task,
+    step: place.step,
+    member: place.member,
+    n,
+    depth,
+  };
+  if (depth > limits.CALL_DEPTH_MAX) {
+    const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
+    failCall(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
+    return;
+  }
+  storeSpentTotal(app, caller);
+  const { facts, observations, inherit } = collectCallContext(app, caller, place, order);
+  const { task, conversation, input, to, requires } = order;
+  const { files } = app.tx.input(caller.id) ?? {};
+  const result = openTask(
+    app,
+    {
+      type: "OpenTask",
+      task,
+      conversation,
+      input,
+      facts,
+      ...(order.inputBody && { inputBody: order.inputBody }),
+      requestDigest: "",
+      strategy: { kind: "single" },
+      maxTransitions: limits.MAX_TRANSITIONS_DEFAULT,
+      assign: picks,
+      observations,
+      ...(to === undefined ? {} : { to }),
+      ...(requires === undefined ? {} : { requires }),
+      ...computeCallLimits(app, caller, order),
+      ...labelsOf(caller),
+      ...(caller.isStaffTry && { staffTry: {} }),
+      ...(files === undefined ? {} : { files }),
+    },
+    parent,
+    inherit,
+  );
+  if (result.outcome === "ok") countOpenCall(app, place);
+  else
+    failCall(app, place, n, {
+      code: result.code ?? "TRIAD_CALL_FAILED",
+      message: result.message ?? "",
+    });
+}
+
+/** The called task undoes its work. Its end is the result of this effect. */
+function undoCall(app: Application, place: JournalAddress, n: number, calledTaskId: string): void {
+  const effect = app.tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+  const mustWait = requestUndo(app, calledTaskId, n);
+  if (mustWait) countOpenCall(app, place);
+  else writeResult(app, place, effect, { kind: "returned", value: "{}" });
+}
+
+/**
+ * A task that has not ended is awaited. One that has ended is reopened if it has work to undo.
+ * Returns whether it is open now, and will answer to effect `n`.
+ */
+function requestUndo(app: Application, calledTaskId: string, n: number): boolean {
+  const called = app.tx.task(calledTaskId);
+  if (called?.parent === undefined) return false;
+  const conversation = app.tx.conversation(called.conversation);
+  if (conversation === undefined) return false;
+  const parent = { ...called.parent, n };
+  if (called.phase !== "ended") {
+    app.putTask({ ...called, parent });
+    return true;
+  }
+  if (findStepToUndo(app.tx, called) === undefined) return false;
+  const reopened = { ...markTaskOpen(app, called), parent };
+  const error = { code: "TRIAD_CANCELLED", message: "the step that called it has undone its work" };
+  return beginUndo(app, reopened, conversation, { status: "cancelled", error, step: null });
+}
+
+/**
+ * Repeats a call that has failed, or whose caller had ended. The called task resumes where it
+ * stopped. If it has completed meanwhile, its result is used. Returns false if a new task is
+ * needed.
+ */
+export function continueCall(
+  app: Application,
+  caller: TaskRecord,
+  place: JournalAddress,
+  effect: EffectRecord,
+  order: CallOrder,
+  picks: readonly Assignment[],
+): boolean {
+  const called = app.tx.task(effect.call ?? "");
+  if (called === undefined) return false;
+  if (called.phase === "ended" && called.status !== "completed") {
+    if (called.failedStep !== undefined) {
+      const { deadlineAt = null } = computeCallLimits(app, caller, order);
+      // Its answer must go to this effect. `parent.n` may still name the effect that undid it.
+      const parent =
+        called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
+      reopenTask(app, { ...called, ...parent, deadlineAt }, picks);
+    } else if (called.status !== "failed") return false;
+  }
+  const current = app.tx.task(called.id);
+  if (current?.phase === "ended" && indexOrPostpone(app, current)) {
+    chargeCallers(app, current.id);
+    writeResult(app, place, effect, createCallResult(app, current));
+  } else countOpenCall(app, place);
+  return true;
+}
+
+function countOpenCall(app: Application, place: JournalAddress): void {
+  const journal = readJournal(app.tx, place);
+  putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
+}
+
+/**
+ * Called after each command. Passes the outcome of an ended task to its caller, and cancels the
+ * calls that a finished step did not wait for.
+ */
+export function settleCalls(app: Application, picks: readonly Assignment[]): void {
+  // `app.over` has the steps that this command has ended, and the tasks (entries without `step`).
+  // It may grow during the loop.
+  for (let i = 0; i < app.over.length; i++) {
+    const { task: id, step } = app.over[i]!;
+    const task = app.tx.task(id);
+    if (task === undefined) continue;
+    cancelCalls(app, task, step ?? task.steps + 1);
+    if (step === undefined && task.parent !== undefined)
+      answerCaller(app, task, task.parent, picks);
+  }
+  app.over.length = 0;
+}
+
+function answerCaller(
+  app: Application,
+  called: TaskRecord,
+  parent: ParentRecord,
+  picks: readonly Assignment[],
+): void {
+  chargeCallers(app, called.id);
+  const caller = app.tx.task(parent.task);
+  const effect = app.tx.effect(parent.task, parent.step, parent.member, parent.n);
+  if (caller === undefined || caller.phase === "ended") return;
+  const isAwaited = effect?.call === called.id && effect.outcome === null;
+  if (!isAwaited) return;
+  if (!indexOrPostpone(app, called)) return;
+  const journal = readJournal(app.tx, parent);
+  const openCalls = Math.max(0, (journal.calls ?? 0) - 1);
+  putJournal(app, parent, { ...journal, calls: openCalls });
+  writeResult(app, parent, effect, createCallResult(app, called));
+  const member = caller.step?.members[parent.member];
+  // An earlier answer has set the time of the next start, and only the last one changes it.
+  const isReplayScheduled = member?.state === "waiting" && member.awaits === true;
+  if (!isReplayScheduled || openCalls === 0) resumeStep(app, parent, picks);
+}
+
+/**
+ * Returns whether the task's result can be built now. A long task from before level 4 must be
+ * indexed first, and a later command may have to answer its caller.
+ */
+function indexOrPostpone(app: Application, called: TaskRecord): boolean {
+  if (
+    called.status !== "completed" ||
+    called.steps < PAGE_STEPS ||
+    indexSteps(app.tx, called, createWorkBudget())
+  )
+    return true;
+  postponeEnd(app, called.id, {});
+  return false;
+}
+
+function failCall(app: Application, place: JournalAddress, n: number, error: TaskError): void {
+  const effect = app.tx.effect(place.task, place.step, place.member, n);
+  if (effect === undefined) throw new Error(`task ${place.task} has no effect ${n}`);
+  writeResult(app, place, effect, { kind: "threw", error });
+}
+
+/** The result for the caller: JSON text, or the output apart from the rest. */
+function createCallResult(app: Application, called: TaskRecord): EffectResult | EffectOutcome {
+  const { id, status, output, quality, usage } = called;
+  if (status !== "completed" || output === null)
+    return { kind: "threw", error: createCallError(called, reportToCaller(app.tx, called)) };
+  const facts = readCalledTaskFacts(app.tx, called);
+  const agent = app.tx.step(id, called.steps)?.agent ?? "";
+  const callReport = reportsAllCalls(app.tx, called) ? reportToCaller(app.tx, called) : "";
+  const about = {
+    task: id,
+    agent,
+    facts,
+    ...(quality === undefined ? {} : { quality }),
+    costUsd: usage?.costUsd ?? 0,
+    ...(callReport !== "" && { callReport }),
+  };
+  const value = JSON.stringify(about);
+  // The called agent has had its user's memory, and its answer is not shown in the conversation.
+  const person = findTaskPerson(app.tx, called);
+  const isPrivate = person !== undefined && readUser(app.tx, person) !== undefined;
+  const marks = { ...buildFilesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
+  if (typeof output === "string")
+    return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
+  return { ...createStoredResult(output, value), ...marks };
+}
+
+function createCallError({ id, status, error }: TaskRecord, callReport: string): TaskError {
+  const why = error === null ? "" : `: ${error.code}: ${error.message}`;
+  return {
+    code: "TRIAD_CALL_FAILED",
+    message: `the called task ${id} is ${status}${why}${callReport === "" ? "" : `\n${callReport}`}`,
+    details: {
+      task: id,
+      status,
+      ...(error === null ? {} : { code: error.code }),
+      ...(blamesCustomer(error) && { isCustomersFault: true }),
+    },
+  };
+}

@@ -1,0 +1,275 @@
+/**
+ * Undoes the work of a task that fails for good, is cancelled or reaches its deadline, as a saga
+ * does. If step 1 has booked a flight and step 2 a hotel, the hotel is cancelled first, then the
+ * flight, and then the task ends. The `undo` functions are in the steps' code, so each such step is
+ * reopened and sent to a worker (undo-work.ts of the worker).
+ *
+ * This file also prepares the retry of such a task. Effects are a step's recorded calls, and one
+ * marked `again` is made anew instead of replayed. A member is one agent's part in a step, and a
+ * round is a step of a model's tool loop.
+ */
+
+import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
+import {
+  dropEffectFiles,
+  dropFilesFromStep,
+  losesFiles,
+} from "../../conversations/answer-files.ts";
+import { isInRounds } from "../../conversations/pinned-view.ts";
+import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { listJobAgents } from "../../learning/jobs.ts";
+import { keys } from "../../records/keys.ts";
+import type { UndoWalks } from "../../records/long-task-records.ts";
+import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import { getPageEnd } from "../../records/step-pages.ts";
+import { type Application, ok } from "../../store/application.ts";
+import { isHeldByGuardrail } from "../../store/guardrail-state.ts";
+import { type JournalAddress, putJournal, readJournal } from "../../store/journal.ts";
+import { createWorkBudget, type PostponedRecord, postponeEnd } from "../../store/postponed.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { removePartials, removeStepsFrom } from "../../store/step-outputs.ts";
+import { unmarkUndoable } from "../../store/undo-index.ts";
+import { NO_USAGE, refundTask, sumStepUsage } from "../../store/usage.ts";
+import { abortOtherMembers, NO_MEMBER } from "../execution/assignment.ts";
+import { countMembers, createMember } from "../execution/members.ts";
+import { indexSteps } from "../execution/step-search.ts";
+import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
+import { markSharersUndone, passOnSharedUndos } from "../repeats/shared-calls.ts";
+import { findNextUndo, openUndoStep } from "./undo-passes.ts";
+import { canUndo, findLatestStart, findMember, findStepToUndo } from "./undoable.ts";
+import { revertUndoneWork } from "./undone-work.ts";
+
+/**
+ * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many
+ * records to find out, the task only stops, and later ticks call this again.
+ * @param progress what the last of those calls has stored
+ */
+export function beginUndo(
+  app: Application,
+  before: TaskRecord,
+  conversation: ConversationRecord,
+  undoing: NonNullable<TaskRecord["undoing"]>,
+  progress?: PostponedRecord["undo"],
+): boolean {
+  if (before.undoing !== undefined || undoing.status === "completed") return false;
+  const postponeUndo = (walks?: UndoWalks): true => {
+    if (progress === undefined && before.step !== null)
+      abortOtherMembers(app, before.step, NO_MEMBER);
+    // An open task needs a step. Its member counts as finished, so that no worker gets it.
+    const idle: Member = { ...createMember(0, null), state: "finished" };
+    const step = {
+      n: before.step?.n ?? before.steps + 1,
+      requires: null,
+      named: null,
+      members: [idle],
+    };
+    app.putConversation(conversation);
+    app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
+    postponeEnd(app, before.id, {
+      undo: { step: before.step, deadlineAt: before.deadlineAt, ...(walks && { walks }) },
+    });
+    return true;
+  };
+  if (!indexSteps(app.tx, before, createWorkBudget())) return postponeUndo();
+  const step = findStepToUndo(app.tx, before);
+  if (step === undefined) return false;
+  if (!isHeldByGuardrail(before)) watchTasks(app, conversation, [before.id], "own");
+  const reverted = revertUndoneWork(app, before, conversation, progress?.walks);
+  // `walks` is the progress of a search for the facts' earlier values that has not finished.
+  if ("walks" in reverted) return postponeUndo(reverted.walks);
+  app.putConversation(reverted);
+  if (before.step !== null) {
+    abortOtherMembers(app, before.step, NO_MEMBER);
+    removePartials(app, before.id);
+    // Called tasks that still run are cancelled, and undo their own work.
+    app.over.push({ task: before.id, step: before.step.n });
+  }
+  app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
+  passOnSharedUndos(app, before, step);
+  app.emit({ kind: "waiting", task: before.id });
+  app.undoing.push(before.id);
+  return true;
+}
+
+/**
+ * Marks the step's calls as undone, so that a retry makes them again under new idempotency keys.
+ * Then opens the next step to undo, if there is one.
+ * @param end ends the task
+ */
+export function applyStepUndone(
+  app: Application,
+  before: TaskRecord,
+  end: (task: TaskRecord, undoing: NonNullable<TaskRecord["undoing"]>) => void,
+): CommandResult {
+  const { id, undoing, step } = before;
+  if (undoing === undefined || step === null) throw new Error(`task ${id} undoes nothing`);
+  // Members are undone one at a time, and the reopened step ends with the one whose turn it is.
+  const memberIndex = step.members.length - 1;
+  for (const effect of app.tx.effects(id, step.n, memberIndex)) {
+    const key = keys.effect(id, step.n, memberIndex, effect.n);
+    // An effect with `undoes` is a part of the undo itself. One with `call` has called a subagent.
+    if (effect.undoes !== undefined) app.tx.put(key, { ...effect, undoes: "over" });
+    else if (canUndo(app.tx, effect) || effect.call !== undefined) {
+      // A failure stays a failure if the step went on after it. It may have paid in another way.
+      const isMadeAgain =
+        effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
+      app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
+      markSharersUndone(app, {
+        task: before,
+        place: { task: id, step: step.n, member: memberIndex },
+        effect,
+      });
+      updateOpenApprovals(app, before, effect);
+    }
+  }
+  const task = dropEffectFiles(before, app.tx.effects(id, step.n, memberIndex).filter(losesFiles));
+  const { undoing: _, ...rest } = task;
+  const taskAsStopped = { ...task, step: undoing.step };
+  const place = { task: id, step: step.n, member: memberIndex };
+  const { putOffStart, ...journal } = readJournal(app.tx, place);
+  if (putOffStart !== undefined) putJournal(app, place, journal);
+  const withPutOff = { ...taskAsStopped, undoing: { ...undoing, mayAsk: true as const } };
+  const isStepUndone = findStepToUndo(app.tx, withPutOff, step.n)?.n !== step.n;
+  if (isStepUndone) unmarkUndoable(app.tx, id, step.n, true);
+  const { from: retryStepBefore = undoing.step } = undoing;
+  // A retry begins at the earliest undone step, but does not repeat the input guardrails
+  // (CHECK_STEP) that the message has passed.
+  const retryStep =
+    (retryStepBefore !== null && retryStepBefore.n <= step.n) || step.n === CHECK_STEP
+      ? retryStepBefore
+      : rebuildStep(app.tx, taskAsStopped, step.n);
+  const nextUndoing =
+    retryStep === null
+      ? undoing
+      : {
+          ...undoing,
+          from: {
+            ...retryStep,
+            members: retryStep.members.map((member) => keepLatestStart(member, step)),
+          },
+        };
+  const next = findNextUndo(app.tx, task, nextUndoing, step.n);
+  if (next === undefined) end({ ...rest, step: undoing.step }, nextUndoing);
+  else openUndoStep(app, task, next);
+  return { ...ok, task: task.id };
+}
+
+/**
+ * The undo has run the step's code once more, so a retry counts its runs (`start`) on from there.
+ */
+function keepLatestStart(member: Member, { members }: OpenStep): Member {
+  return { ...member, start: Math.max(member.start, members[member.member]?.start ?? 0) };
+}
+
+/** An earlier step, as a retry finds it. All its members get all attempts again. */
+function rebuildStep(tx: StateReader, task: TaskRecord, n: number): OpenStep {
+  const members = Array.from({ length: countMembers(task) }, (_, memberIndex): Member => {
+    const { agent = null, attempt = 1, start = 1 } = findMember(tx, task, n, memberIndex) ?? {};
+    return { ...createMember(memberIndex, agent), attempt, start, state: "failed" };
+  });
+  return {
+    n,
+    requires: null,
+    named: members.length === 1 ? (members[0]?.agent ?? null) : null,
+    members,
+  };
+}
+
+/**
+ * The step that a retry begins with. Rounds of a model are not made again: the agent goes on where
+ * the task ended, reads what was undone, and decides anew.
+ * @param first the earliest step that was undone
+ */
+export function chooseRetryStep(app: Application, task: TaskRecord, first: OpenStep): OpenStep {
+  const [member] = first.members;
+  if (member?.agent == null || first.n === CHECK_STEP || !isInRounds(app.tx, task, member.agent))
+    return first;
+  const n = task.steps + 1;
+  const place = { task: task.id, step: n, member: 0 };
+  resetView(app, task, place, true);
+  const { attempt, start } = task.step?.members[0] ?? member;
+  const later = {
+    attempt: Math.max(attempt, member.attempt),
+    start: Math.max(start, member.start),
+  };
+  return {
+    n,
+    requires: null,
+    named: member.agent,
+    members: [{ ...createMember(0, member.agent), ...later, state: "failed" }],
+  };
+}
+
+/**
+ * A step that is made again must see what the steps before it have done this time. A round sees
+ * everything, and asks its model anew: the recorded answer was about results that hold no longer.
+ */
+function resetView(
+  app: Application,
+  task: TaskRecord,
+  place: JournalAddress,
+  isRound: boolean,
+): void {
+  const journal = readJournal(app.tx, place);
+  const newestEvent = app.tx.conversation(task.conversation)?.events ?? 0;
+  if (journal.sees !== undefined)
+    putJournal(app, place, {
+      ...journal,
+      redone: newestEvent,
+      sees: isRound ? newestEvent : journal.sees,
+    });
+  for (const effect of isRound ? app.tx.effects(task.id, place.step, 0) : []) {
+    if (effect.outcome !== null && effectKind(effect).operation === "chat")
+      app.tx.put(keys.effect(task.id, place.step, 0, effect.n), { ...effect, again: true });
+  }
+}
+
+/**
+ * The task goes on with step `n`, although later ones were committed. They are made again after it.
+ */
+export function rewindTask(app: Application, task: TaskRecord, n: number): TaskRecord {
+  if (task.steps < n || n === CHECK_STEP) return task;
+  const stepsMax = Math.max(task.stepsMax ?? 0, task.steps);
+  clearStep(app, { ...task, stepsMax }, n);
+  const { choice: _, ...rest } = dropFilesFromStep(app.tx, task, n);
+  return { ...rest, steps: n - 1, handoffs: Math.min(task.handoffs, n - 1), stepsMax };
+}
+
+/**
+ * Removes what the task has stored of step `n` before a retry, up to the end of its page. The later
+ * pages may be thousands. They stay until the task reaches them again or is removed, and
+ * `StateReader.step` hides them.
+ */
+export function clearStep(app: Application, { id, stepsMax = 0 }: TaskRecord, n: number): void {
+  if (n <= stepsMax) removeStepsFrom(app, { id, steps: Math.min(stepsMax, getPageEnd(n)) }, n);
+}
+
+/** A step that is made again after an undo goes on with its records, and is charged only once. */
+export function reuseStepRecords(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+): TaskRecord {
+  const { step, stepsMax = 0 } = task;
+  // `stepsMax` is how many steps were committed before the task was rewound. One more was open.
+  const isNewStep = step.n > stepsMax + 1 || stepsMax === 0;
+  const effects = isNewStep ? [] : app.tx.effects(task.id, step.n, 0);
+  if (effects.length === 0) return task;
+  const agents = step.named === null ? listJobAgents(app.tx, step.requires) : [step.named];
+  resetView(
+    app,
+    task,
+    { task: task.id, step: step.n, member: 0 },
+    agents.some((agent) => isInRounds(app.tx, task, agent)),
+  );
+  const { attempt, start } = findLatestStart(effects);
+  const members = step.members.map((member) => ({
+    ...member,
+    attempt: attempt + 1,
+    forgiven: attempt,
+    start,
+  }));
+  return refundTask(
+    { ...task, step: { ...step, members } },
+    sumStepUsage(app.tx, task.id, step) ?? NO_USAGE,
+  );
+}

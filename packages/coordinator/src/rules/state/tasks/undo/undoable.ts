@@ -1,0 +1,139 @@
+/**
+ * A task that fails or is cancelled undoes its calls in reverse order, as a saga does. This
+ * searches its recorded calls (effects) for the next step with something to undo, also inside the
+ * tasks that it has called. undo.ts runs that step.
+ */
+import { CHECK_STEP, effectKind, SEQS_APART } from "@triad/protocol";
+import type { EffectRecord, Member, OpenStep, TaskRecord } from "../../records/records.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import type { Transaction } from "../../store/transaction.ts";
+import { isMarkedUndoable, listUndoableSteps, unmarkUndoable } from "../../store/undo-index.ts";
+import { countMembers, createMember } from "../execution/members.ts";
+
+/**
+ * The newest step with work that can be undone. Of an ensemble, one member undoes its work at a
+ * time, and the others count as finished.
+ */
+export function findStepToUndo(
+  tx: StateReader,
+  task: TaskRecord,
+  newest: number = task.steps + 1,
+): OpenStep | undefined {
+  const memberCount = countMembers(task);
+  for (const n of listUndoableSteps(tx, task, newest, "newestFirst")) {
+    for (let memberIndex = memberCount - 1; memberIndex >= 0; memberIndex--) {
+      const { putOffStart } = tx.journal(task.id, n, memberIndex) ?? {};
+      // A step that was put off comes in the second pass (undo-passes.ts).
+      const isDue =
+        putOffStart === undefined
+          ? hasWorkToUndo(tx, task, n, memberIndex)
+          : task.undoing?.mayAsk === true;
+      if (!isDue) continue;
+      const {
+        agent = null,
+        attempt = 1,
+        start = 1,
+        deaths,
+      } = findMember(tx, task, n, memberIndex) ?? {};
+      const others = Array.from(
+        { length: memberIndex },
+        (_, i): Member => ({ ...createMember(i, null), state: "finished" }),
+      );
+      return {
+        n,
+        requires: null,
+        named: agent,
+        // `deaths` counts the workers that died at this step. It is kept, because the undo may
+        // repeat the call that killed them.
+        members: [
+          ...others,
+          {
+            ...createMember(memberIndex, agent),
+            attempt,
+            start: putOffStart ?? start,
+            ...(deaths && { deaths }),
+          },
+        ],
+      };
+    }
+  }
+  return undefined;
+}
+
+function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
+  const journal = tx.journal(task.id, step, member);
+  if (journal === undefined) return false;
+  // A called task notes such work at its callers' steps, so thousands of them need not be read.
+  const skipsSubagents =
+    journal.fanOut !== undefined &&
+    task.isIndexed === true &&
+    step !== CHECK_STEP &&
+    !isMarkedUndoable(tx, task.id, step);
+  return tx
+    .effects(task.id, step, member)
+    .some((effect) => (!skipsSubagents || effect.undo === true) && canUndo(tx, effect));
+}
+
+/** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
+export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
+  if (!isMarkedUndoable(tx, task.id, n)) return;
+  const effects = Array.from({ length: countMembers(task) }, (_, memberIndex) =>
+    tx.effects(task.id, n, memberIndex),
+  ).flat();
+  // The search through a called task from before level 4 has no bound.
+  const isOld = ({ call }: EffectRecord): boolean =>
+    call !== undefined && tx.task(call)?.isIndexed !== true;
+  if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect)))
+    unmarkUndoable(tx, task.id, n, false);
+}
+
+type MemberHistory = Pick<Member, "agent" | "attempt" | "start" | "deaths">;
+
+/**
+ * Who ran step `n`, and how often. CHECK_STEP runs the input guardrails, and has no step record.
+ */
+export function findMember(
+  tx: StateReader,
+  { id, step, check }: TaskRecord,
+  n: number,
+  memberIndex: number,
+): MemberHistory | undefined {
+  if (step?.n === n) return step.members[memberIndex];
+  if (n === CHECK_STEP)
+    return { agent: check?.agent ?? null, ...findLatestStart(tx.effects(id, n, memberIndex)) };
+  const record = tx.step(id, n);
+  const member = record?.members?.find((one) => one.member === memberIndex);
+  return member === undefined
+    ? record
+    : { agent: member.agent, ...findLatestStart(tx.effects(id, n, memberIndex)) };
+}
+
+/** The attempt and the latest start that recorded these effects. */
+export function findLatestStart(
+  effects: readonly EffectRecord[],
+): Pick<Member, "attempt" | "start"> {
+  // Each start (run of the step's code) numbers its results in its own range of 2 * SEQS_APART.
+  const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
+  return {
+    attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)),
+    start: Math.max(1, ...starts),
+  };
+}
+
+export function canUndo(
+  tx: StateReader,
+  { undo: hasUndo, undone, state, call: calledTaskId, doubt, undoes }: EffectRecord,
+): boolean {
+  const isPartOfUndo = undoes !== undefined;
+  const hasSurelyFailed = state === "failed" && doubt !== true;
+  if (undone === true || isPartOfUndo || hasSurelyFailed) return false;
+  const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
+  return (
+    hasUndo === true ||
+    (called !== undefined &&
+      (called.undoing !== undefined || findStepToUndo(tx, called) !== undefined))
+  );
+}
+
+export const isExternalCall = (effect: EffectRecord): boolean =>
+  effectKind(effect).work === "deed" || effect.call !== undefined;

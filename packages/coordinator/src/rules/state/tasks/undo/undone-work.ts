@@ -1,0 +1,228 @@
+/**
+ * Gives the facts of undone steps their earlier values back. If a step has booked a room and set
+ * the fact `room`, that fact must go with the booking.
+ *
+ * This happens when the undo begins, because the undo may wait for a person while the conversation
+ * goes on. told-calls.ts tells the model about the calls themselves.
+ *
+ * It walks backwards through the log of fact changes, and through the task's notes about its user's
+ * facts. A long walk is spread over several commands.
+ */
+import { CHECK_STEP, type Fact, type FactsDelta } from "@triad/protocol";
+import { mergeFacts, readFactChange, readFacts } from "../../conversations/facts.ts";
+import { appendNote } from "../../conversations/notes.ts";
+import { undoUserFacts, walkNotes } from "../../conversations/user-facts.ts";
+import { formatNames } from "../../records/format-names.ts";
+import type { FactsWalk, UndoWalks, WorkBudget } from "../../records/long-task-records.ts";
+import type { ConversationRecord, EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { createWorkBudget } from "../../store/postponed.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { listUndoableSteps } from "../../store/undo-index.ts";
+import { countMembers } from "../execution/members.ts";
+import { canUndo, isExternalCall } from "./undoable.ts";
+
+/** The step number of a change that no step has made, such as that of an undo. */
+const NO_STEP = 0;
+
+const FACTS_RESTORED = "The facts that the stopped work had set have their earlier values again.";
+
+interface UndoneStep {
+  readonly n: number;
+  /**
+   * The number of the conversation's last event before the step began. Set if it has work to undo.
+   */
+  readonly sees: number | undefined;
+  /** The facts that only tools without `undo` have set. */
+  readonly keptFacts: readonly string[];
+  /** The facts that tools with and without `undo` have changed. They are taken back whole. */
+  readonly mixedFacts: readonly string[];
+}
+
+/**
+ * If the facts have changed too often for one command, it changes nothing, and returns what it has
+ * found. The next call gets that as `progress`.
+ */
+export function revertUndoneWork(
+  app: Application,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+  progress?: UndoWalks,
+): ConversationRecord | { readonly walks: UndoWalks } {
+  // A rehearsal is the leader's dry run of a command.
+  const firstStep = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
+  if (firstStep === undefined) return conversation;
+  const stepCache = new Map<number, UndoneStep | undefined>();
+  const getUndoneStep = (n: number): UndoneStep | undefined => {
+    if (!stepCache.has(n))
+      stepCache.set(
+        n,
+        n < firstStep.n || n > task.steps + 1 ? undefined : readUndoneStep(app.tx, task, n),
+      );
+    return stepCache.get(n);
+  };
+  const isUndone = (step: number, name: string): boolean =>
+    getUndoneStep(step)?.keptFacts.includes(name) === false;
+  const budget = createWorkBudget();
+  const walks = {
+    notes: walkNotes(app.tx, task, isUndone, budget, progress?.notes),
+    facts: walkFacts(
+      app.tx,
+      conversation,
+      { task: task.id, sees: firstStep.sees ?? 0, isUndone },
+      budget,
+      progress?.facts,
+    ),
+  };
+  const unreadCount = walks.notes.left + walks.facts.left;
+  if (unreadCount > 0) return { walks };
+  undoUserFacts(app, task, walks.notes);
+  const origin = { task: task.id, step: NO_STEP, agent: "" };
+  const earlierFacts = collectEarlierFacts(app.tx, conversation, task.id, walks.facts);
+  let facts: FactsDelta = Object.fromEntries(
+    [...earlierFacts].map(([name, fact]) => [name, fact?.value ?? null]),
+  );
+  let merged = mergeFacts(app, conversation, facts, origin, earlierFacts);
+  if (merged === undefined) {
+    // There is no room for the earlier values any more, so the facts are deleted (null).
+    facts = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
+    merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
+  }
+  if (earlierFacts.size === 0) return merged;
+  const mixedFacts = new Set([...stepCache.values()].flatMap((step) => step?.mixedFacts ?? []));
+  const lost = [...earlierFacts.keys()].filter((name) => mixedFacts.has(name));
+  if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
+  return appendNote(app, merged, {
+    task: task.id,
+    step: firstStep.n,
+    text: describeUndo(lost),
+    facts,
+  });
+}
+
+function describeUndo(lost: readonly string[]): string {
+  if (lost.length === 0) return FACTS_RESTORED;
+  return `${FACTS_RESTORED} Calls that still stand had changed some of them too. Their changes could not be joined with the earlier values, and are lost: ${formatNames(lost)}.`;
+}
+
+function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | undefined {
+  for (const n of listUndoableSteps(tx, task, task.steps + 1, "oldestFirst")) {
+    const step = n === CHECK_STEP ? undefined : readUndoneStep(tx, task, n);
+    if (step?.sees !== undefined) return step;
+  }
+  return undefined;
+}
+
+/**
+ * Returns the step if its facts must be reverted: it has calls to undo, or it made no external
+ * call, so that its facts may derive from undone work. Work of earlier releases does not count,
+ * because nothing has kept the values that it replaced.
+ */
+function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
+  const members = Array.from({ length: countMembers(task) }, (_, member) => ({
+    member,
+    effects: tx.effects(task.id, n, member),
+  }));
+  const allEffects = members.flatMap(({ effects }) => effects);
+  const toUndo = members.flatMap(({ member, effects }) => {
+    const sees = tx.journal(task.id, n, member)?.sees;
+    return effects.flatMap((effect) =>
+      sees !== undefined && canUndo(tx, effect) ? [{ sees, effect }] : [],
+    );
+  });
+  if (toUndo.length === 0 && allEffects.some(isExternalCall)) return undefined;
+  const revertedNames = new Set(toUndo.flatMap(({ effect }) => listFactNames(effect)));
+  const standing = allEffects.filter((effect) => !canUndo(tx, effect) && effect.undone !== true);
+  return {
+    n,
+    sees: toUndo[0]?.sees,
+    keptFacts: allEffects.flatMap(listFactNames).filter((name) => !revertedNames.has(name)),
+    mixedFacts: standing.flatMap(listFactNames).filter((name) => revertedNames.has(name)),
+  };
+}
+
+/** A call of a tool or a service (a deed), or of a subagent. */
+
+const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
+  outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];
+
+interface UndoneSteps {
+  readonly task: string;
+  /** The last event before them. */
+  readonly sees: number;
+  readonly isUndone: (step: number, name: string) => boolean;
+}
+
+/**
+ * Finds the values that these steps replaced, as far as the budget allows. Changes are numbered
+ * from 1, and `left` is the next to read. A fact that somebody else has set since stays as it is.
+ */
+function walkFacts(
+  tx: StateReader,
+  { id, factChanges = 0 }: ConversationRecord,
+  { task, sees, isUndone }: UndoneSteps,
+  budget: WorkBudget,
+  progress: FactsWalk = { from: factChanges, left: factChanges, earlier: [], touched: [] },
+): FactsWalk {
+  const currentFacts = new Map(Object.entries(readFacts(tx, id)));
+  const earlier = new Map(progress.earlier);
+  const changedLater = new Set(progress.touched);
+  let { left: changeNumber } = progress;
+  for (; changeNumber > 0 && budget.records > 0; changeNumber--, budget.records--) {
+    const change = readFactChange(tx, id, changeNumber);
+    // The walk ends at a change from before the undone steps, or at an earlier undo of this task,
+    // which has taken back all that came before it.
+    if (
+      change === undefined ||
+      change.after < sees ||
+      (change.task === task && change.step === NO_STEP)
+    )
+      return { ...progress, left: 0, earlier: [...earlier] };
+    for (const [name, before] of change.before) {
+      const fact = earlier.has(name) ? earlier.get(name) : currentFacts.get(name);
+      // A deleted fact does not name its writer, so the later changes must tell.
+      const isLatestChange =
+        fact == null ? !changedLater.has(name) : fact.task === task && fact.step === change.step;
+      if (isLatestChange && change.task === task && isUndone(change.step, name))
+        earlier.set(name, before);
+      else changedLater.add(name);
+    }
+  }
+  return { ...progress, left: changeNumber, earlier: [...earlier], touched: [...changedLater] };
+}
+
+/** The values to restore. Null deletes a fact: it had no value, or that value was undone too. */
+function collectEarlierFacts(
+  tx: StateReader,
+  { id, factChanges = 0 }: ConversationRecord,
+  task: string,
+  walk: FactsWalk,
+): ReadonlyMap<string, Fact | null> {
+  const earlier = new Map(walk.earlier);
+  // Another task may have changed facts since the walk began. Those stay as they are.
+  for (let changeNumber = factChanges; changeNumber > walk.from; changeNumber--)
+    for (const [name] of readFactChange(tx, id, changeNumber)?.before ?? []) earlier.delete(name);
+  return new Map(
+    [...earlier].map(([name, fact]) => [
+      name,
+      fact !== null && fact.task !== task && wasUndone(tx, fact) ? null : fact,
+    ]),
+  );
+}
+
+/** Whether its own task has taken this value back, by the rule of `readUndoneStep`. */
+function wasUndone(tx: StateReader, { task: id, step }: Fact): boolean {
+  const task = tx.task(id);
+  if (task === undefined || task.status === "completed") return false;
+  const isUndone = (effect: EffectRecord): boolean =>
+    (task.undoing !== undefined && canUndo(tx, effect)) ||
+    (effect.undone === true && effect.state !== "failed");
+  // The task's index lists the steps that were undone, and under `steps` those that can be.
+  const lists = task.undoing === undefined ? (["undone"] as const) : (["undone", "steps"] as const);
+  // A step without an external call loses its facts with any undone step before it.
+  const steps = tx.effects(id, step, 0).some(isExternalCall)
+    ? [step]
+    : listUndoableSteps(tx, task, step, "newestFirst", lists);
+  for (const n of steps) if (tx.effects(id, n, 0).some(isUndone)) return true;
+  return false;
+}

@@ -1,0 +1,172 @@
+/**
+ * Ends a step's wait for a person or a time, and resumes the step. The wait is an effect: record
+ * number `n` in the journal of a member (one agent's part in the step). The command has one of
+ * three verdicts:
+ *
+ * - `done`: a person gives the result, such as the answer to a question.
+ * - `repeat`: a person decides that the call is made again.
+ * - `late`: the leader says that the time to answer, or a sleep, is over.
+ */
+
+import {
+  type CommandResult,
+  type EffectOutcome,
+  type EffectResolved,
+  isSleep,
+  limits,
+} from "@triad/protocol";
+import { getOpenStatus } from "../../conversations/conversation-order.ts";
+import { truncateText } from "../../conversations/notes.ts";
+import { noteAnswerer } from "../../conversations/user-facts.ts";
+import { formatQuestionId } from "../../records/question-id.ts";
+import type { EffectRecord, OpenStep } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import {
+  type JournalAddress,
+  listOpenWaits,
+  type OpenWait,
+  writeEffect,
+} from "../../store/journal.ts";
+import {
+  createResult,
+  createStoredResult,
+  type EffectResult,
+  writeResult,
+} from "../effects/results.ts";
+import { continueUndo } from "../lifecycle/task-lifecycle.ts";
+import { applyProposedEdit } from "../repeats/approval-warnings.ts";
+import { resumeStep } from "./park-step.ts";
+import { timeOutSignalWait } from "./signal-waits.ts";
+
+export function applyEffectResolved(app: Application, command: EffectResolved): CommandResult {
+  // 1. Find the wait. `resolutions` has the ids of the latest requests, to detect a repeated one.
+  const task = app.tx.task(command.task);
+  if (task === undefined) return refuseCommand("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
+  if (task.resolutions.includes(command.request))
+    return { outcome: "duplicate", task: task.id, status: task.status };
+  const { step } = task;
+  if (step === null) return refuseNotWaiting(`task ${task.id} has ended: ${task.status}`);
+  const waits = listMatchingWaits(app, step, command);
+  const [wait] = waits;
+  if (wait === undefined) return refuseNotWaiting(explainNotWaiting(app, step, command));
+  if (waits.length > 1) return refuseAmbiguous(waits, command);
+  const refusal = checkVerdict(wait.effect, command, app.at);
+  if (refusal !== undefined) return refusal;
+
+  // 2. Record the verdict, and who gave it.
+  const address = { task: task.id, step: step.n, member: wait.member.member };
+  const { verdict, by, who } = command;
+  const effect: EffectRecord = {
+    ...wait.effect,
+    ...(by === undefined ? {} : { by }),
+    ...(who === undefined ? {} : { who }),
+  };
+  switch (verdict.kind) {
+    case "done":
+      writeResult(
+        app,
+        address,
+        effect,
+        verdict.body === undefined
+          ? createResult(applyProposedEdit(effect, verdict.value))
+          : createStoredResult(verdict.body),
+      );
+      break;
+    case "repeat":
+      // A higher `round` gives the call a new idempotency key.
+      writeEffect(app, address, { ...effect, round: effect.round + 1, state: "released" });
+      break;
+    case "late":
+      endOverdueWaits(app, step, address);
+  }
+  app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
+  const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
+  app.putTask({ ...task, status: getOpenStatus(app.tx, task), resolutions });
+  noteAnswerer(app, task, effect, command);
+
+  // 3. Resume. If the person was asked to undo the whole step, the task's undo goes on instead.
+  const isStepUndoneByHand = effect.undoes === "step" && verdict.kind === "done";
+  if (isStepUndoneByHand)
+    continueUndo(app, { ...task, status: "running", resolutions }, command.assign);
+  else resumeStep(app, address, command.assign, verdict.kind === "repeat");
+  return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
+}
+
+/** A command may leave out the step and the member. */
+function listMatchingWaits(
+  { tx }: Application,
+  step: OpenStep,
+  command: EffectResolved,
+): readonly OpenWait[] {
+  if (command.step !== undefined && command.step !== step.n) return [];
+  const waits = listOpenWaits(tx, command.task, step).filter(
+    ({ effect }) => effect.n === command.n,
+  );
+  if (command.member === undefined) return waits;
+  return waits.filter(({ member }) => member.member === command.member);
+}
+
+/** Returns a refusal if the command does not fit this wait. */
+function checkVerdict(
+  effect: EffectRecord,
+  { task, n, questionId, verdict }: EffectResolved,
+  at: number,
+): CommandResult | undefined {
+  if (questionId !== undefined && questionId !== formatQuestionId(effect))
+    return refuseNotWaiting("the step now asks another question at this place");
+  if (verdict.kind !== "late" && isSleep(effect))
+    return refuseNotWaiting(`task ${task} sleeps, and asks nobody`);
+  if (verdict.kind === "late" && !isLate(effect, at))
+    return refuseNotWaiting(`effect ${n} of task ${task} still waits for an answer`);
+  return undefined;
+}
+
+const isLate = ({ until }: EffectRecord, at: number): boolean => until !== undefined && until <= at;
+
+/** Ends all waits of the member whose time is over, in the order of their times. */
+function endOverdueWaits(app: Application, step: OpenStep, address: JournalAddress): void {
+  const overdue = listOpenWaits(app.tx, address.task, step)
+    .filter(({ member, effect }) => member.member === address.member && isLate(effect, app.at))
+    .sort((a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0));
+  for (const { effect } of overdue) {
+    if (effect.signal === undefined) writeResult(app, address, effect, createTimeoutResult(effect));
+    else timeOutSignalWait(app, address, effect);
+  }
+}
+
+/** The result if nobody answered in time. */
+function createTimeoutResult({ answer, question }: EffectRecord): EffectResult | EffectOutcome {
+  if (answer?.otherwise !== undefined) return createResult(answer.otherwise);
+  // The error may reach the model and the user.
+  const subject =
+    answer?.answeredBy === "staff"
+      ? "a question for the staff"
+      : truncateText(question ?? "", limits.BODY_HEAD_LENGTH);
+  return {
+    kind: "threw",
+    error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${subject}` },
+  };
+}
+
+/** Explains to a second or late answer why it does not count. */
+function explainNotWaiting(
+  { tx }: Application,
+  step: OpenStep,
+  { task, n, member = 0 }: EffectResolved,
+): string {
+  const effect = tx.effect(task, step.n, member, n);
+  if (effect?.question == null || effect.outcome === null)
+    return `task ${task} waits for no word on effect ${n}`;
+  if (effect.outcome.kind === "threw") return `nobody answered the question of effect ${n} in time`;
+  return `the question of effect ${n} has been answered${effect.by === undefined ? "" : ` by ${effect.by}`}`;
+}
+
+function refuseNotWaiting(reason: string): CommandResult {
+  return refuseCommand("TRIAD_EFFECT_NOT_WAITING", reason);
+}
+
+function refuseAmbiguous(waits: readonly OpenWait[], { n }: EffectResolved): CommandResult {
+  const message = `several members wait at effect ${n}; name one of them`;
+  const members = waits.map(({ member }) => member.member);
+  return refuseCommand("TRIAD_BAD_REQUEST", message, { members });
+}

@@ -1,0 +1,154 @@
+/**
+ * Suspends (parks) a step that only waits, so that it occupies no worker, and resumes it when a
+ * result arrives. To resume, its code is replayed with the effects (calls and waits) that its
+ * journal has recorded. Each such run is a start.
+ *
+ * A step that waits for several subagents is replayed when all have ended, or shortly after one
+ * has, because it may need only the first answer. If a worker keeps the step in memory
+ * (kept-steps.ts), it needs no replay, and resumes at each answer.
+ *
+ * A member is one agent's part in the step, and `place` is the address of its journal. Picks are
+ * the agents and workers that the leader has chosen for steps that start now.
+ */
+
+import { type Assignment, type CommandResult, isSleep, type StepWaits } from "@triad/protocol";
+import { getOpenStatus } from "../../conversations/conversation-order.ts";
+import { keys } from "../../records/keys.ts";
+import type { EffectRecord, Member, TaskRecord } from "../../records/records.ts";
+import { type Application, ok } from "../../store/application.ts";
+import {
+  type JournalAddress,
+  readAskedEffects,
+  readJournal,
+  readUndeliveredResults,
+} from "../../store/journal.ts";
+import { hasOpenCalls, noteSuspended } from "../../store/journal-index.ts";
+import { clearWaits, replaceMember } from "../execution/assignment.ts";
+import { findOwnedStep, isOwned, type OwnedStep } from "../execution/step-owner.ts";
+import { waitForService } from "../failures/outages.ts";
+import { clearDeaths } from "../failures/suspects.ts";
+import { freeConversation, resumeTask } from "../lifecycle/task-lifecycle.ts";
+import { isKept, keepStep } from "./kept-steps.ts";
+import { awaitSignal } from "./signal-waits.ts";
+
+/**
+ * Delay before the step is replayed after the first answer, for each DELAYED_EFFECTS effects. A
+ * start replays all of them, so a wider step starts less often.
+ */
+const REPLAY_DELAY_MS = 1_000;
+const DELAYED_EFFECTS = 256;
+/**
+ * The step has nothing to do until a called task ends, a person answers, a time or a signal comes,
+ * or a service is back.
+ */
+export function applyStepWaits(app: Application, command: StepWaits): CommandResult {
+  const found = findOwnedStep(app, command);
+  if (!isOwned(found)) return found;
+  if (command.outage === undefined) parkStep(app, found.task, found.member, command);
+  else waitForService(app, found, command.outage, command.assign);
+  return { ...ok, task: found.task.id };
+}
+
+/** Suspends the step: frees its worker, and revokes its fence (fencing token). */
+export function parkStep(
+  app: Application,
+  task: OwnedStep["task"],
+  member: Member,
+  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept">>,
+): void {
+  const place = { task: task.id, step: task.step.n, member: member.member };
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
+  const openWaits = keepReachedQuestions(app, place, member.fence, wait.asks);
+  for (const effect of openWaits) if (effect.signal !== undefined) awaitSignal(app, place, effect);
+  noteSuspended(app, place, member);
+  const parked = replaceMember(task, {
+    ...rest,
+    state: "parked",
+    fence: 0,
+    workerToken: 0,
+    ...describeWait(app, place, openWaits),
+    ...(wait.isKept && keepStep(app, place, member)),
+  });
+  app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
+  const waiting: TaskRecord = { ...parked, status: getOpenStatus(app.tx, parked) };
+  app.putTask(waiting);
+  // A task that waits for a person does not block its conversation.
+  freeConversation(app, waiting);
+  // A result may have arrived while the step still ran.
+  resumeStep(app, place, wait.assign ?? []);
+}
+
+/** Whether the step `awaits` subagents or sleeps. Empty if it waits for a person or a signal. */
+function describeWait(
+  { tx }: Application,
+  place: JournalAddress,
+  openWaits: readonly EffectRecord[],
+): Pick<Member, "awaits" | "sleepsUntil"> {
+  // A wait for a signal is recorded as a sleep too.
+  const asksPerson = !openWaits.every(isSleep);
+  if (asksPerson) return {};
+  const awaitsSubagents = openWaits.length === 0 || (readJournal(tx, place).calls ?? 0) > 0;
+  if (awaitsSubagents) return { awaits: true };
+  if (openWaits.some(({ signal }) => signal !== undefined)) return {};
+  const wakeTimes = openWaits.flatMap(({ until }) => until ?? []);
+  return wakeTimes.length === 0 ? {} : { sleepsUntil: Math.min(...wakeTimes) };
+}
+
+/**
+ * Returns the open questions. Those that this start did not reach are withdrawn, because the code
+ * was edited or has taken another way after an error.
+ */
+function keepReachedQuestions(
+  app: Application,
+  { task, step, member }: JournalAddress,
+  fence: number,
+  asks: StepWaits["asks"],
+): readonly EffectRecord[] {
+  const asked = readAskedEffects(app.tx, { task, step, member });
+  const reached = new Set(asks);
+  const isReached = (effect: EffectRecord): boolean =>
+    effect.fence === fence || reached.has(effect.n);
+  for (const effect of asked) {
+    if (!isReached(effect))
+      app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
+  }
+  return asked.filter(isReached);
+}
+
+/**
+ * Starts the waiting step again if there is a result that it has not got.
+ * @param isReleased a person decided that a call is to be made again
+ */
+export function resumeStep(
+  app: Application,
+  { task: id, step, member: memberIndex }: JournalAddress,
+  picks: readonly Assignment[],
+  isReleased = false,
+): void {
+  const task = app.tx.task(id);
+  const member = task?.step?.n === step ? task.step.members[memberIndex] : undefined;
+  if (task === undefined || member === undefined || member.state === "assigned") return;
+  const isSuspended = member.state === "parked" || member.awaits === true;
+  if (!isSuspended) return;
+
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
+  const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
+  const place = { task: id, step, member: memberIndex };
+  const newResults = readUndeliveredResults(app.tx, place, member);
+  if (isKept(member)) {
+    if (newResults.length > 0 || isReleased) resumeTask(app, replaceMember(task, ready), picks);
+    return;
+  }
+  const awaitsSubagents = hasOpenCalls(app.tx, place);
+  const hasOpenWaits = awaitsSubagents || readAskedEffects(app.tx, place).length > 0;
+  if (newResults.length === 0 && !isReleased && hasOpenWaits) return;
+  // A result that is not a subagent's, or the last subagent's answer, resumes the step without
+  // delay.
+  const resumesAtOnce =
+    isReleased || newResults.some(({ call }) => call === undefined) || !awaitsSubagents;
+  const delayMs = REPLAY_DELAY_MS * Math.ceil(readJournal(app.tx, place).count / DELAYED_EFFECTS);
+  const replayAt = member.state === "waiting" ? member.retryAt : app.at + delayMs;
+  const next: Member = resumesAtOnce ? ready : { ...ready, awaits: true, retryAt: replayAt };
+  resumeTask(app, replaceMember(task, next), picks);
+}

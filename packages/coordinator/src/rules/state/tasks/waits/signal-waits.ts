@@ -1,0 +1,96 @@
+/**
+ * Begins and ends a step's wait for a signal: a named event from outside, such as "paid:order-7".
+ * The wait is a record (an effect) in the step's journal, and the signal's data becomes its result.
+ * Signals are numbered, and `after` is the last number that the wait ignores.
+ *
+ * - W1: A wait gets the first signal of its name after `after`, whether that came before or after
+ *   the wait began. It does not use the signal up.
+ * - W2: Only the step's code has the schema. If the data does not fit, it begins another wait, with
+ *   a later `after` and the same end.
+ * - W3: A waiter is listed each time its step is suspended. So a step that was retried misses
+ *   nothing. The entry of a step that is over goes with the next signal, or with its journal.
+ */
+import { type EffectOutcome, spaceOf } from "@triad/protocol";
+import type { EffectRecord } from "../../records/effect-records.ts";
+import type { SignalRecord } from "../../records/signal-records.ts";
+import type { Application } from "../../store/application.ts";
+import type { JournalAddress } from "../../store/journal.ts";
+import { getSignalId, listKeptSignals, readSignal, setWaiter } from "../../store/signal-store.ts";
+import {
+  createResult,
+  createStoredResult,
+  type EffectResult,
+  writeResult,
+} from "../effects/results.ts";
+
+/**
+ * Ends the wait at once if its signal is stored already (W1), and otherwise lists it as a waiter
+ * (W3). The caller resumes the step.
+ */
+export function awaitSignal(app: Application, place: JournalAddress, effect: EffectRecord): void {
+  if (takeKeptSignal(app, place, effect)) return;
+  setWaiter(app, place, effect, true);
+  announceChange(app, place.task);
+}
+
+function takeKeptSignal(app: Application, place: JournalAddress, effect: EffectRecord): boolean {
+  if (effect.signal === undefined) throw new Error(`effect ${effect.n} waits for no signal`);
+  const { name, after } = effect.signal;
+  const id = getSignalId(app.sha256, spaceOf(place.task), name);
+  const next = listKeptSignals(app.tx, id).find(({ seq }) => seq > after);
+  if (next !== undefined) receiveSignal(app, place, effect, readSignal(app.tx, next));
+  return next !== undefined;
+}
+
+/** The result is a ReceivedSignal. The caller resumes the step. */
+export function receiveSignal(
+  app: Application,
+  place: JournalAddress,
+  effect: EffectRecord,
+  { seq, data, body, who }: SignalRecord,
+): void {
+  const until = effect.until === undefined ? "" : `"until":${effect.until},`;
+  const result =
+    body === undefined
+      ? createResult(`{"seq":${seq},${until}"data":${data}}`)
+      : {
+          ...createStoredResult(body, JSON.stringify({ seq, until: effect.until })),
+          isSignal: true as const,
+        };
+  endSignalWait(app, place, { ...effect, ...(who !== undefined && { who }) }, result);
+}
+
+/** The deadline has passed. A signal that is still on its way to this waiter counts. */
+export function timeOutSignalWait(
+  app: Application,
+  place: JournalAddress,
+  effect: EffectRecord,
+): void {
+  if (takeKeptSignal(app, place, effect)) return;
+  const otherwise = effect.answer?.otherwise;
+  const error = { code: "TRIAD_SIGNAL_LATE", message: `the deadline ended the ${effect.question}` };
+  endSignalWait(
+    app,
+    place,
+    effect,
+    otherwise === undefined ? { kind: "threw", error } : createResult(otherwise),
+  );
+}
+
+export function endSignalWait(
+  app: Application,
+  place: JournalAddress,
+  effect: EffectRecord,
+  result: EffectResult | EffectOutcome,
+): void {
+  setWaiter(app, place, effect, false);
+  writeResult(app, place, effect, result);
+  announceChange(app, place.task);
+}
+
+/** No `waiting` event is recorded, because its readers would ask a person. */
+function announceChange(app: Application, task: string): void {
+  app.emit({ kind: "signalWait", task });
+  const caller = app.tx.task(task)?.parent;
+  if (caller !== undefined) announceChange(app, caller.task);
+}

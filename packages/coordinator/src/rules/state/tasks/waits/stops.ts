@@ -1,0 +1,85 @@
+/**
+ * A step stops if its code no longer fits its records. It then asks the staff. Only the state has
+ * the input of the recorded call, so the question gets both calls here.
+ */
+import { type EffectIntended, encodeCanonical } from "@triad/protocol";
+import type { EffectRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { findVersionByWorkerId } from "../../store/version-choice.ts";
+import { noteVersionFailure } from "../../team/version-trial.ts";
+import { replaceMember } from "../execution/assignment.ts";
+import type { OwnedStep } from "../execution/step-owner.ts";
+
+/** How much of an input is shown, and how much of that lies before the first difference. */
+const SHOWN_LENGTH = 1_500;
+const LEAD_LENGTH = 300;
+const WORDS_COMPARED = 8;
+const GROUP_LENGTH = 8;
+
+export function describeStop(
+  app: Application,
+  { member }: OwnedStep,
+  command: EffectIntended,
+): Pick<EffectRecord, "question" | "stop"> {
+  const { recorded: n = 0, call } = command.stop ?? {};
+  const recorded = app.tx.effect(command.task, command.step, command.member, n);
+  const before = recorded?.input ?? JSON.stringify(recorded?.question ?? null);
+  const now = call?.arguments ?? "";
+
+  const from = Math.max(0, countEqualStart(before, now) - LEAD_LENGTH);
+  const paragraphs = [command.question ?? ""];
+  if (recorded)
+    paragraphs.push(`Recorded (effect ${n}): ${recorded.name} ${excerpt(before, from)}`);
+  if (call) paragraphs.push(`Now: ${call.name} ${excerpt(now, from)}`);
+
+  // Stops are equal if the same edit has caused them, whatever the data of their tasks.
+  const version = findVersionByWorkerId(app.tx, member.worker) ?? "";
+  const cause = [
+    version,
+    member.agent,
+    listWords(paragraphs[0]!),
+    call?.name ?? "",
+    listAddedWords(before, now),
+  ];
+  const group = app.sha256(encodeCanonical(cause)).slice(0, GROUP_LENGTH);
+  return { question: paragraphs.join("\n\n"), stop: { version, group } };
+}
+
+/** A thrown error counts in a version's trial, as it would without the stop. */
+export function noteStopInTrial(
+  app: Application,
+  owner: OwnedStep,
+  { stop }: EffectIntended,
+): OwnedStep {
+  const member =
+    stop?.error && noteVersionFailure(app, owner.task, owner.member, stop.error, false);
+  if (member === undefined) return owner;
+
+  return { ...owner, member, task: replaceMember(owner.task, member) as OwnedStep["task"] };
+}
+
+function countEqualStart(a: string, b: string): number {
+  let count = 0;
+  while (count < a.length && a[count] === b[count]) count++;
+  return count;
+}
+
+function excerpt(text: string, from: number): string {
+  if (text.length <= SHOWN_LENGTH) return text;
+  const end = from + SHOWN_LENGTH;
+  return `${from > 0 ? "…" : ""}${text.slice(from, end).toWellFormed()}${end < text.length ? "…" : ""}`;
+}
+
+/** Without those that have digits, such as ids and times. */
+function listWords(text: string): string[] {
+  return text.split(/[ \n".,:{}[\]\\]+/).filter((word) => !/\d/.test(word));
+}
+
+function listAddedWords(before: string, now: string): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const word of listWords(now)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const word of listWords(before)) counts.set(word, (counts.get(word) ?? 0) - 1);
+
+  const added = [...counts.keys()].filter((word) => counts.get(word)! > 0);
+  return added.sort().slice(0, WORDS_COMPARED);
+}
