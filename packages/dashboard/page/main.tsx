@@ -6,7 +6,7 @@ import { App } from "./app.tsx";
 import { keepOut } from "./cluster.ts";
 import { followCluster } from "./live.ts";
 import { followQuestions } from "./open-questions.ts";
-import { sendNotices } from "./parts/notices.tsx";
+import { sendNotices } from "./parts/frame/notices.tsx";
 import { comeBack } from "./session.ts";
 
 const place = document.getElementById("page");

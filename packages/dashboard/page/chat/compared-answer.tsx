@@ -1,11 +1,11 @@
 /** One side of a comparison: how a task has answered, and what that took. */
 import type { TaskView } from "@triad/protocol/words";
 import { costWords, duration, whole } from "../format.ts";
-import { Answered } from "../parts/answered.tsx";
-import { Markdown } from "../parts/markdown.tsx";
-import { TaskStatus } from "../parts/status.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
-import { useChanges } from "../parts/use-changes.ts";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { useChanges } from "../parts/hooks/use-changes.ts";
+import { Answered } from "../parts/questions/answered.tsx";
+import { Markdown } from "../parts/values/markdown.tsx";
+import { TaskStatus } from "../parts/values/status.tsx";
 import { hrefs } from "../route.ts";
 import { OpenQuestions } from "./turn.tsx";
 

@@ -2,8 +2,8 @@
 import type { ExplainView, Requirements } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
-import { Scores } from "../parts/score.tsx";
-import { Failed } from "../parts/states.tsx";
+import { Failed } from "../parts/controls/states.tsx";
+import { Scores } from "../parts/scores/score.tsx";
 
 /** The router is asked when nothing was typed for this long. */
 const TYPING_MS = 250;

@@ -3,7 +3,7 @@
  * Names are suggested to readers who may list the agents.
  */
 import type { AgentList } from "@triad/protocol/words";
-import { useAnswer } from "../parts/use-answer.ts";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
 import { useSeesAll } from "../reader.ts";
 import { withQuery } from "../route.ts";
 import type { Order } from "./order.ts";

@@ -15,9 +15,9 @@ import {
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { plural, whole } from "../format.ts";
-import { Dialog } from "../parts/dialog.tsx";
-import { Failed } from "../parts/states.tsx";
-import { idempotencyKey } from "../parts/use-sending.ts";
+import { Dialog } from "../parts/controls/dialog.tsx";
+import { Failed } from "../parts/controls/states.tsx";
+import { idempotencyKey } from "../parts/hooks/use-sending.ts";
 import { useMay } from "../reader.ts";
 import { type Filter, LOW_SCORE } from "../task-rows.ts";
 import { pathOf, SPANS } from "./task-query.ts";

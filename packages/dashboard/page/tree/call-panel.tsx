@@ -1,18 +1,18 @@
 /** One call of a step: exactly what it was sent, and what it returned. */
 import { type EffectView, effectKind, effectWords } from "@triad/protocol/words";
 import { costWords, duration, whole } from "../format.ts";
-import { AgentLink } from "../parts/agent-link.tsx";
-import { Ago } from "../parts/ago.tsx";
-import { Answered } from "../parts/answered.tsx";
-import { HeldKey } from "../parts/held-key.tsx";
-import { Questions } from "../parts/questions.tsx";
-import { SidePanel } from "../parts/side-panel.tsx";
-import { Empty } from "../parts/states.tsx";
-import { Badge } from "../parts/status.tsx";
-import { describeState, EffectText } from "../parts/step-actions.tsx";
-import { type Figure, FigureList, type StepPanelProps } from "../parts/step-panel.tsx";
-import { TryAgain } from "../parts/try-again.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
+import { AgentLink } from "../parts/agents/agent-link.tsx";
+import { SidePanel } from "../parts/controls/side-panel.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { Answered } from "../parts/questions/answered.tsx";
+import { Questions } from "../parts/questions/questions.tsx";
+import { HeldKey } from "../parts/tasks/held-key.tsx";
+import { describeState, EffectText } from "../parts/tasks/step-actions.tsx";
+import { type Figure, FigureList, type StepPanelProps } from "../parts/tasks/step-panel.tsx";
+import { TryAgain } from "../parts/tasks/try-again.tsx";
+import { Ago } from "../parts/values/ago.tsx";
+import { Badge } from "../parts/values/status.tsx";
 import { isCommitted, type ShownStep, timesOf } from "../step-times.ts";
 import { nameCall } from "./selection.ts";
 

@@ -3,8 +3,8 @@ import { type Branch, linkRows, listLines, type TreeLine } from "@triad/protocol
 import type { TimelineView } from "@triad/protocol/words";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
-import { Failed, Loading } from "../parts/states.tsx";
-import { Shape } from "../parts/status.tsx";
+import { Failed, Loading } from "../parts/controls/states.tsx";
+import { Shape } from "../parts/values/status.tsx";
 import { hrefs } from "../route.ts";
 import { createHref, findSelected, getCall, type Selection } from "./selection.ts";
 import { createAxis } from "./time-axis.ts";

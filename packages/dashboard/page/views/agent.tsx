@@ -2,16 +2,16 @@
 
 import type { AgentView as Agent, AgentHistoryView } from "@triad/protocol/words";
 import { duration, plural, shortId } from "../format.ts";
-import { AgentDefinition } from "../parts/agent-definition.tsx";
-import { AgentState } from "../parts/agent-state.tsx";
-import { Ago } from "../parts/ago.tsx";
-import { Answered } from "../parts/answered.tsx";
-import { Columns } from "../parts/columns.tsx";
-import { QualityLines } from "../parts/quality-lines.tsx";
-import { ScrollBox } from "../parts/scroll-box.tsx";
-import { Empty } from "../parts/states.tsx";
-import { useAgentChanges } from "../parts/use-agent-changes.ts";
-import { type QueryState, useAnswer } from "../parts/use-answer.ts";
+import { AgentDefinition } from "../parts/agents/agent-definition.tsx";
+import { AgentState } from "../parts/agents/agent-state.tsx";
+import { Columns } from "../parts/charts/columns.tsx";
+import { QualityLines } from "../parts/charts/quality-lines.tsx";
+import { ScrollBox } from "../parts/controls/scroll-box.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAgentChanges } from "../parts/hooks/use-agent-changes.ts";
+import { type QueryState, useAnswer } from "../parts/hooks/use-answer.ts";
+import { Answered } from "../parts/questions/answered.tsx";
+import { Ago } from "../parts/values/ago.tsx";
 import { attemptsInWords } from "../quality-words.ts";
 import { hrefs } from "../route.ts";
 

@@ -2,13 +2,13 @@
 import type { AgentView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
-import { AgentState } from "../parts/agent-state.tsx";
-import { Answered } from "../parts/answered.tsx";
-import { Matrix } from "../parts/matrix.tsx";
-import { Empty } from "../parts/states.tsx";
-import { TeamGraph } from "../parts/team-graph.tsx";
-import { useAgentChanges } from "../parts/use-agent-changes.ts";
-import { useAnswer } from "../parts/use-answer.ts";
+import { AgentState } from "../parts/agents/agent-state.tsx";
+import { Matrix } from "../parts/agents/matrix.tsx";
+import { TeamGraph } from "../parts/agents/team-graph.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAgentChanges } from "../parts/hooks/use-agent-changes.ts";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { Answered } from "../parts/questions/answered.tsx";
 import { attemptsInWords } from "../quality-words.ts";
 import { hrefs } from "../route.ts";
 

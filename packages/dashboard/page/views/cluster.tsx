@@ -9,16 +9,16 @@ import {
 } from "@triad/protocol/words";
 import { duration, plural, whole } from "../format.ts";
 import { differing, faultsOf, isCompared } from "../health.ts";
-import { Ago } from "../parts/ago.tsx";
-import { CopyButton } from "../parts/copy-id.tsx";
-import { counted, Figure, perSecond } from "../parts/figure.tsx";
-import { HealthPage, Needs } from "../parts/health-page.tsx";
-import { LogLinks } from "../parts/log-links.tsx";
-import { Operation } from "../parts/operation.tsx";
-import type { Series } from "../parts/spark.tsx";
-import { Empty } from "../parts/states.tsx";
-import { Badge } from "../parts/status.tsx";
-import { Versions } from "../parts/versions.tsx";
+import { counted, Figure, perSecond } from "../parts/charts/figure.tsx";
+import type { Series } from "../parts/charts/spark.tsx";
+import { Operation } from "../parts/controls/operation.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { HealthPage, Needs } from "../parts/frame/health-page.tsx";
+import { LogLinks } from "../parts/frame/log-links.tsx";
+import { Versions } from "../parts/scores/versions.tsx";
+import { Ago } from "../parts/values/ago.tsx";
+import { CopyButton } from "../parts/values/copy-id.tsx";
+import { Badge } from "../parts/values/status.tsx";
 import { hrefs } from "../route.ts";
 
 /** Rates are averaged over this many seconds, because those of single seconds jump. */

@@ -1,8 +1,8 @@
 /** Shows the experiments' pictures and conclusions. */
 import { coordinators, RequestError } from "../cluster.ts";
-import { Answered } from "../parts/answered.tsx";
-import { Empty } from "../parts/states.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { Answered } from "../parts/questions/answered.tsx";
 
 interface Experiment {
   readonly name: string;

@@ -2,10 +2,10 @@
 import { type Json, type LogView as Log, parsedJson, textOf } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { exactTime } from "../format.ts";
-import { Answered } from "../parts/answered.tsx";
-import { Empty } from "../parts/states.tsx";
-import { Shape } from "../parts/status.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { Answered } from "../parts/questions/answered.tsx";
+import { Shape } from "../parts/values/status.tsx";
 
 interface Line {
   readonly at: string;

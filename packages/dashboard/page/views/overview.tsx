@@ -10,13 +10,13 @@ import {
   tasksInNeed,
 } from "../health.ts";
 import { ownSpace } from "../live.ts";
-import { AgentsToday, CostToday, useUsageToday } from "../parts/agents-today.tsx";
-import { counted, Figure, perSecond } from "../parts/figure.tsx";
-import { HealthPage, Needs } from "../parts/health-page.tsx";
-import { UrgentQuestions } from "../parts/questions.tsx";
-import type { Series } from "../parts/spark.tsx";
-import { Failed } from "../parts/states.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
+import { AgentsToday, CostToday, useUsageToday } from "../parts/agents/agents-today.tsx";
+import { counted, Figure, perSecond } from "../parts/charts/figure.tsx";
+import type { Series } from "../parts/charts/spark.tsx";
+import { Failed } from "../parts/controls/states.tsx";
+import { HealthPage, Needs } from "../parts/frame/health-page.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { UrgentQuestions } from "../parts/questions/questions.tsx";
 import { hrefs } from "../route.ts";
 import { useStore } from "../store.ts";
 import { SpaceSheet } from "./space.tsx";

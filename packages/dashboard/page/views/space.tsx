@@ -1,9 +1,9 @@
 /** The overview for readers who see only one space: its open tasks, its questions and its usage. */
 import type { SpaceOverview } from "@triad/protocol/words";
 import { plural } from "../format.ts";
-import { AgentsToday, useUsageToday } from "../parts/agents-today.tsx";
-import { UrgentQuestions } from "../parts/questions.tsx";
-import { Empty } from "../parts/states.tsx";
+import { AgentsToday, useUsageToday } from "../parts/agents/agents-today.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { UrgentQuestions } from "../parts/questions/questions.tsx";
 import { hrefs } from "../route.ts";
 
 export function SpaceSheet({ view: { space, open, waiting } }: { readonly view: SpaceOverview }) {

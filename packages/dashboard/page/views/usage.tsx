@@ -5,13 +5,13 @@
 import type { ToolUsageRow, UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { costWords, duration, percent, plural, whole } from "../format.ts";
-import { Answered } from "../parts/answered.tsx";
-import { Columns } from "../parts/columns.tsx";
-import { FailureCount } from "../parts/failure-count.tsx";
-import { ScrollBox } from "../parts/scroll-box.tsx";
-import { Empty } from "../parts/states.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
-import { useChanges } from "../parts/use-changes.ts";
+import { FailureCount } from "../parts/agents/failure-count.tsx";
+import { Columns } from "../parts/charts/columns.tsx";
+import { ScrollBox } from "../parts/controls/scroll-box.tsx";
+import { Empty } from "../parts/controls/states.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { useChanges } from "../parts/hooks/use-changes.ts";
+import { Answered } from "../parts/questions/answered.tsx";
 import { hrefs, type UsageChoice, withQuery } from "../route.ts";
 
 const READ_EVERY_MS = 10_000;

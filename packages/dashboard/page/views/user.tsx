@@ -2,16 +2,16 @@
 import { type Json, limits, type UserView as User, type UserFactView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { typedValue } from "../form-fields.ts";
-import { Ago } from "../parts/ago.tsx";
-import { Answered } from "../parts/answered.tsx";
-import { Columns } from "../parts/columns.tsx";
-import { JsonValue } from "../parts/json-value.tsx";
-import { LongText } from "../parts/long-text.tsx";
-import { Progress } from "../parts/progress.tsx";
-import { ScrollBox } from "../parts/scroll-box.tsx";
-import { Empty, Failed } from "../parts/states.tsx";
-import { useAnswer } from "../parts/use-answer.ts";
-import { useSending } from "../parts/use-sending.ts";
+import { Columns } from "../parts/charts/columns.tsx";
+import { Progress } from "../parts/controls/progress.tsx";
+import { ScrollBox } from "../parts/controls/scroll-box.tsx";
+import { Empty, Failed } from "../parts/controls/states.tsx";
+import { useAnswer } from "../parts/hooks/use-answer.ts";
+import { useSending } from "../parts/hooks/use-sending.ts";
+import { Answered } from "../parts/questions/answered.tsx";
+import { Ago } from "../parts/values/ago.tsx";
+import { JsonValue } from "../parts/values/json-value.tsx";
+import { LongText } from "../parts/values/long-text.tsx";
 import { useMay } from "../reader.ts";
 import { hrefs, withQuery } from "../route.ts";
 

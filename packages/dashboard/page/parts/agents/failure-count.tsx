@@ -1,0 +1,23 @@
+/** A table's cell that counts failures, and leads to their tasks. */
+import { whole } from "../../format.ts";
+
+interface FailureCountProps {
+  readonly failed: number;
+  readonly total: number;
+  readonly href: string;
+}
+
+export function FailureCount({ failed, total, href }: FailureCountProps) {
+  const text = total === 0 ? "–" : `${whole(failed)} of ${whole(total)}`;
+  return (
+    <td class="num">
+      {failed === 0 ? (
+        text
+      ) : (
+        <a class="tone-bad" href={href} title="Show the tasks">
+          {text}
+        </a>
+      )}
+    </td>
+  );
+}

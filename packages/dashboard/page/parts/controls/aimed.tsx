@@ -1,0 +1,36 @@
+/**
+ * Groups buttons that change something in the cluster. A click counts only if it meant them
+ * (aim.ts). They keep the focus while they are off.
+ */
+import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
+import { useAim } from "../../aim.ts";
+
+export interface AimedProps {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly onMissed: () => void;
+  readonly children: ComponentChildren;
+}
+
+export function Aimed({ label, isOn, onMissed, children }: AimedProps) {
+  const place = useRef<HTMLFieldSetElement>(null);
+  const { isStill, isMeant } = useAim(place);
+  const guard = (event: MouseEvent): void => {
+    if (!(event.target as Element).closest("button") || (isOn && isMeant(event))) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (isOn) onMissed();
+  };
+  return (
+    <fieldset
+      ref={place}
+      class={`aimed ${isOn ? "" : "is-off"}`}
+      aria-label={label}
+      aria-disabled={!isOn || !isStill}
+      onClickCapture={guard}
+    >
+      {children}
+    </fieldset>
+  );
+}

@@ -1,0 +1,74 @@
+/**
+ * Says what became of a person's decision. The element is always there, because a screen reader
+ * announces only changes of one that it knows.
+ */
+import { textOf } from "@triad/protocol/words";
+import type { ComponentChildren } from "preact";
+import { freshness, overview } from "../../live.ts";
+import { useStore } from "../../store.ts";
+import type { Sent } from "../hooks/use-sending.ts";
+import { Shape } from "../values/status.tsx";
+
+/** Why a decision is not stored yet. */
+function useHindrance(): string {
+  const isCurrent = useStore(freshness, (fresh) => fresh === "current");
+  const hasLeader = useStore(overview, (view) => view?.cluster.leader !== null);
+  return !isCurrent
+    ? "no coordinator answers"
+    : hasLeader
+      ? "the cluster has not confirmed it"
+      : "the cluster has no leader";
+}
+
+export interface ProgressProps {
+  readonly sent: Sent;
+  /** Stands before the decision when it is stored: "Answered". */
+  readonly done: string;
+  /** What happened without this reader. Replaces everything else. */
+  readonly end?: string | undefined;
+}
+
+function wordsOf({ sent, done, end }: ProgressProps, hindrance: string): ComponentChildren {
+  if (end !== undefined)
+    return (
+      <>
+        <Shape tone="off" /> <span dir="auto">{end}</span>
+      </>
+    );
+  switch (sent.state) {
+    case "missed":
+      return (
+        <>
+          <Shape tone="warn" /> The page has just moved, so this click did not count. Click again if
+          you mean it.
+        </>
+      );
+    case "sending":
+      return sent.isSlow ? (
+        <>
+          <Shape tone="warn" /> Not stored yet: {hindrance}. The page keeps trying.
+        </>
+      ) : (
+        <>
+          <span class="spinner" aria-hidden="true" /> Sending “{textOf(sent.said)}” …
+        </>
+      );
+    case "stored":
+      return (
+        <>
+          <Shape tone="ok" /> {done}: <span dir="auto">{textOf(sent.said)}</span>
+        </>
+      );
+    default:
+      return null;
+  }
+}
+
+export function Progress(props: ProgressProps) {
+  const hindrance = useHindrance();
+  return (
+    <p class="progress" role="status">
+      {wordsOf(props, hindrance)}
+    </p>
+  );
+}

@@ -1,0 +1,47 @@
+/**
+ * Tells a reader who works in another window that more questions are open. A notice has no text of
+ * a question, because locked screens show it too.
+ */
+import { useState } from "preact/hooks";
+import { plural } from "../../format.ts";
+import { urgent } from "../../open-questions.ts";
+import { wantsNotices } from "../../preferences.ts";
+import { hrefs } from "../../route.ts";
+import { useStore } from "../../store.ts";
+
+/** Phones show notices only for installed applications. */
+const isOffered =
+  "Notification" in window && isSecureContext && !/Android|iPhone|iPad/.test(navigator.userAgent);
+const isAllowed = (): boolean => isOffered && Notification.permission === "granted";
+
+export function sendNotices(): void {
+  let known = 0;
+  urgent.follow(() => {
+    const isMore = urgent.value.total > known;
+    known = urgent.value.total;
+    if (!isMore || !wantsNotices.value || !isAllowed() || document.hasFocus()) return;
+    new Notification("Triad", {
+      body: plural(known, "open question"),
+      tag: "triad-questions",
+    }).addEventListener("click", () => {
+      focus();
+      location.hash = hrefs.inbox();
+    });
+  });
+}
+
+export function NoticeSwitch() {
+  const isOn = useStore(wantsNotices) && isAllowed();
+  const [permission, setPermission] = useState<NotificationPermission>();
+  const toggle = async (): Promise<void> => {
+    if (!isOn) setPermission(await Notification.requestPermission());
+    wantsNotices.set(!isOn);
+  };
+  if (!isOffered) return null;
+  return (
+    <label class="switch only-wide">
+      <input type="checkbox" checked={isOn} onChange={() => void toggle()} /> Notify me
+      {permission === "denied" ? <span role="alert">: this browser does not allow it</span> : null}
+    </label>
+  );
+}

@@ -1,0 +1,27 @@
+/**
+ * Sets the title and the icon of the browser's tab. They show trouble and the number of open
+ * questions, also when the reader looks at another tab.
+ */
+import { useEffect } from "preact/hooks";
+import { urgent } from "../../open-questions.ts";
+import { useStore } from "../../store.ts";
+import { useHealth } from "../hooks/use-health.ts";
+
+/** The icon's colour in index.html, and those for trouble. */
+const CALM = "%234f46e5";
+const COLOURS = { ok: CALM, warn: "%23d97706", bad: "%23dc2626" } as const;
+
+const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
+const picture = icon?.href ?? "";
+
+export function TabTitle({ title }: { readonly title: string }) {
+  const { state = "ok", word = "" } = useHealth() ?? {};
+  const asked = useStore(urgent, ({ total }) => total);
+  useEffect(() => {
+    document.title = `${asked === 0 ? "" : `(${asked}) `}${state === "ok" ? "" : `${word} · `}${title} · Triad`;
+  }, [title, state, word, asked]);
+  useEffect(() => {
+    if (icon !== null) icon.href = picture.replaceAll(CALM, COLOURS[state]);
+  }, [state]);
+  return null;
+}

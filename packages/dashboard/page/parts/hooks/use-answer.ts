@@ -1,0 +1,54 @@
+/**
+ * Requests an answer for a view. It is requested again when the path or `version` changes, and the
+ * old answer stays visible meanwhile.
+ */
+import { useEffect, useRef, useState } from "preact/hooks";
+import { ask } from "../../cluster.ts";
+import { Reread } from "../../reread.ts";
+
+export interface QueryState<T> {
+  readonly value: T | undefined;
+  /** The error of the latest request. If there is also a value, that value is older. */
+  readonly error: unknown;
+  readonly again: () => void;
+}
+
+/** Without a path, nothing is requested. */
+export function useAnswer<T>(path: string | undefined, version: unknown = 0): QueryState<T> {
+  const [state, setState] = useState<{
+    readonly path: string | undefined;
+    readonly value: T | undefined;
+    readonly error: unknown;
+  }>();
+  const reread = useRef<Reread | undefined>(undefined);
+  // A new path cancels the running request. A new `version` waits for it to end (R1).
+  useEffect(() => {
+    if (path === undefined) return undefined;
+    const controller = new AbortController();
+    const { signal } = controller;
+    const own = new Reread(() =>
+      ask<T>(path, { signal }).then(
+        (value) => {
+          if (!signal.aborted) setState({ path, value, error: undefined });
+        },
+        (error: unknown) => {
+          if (!signal.aborted)
+            setState((before) => ({
+              path,
+              value: before?.path === path ? before.value : undefined,
+              error,
+            }));
+        },
+      ),
+    );
+    reread.current = own;
+    return () => {
+      reread.current = undefined;
+      own.stop();
+      controller.abort();
+    };
+  }, [path]);
+  useEffect(() => reread.current?.want(), [path, version]);
+  const mine = state?.path === path ? state : undefined;
+  return { value: mine?.value, error: mine?.error, again: () => reread.current?.want() };
+}

@@ -1,0 +1,169 @@
+/** The buttons, the text field or the form with which a person answers a question. */
+import { type Json, limits, type WaitingView } from "@triad/protocol/words";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { type AnswerKind, answerKind } from "../../answer-kind.ts";
+import { formFields } from "../../form-fields.ts";
+import { Aimed } from "../controls/aimed.tsx";
+import { ValueForm } from "../controls/value-form.tsx";
+import { useDraft } from "../hooks/use-draft.ts";
+
+export type Word =
+  | { readonly answer: string }
+  | { readonly done: unknown }
+  | { readonly repeat: true };
+
+export interface AnswerControlsProps {
+  /** Names the question in this page. */
+  readonly name: string;
+  readonly waiting: WaitingView;
+  readonly isOpen: boolean;
+  readonly send: (word: Word, said: string) => void;
+  readonly onMissed: () => void;
+}
+
+export function AnswerControls(props: AnswerControlsProps) {
+  const { name, waiting, isOpen, send, onMissed } = props;
+  const kind = answerKind(waiting);
+  const fields = formFields(waiting.schema);
+  return (
+    <Aimed label="Answer" isOn={isOpen} onMissed={onMissed}>
+      {kind.kind === "buttons" ? (
+        <Choices {...props} choices={kind.choices} />
+      ) : fields.length > 0 ? (
+        <ValueForm
+          name={name}
+          fields={fields}
+          isOpen={isOpen}
+          send={(done) => send({ done }, JSON.stringify(done))}
+        >
+          {(isChanged) => (
+            <button
+              type="submit"
+              class="choice"
+              disabled={!isChanged && fields.some(({ isRequired }) => isRequired)}
+            >
+              Answer
+            </button>
+          )}
+        </ValueForm>
+      ) : (
+        <TextAnswer name={name} kind={kind.kind} isOpen={isOpen} send={send} />
+      )}
+    </Aimed>
+  );
+}
+
+/**
+ * While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too
+ * many.
+ */
+function Choices({
+  name,
+  waiting: { tool, approval },
+  isOpen,
+  send,
+  choices,
+}: AnswerControlsProps & Omit<Extract<AnswerKind, { kind: "buttons" }>, "kind">) {
+  const [isChanging, setIsChanging] = useState<boolean>();
+  const place = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (isChanging !== undefined)
+      place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
+  }, [isChanging]);
+  const isFixed = Object.hasOwn(Object(tool?.schema), "const");
+  const fields = isFixed ? [] : formFields(tool?.schema, tool?.arguments);
+  const [draft, type] = useDraft(`${name} reason`);
+  const reason = draft.get("reason")?.trim() ?? "";
+  const choose = ({ name, value }: (typeof choices)[number]): void =>
+    value === "no" && reason !== ""
+      ? send({ done: { no: reason } }, `no: ${reason}`)
+      : send({ done: value }, name);
+  const approve = (changed: Json): void =>
+    send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
+  return (
+    <div ref={place} class="choices">
+      {isChanging === true ? (
+        <ValueForm name={name} fields={fields} isOpen={isOpen} send={approve}>
+          {(isChanged) => (
+            <>
+              <button type="submit" class="choice" disabled={!isChanged}>
+                Approve with these arguments
+              </button>
+              <button type="button" onClick={() => setIsChanging(false)}>
+                Back
+              </button>
+            </>
+          )}
+        </ValueForm>
+      ) : (
+        <>
+          {choices.map((choice) => (
+            <button
+              key={choice.name}
+              type="button"
+              class="choice"
+              dir="auto"
+              onClick={() => choose(choice)}
+            >
+              {choice.name}
+            </button>
+          ))}
+          {fields.length === 0 ? null : (
+            <button type="button" data-change onClick={() => setIsChanging(true)}>
+              Change arguments
+            </button>
+          )}
+          {approval === true ? (
+            <input
+              class="grows"
+              dir="auto"
+              aria-label="Reason for no"
+              placeholder="With no: the reason, for the model"
+              maxLength={limits.REASON_LENGTH_MAX}
+              value={draft.get("reason") ?? ""}
+              readOnly={!isOpen}
+              onInput={(event) => type("reason", event.currentTarget.value)}
+            />
+          ) : null}
+        </>
+      )}
+    </div>
+  );
+}
+
+interface TextAnswerProps extends Pick<AnswerControlsProps, "name" | "isOpen" | "send"> {
+  readonly kind: "number" | "text" | "doubt";
+}
+
+function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
+  const [draft, type] = useDraft(name);
+  const text = draft.get("answer") ?? "";
+  const isDoubt = kind === "doubt";
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    if (isOpen && text.trim() !== "") send({ answer: text }, text);
+  };
+  const label = isDoubt ? "Result of the call" : "Your answer";
+  return (
+    <form class="field-line" onSubmit={submit}>
+      <input
+        class="grows"
+        dir="auto"
+        aria-label={label}
+        placeholder={label}
+        inputMode={kind === "number" ? "decimal" : "text"}
+        value={text}
+        readOnly={!isOpen}
+        onInput={(event) => type("answer", event.currentTarget.value)}
+      />
+      <button type="submit" disabled={text.trim() === ""}>
+        {isDoubt ? "Use this result" : "Answer"}
+      </button>
+      {isDoubt ? (
+        <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
+          Call it again
+        </button>
+      ) : null}
+    </form>
+  );
+}

@@ -1,0 +1,202 @@
+/** A question to a person, with the means to answer it, and what became of it. */
+
+import type { OpenStepView } from "@triad/protocol";
+import { type OpenQuestion, questionWords, textOf, type WaitingView } from "@triad/protocol/words";
+import type { ComponentChildren } from "preact";
+import { useId } from "preact/hooks";
+import { RequestError } from "../../cluster.ts";
+import { dateTime } from "../../format.ts";
+import { personName } from "../../person.ts";
+import { questionEnd } from "../../question-end.ts";
+import { useMay } from "../../reader.ts";
+import { hrefs } from "../../route.ts";
+import type { ShownStep } from "../../step-times.ts";
+import { Progress } from "../controls/progress.tsx";
+import { Failed } from "../controls/states.tsx";
+import { useAnswer } from "../hooks/use-answer.ts";
+import { useChanges } from "../hooks/use-changes.ts";
+import { idempotencyKey, type Sent, useSending } from "../hooks/use-sending.ts";
+import { Ago, Due } from "../values/ago.tsx";
+import { LongText } from "../values/long-text.tsx";
+import { NamedValues } from "../values/named-values.tsx";
+import { AnswerControls, type Word } from "./answer-controls.tsx";
+import { EqualStops } from "./equal-stops.tsx";
+
+/** A longer question gets a box of its own. */
+const LINE_LENGTH = 400;
+const READ_EVERY_MS = 1_000;
+
+export interface Asked {
+  readonly task: string;
+  readonly waiting: WaitingView;
+  /** The task's input and address, where the view does not show the task itself. */
+  readonly about?: { readonly text: string; readonly href: string } & Partial<
+    Pick<OpenQuestion, "conversation" | "askedAt">
+  > & {
+      readonly user?: string | undefined;
+    };
+  /** If the task's own deadline counts too. */
+  readonly dueAt?: string | undefined;
+}
+
+export interface QuestionProps extends Asked {
+  readonly name: string;
+  /** Whether the view's latest data has this question. If not, it may be over. */
+  readonly isListed: boolean;
+  /** Gets what became of the reader's answer, also if the question is no longer shown by then. */
+  readonly onSent?: (sent: Sent) => void;
+  /** Stands below the answers. */
+  readonly children?: ComponentChildren;
+}
+
+/**
+ * How the question ended without this reader. Reads the step only if the view's data no longer has
+ * the question.
+ */
+function useEnd(
+  { task, waiting, isListed }: QuestionProps,
+  isAnswered: boolean,
+): string | undefined {
+  const version = useChanges((row) => row.task === task, READ_EVERY_MS, task);
+  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false&after=${waiting.n - 1}&limit=1`;
+  const { value } = useAnswer<ShownStep>(isListed || isAnswered ? undefined : path, version);
+  return value === undefined ? undefined : questionEnd(waiting, value);
+}
+
+/** The question is over, and no further answer can change that. */
+const isFinal = (error: unknown): boolean =>
+  error instanceof RequestError &&
+  (error.code === "TRIAD_EFFECT_NOT_WAITING" || error.code === "TRIAD_TASK_NOT_FOUND");
+
+/** If the cluster did not refuse the answer, only its confirmation may be missing. */
+export function refusalOf(said: string, error: unknown): string {
+  const isRefused = error instanceof RequestError && error.status >= 400 && error.status < 500;
+  return isRefused
+    ? `Your answer “${textOf(said)}” was not stored.`
+    : `It is not known whether your answer “${textOf(said)}” was stored. You can answer again: only one answer counts.`;
+}
+
+function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }: QuestionProps) {
+  const { sent, send, miss } = useSending(onSent);
+  const answer = (word: Word, said: string): void => {
+    const by = personName.value.trim();
+    const question = { step, member, ...(questionId === undefined ? {} : { questionId }) };
+    const body = {
+      ...word,
+      ...question,
+      idempotencyKey: idempotencyKey(),
+      ...(by === "" ? {} : { by }),
+    };
+    send(
+      by === "" ? said : `${said}, by ${by}`,
+      `/v1/tasks/${encodeURIComponent(task)}/effects/${n}`,
+      { method: "POST", body },
+    );
+  };
+  return { sent, answer, miss };
+}
+
+/** A list has only the beginning of a long question. Nobody answers before all of it is here. */
+function useWholeQuestion(listed: WaitingView): {
+  readonly waiting: WaitingView;
+  readonly error: unknown;
+} {
+  const { value, error } = useAnswer<OpenStepView>(listed.wholeAt, listed.questionId);
+  const whole = value?.waitingFor?.find(
+    ({ n, member, questionId }) =>
+      n === listed.n && member === listed.member && questionId === listed.questionId,
+  );
+  return { waiting: whole ?? listed, error };
+}
+
+export function Question(props: QuestionProps) {
+  const { waiting, error } = useWholeQuestion(props.waiting);
+  const { task, name, about, dueAt: until = waiting.until } = props;
+  const { sent, answer, miss } = useAnswering(props);
+  // The reader's own answer may be in the view's data before the cluster has confirmed it.
+  const end = useEnd(props, sent.state === "sending" || sent.state === "stored");
+  const label = useId();
+  const mayAnswer = useMay("answer");
+  const isAnswered =
+    sent.state === "sending" ||
+    sent.state === "stored" ||
+    (sent.state === "refused" && isFinal(sent.error));
+  const isOpen = end === undefined && !isAnswered;
+  const { agent, input, question, tool } = waiting;
+  // The first line of an approval has the arguments as JSON. They are shown one by one instead.
+  const text =
+    tool === undefined
+      ? questionWords(waiting)
+      : questionWords(waiting).replace(/^[^\n]*/, () => `May the tool “${tool.name}” be called?`);
+  const isLong = text.length > LINE_LENGTH;
+  return (
+    <fieldset
+      class={`question ${isOpen ? "" : "is-over"}`}
+      aria-labelledby={label}
+      aria-describedby={about && `${label}-about`}
+      tabIndex={-1}
+    >
+      {about === undefined ? null : (
+        <div id={`${label}-about`}>
+          <p class="question-about" dir="auto">
+            <a href={about.href}>{about.text}</a>
+          </p>
+          <small class="quiet">
+            Task <code>{task}</code>
+            {about.user === undefined ? null : (
+              <>
+                {" "}
+                for{" "}
+                <a href={hrefs.user(about.user, task)}>
+                  <bdi>{about.user}</bdi>
+                </a>
+              </>
+            )}
+            {about.askedAt === undefined ? null : (
+              <>
+                , asked <Ago at={about.askedAt} />
+              </>
+            )}
+          </small>
+        </div>
+      )}
+      <p id={label} class="question-text" dir="auto">
+        <strong>{agent} asks:</strong> <bdi>{isLong ? "" : text}</bdi>
+      </p>
+      {isLong ? <LongText text={text} label="Question" /> : null}
+      {question !== undefined || input === undefined ? null : (
+        <LongText text={input} label="Input of the call" />
+      )}
+      {tool === undefined ? null : <NamedValues of={tool.arguments} />}
+      {until === undefined ? null : (
+        <p class="quiet">
+          It waits until <time dateTime={until}>{dateTime(until)}</time> (<Due at={until} />
+          ).
+        </p>
+      )}
+      {waiting.answeredBy === "user" ? <p class="quiet">Only the task’s user may answer.</p> : null}
+      {error === undefined ? null : (
+        <Failed error={error} note="The rest of this question could not be loaded." />
+      )}
+      <div class="decision">
+        {mayAnswer && waiting.wholeAt === undefined ? (
+          <AnswerControls
+            name={name}
+            waiting={waiting}
+            isOpen={isOpen}
+            send={answer}
+            onMissed={miss}
+          />
+        ) : null}
+        <Progress sent={sent} done="Answered" end={end} />
+      </div>
+      {sent.state === "refused" ? (
+        <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} />
+      ) : null}
+      {mayAnswer && waiting.stop !== undefined ? (
+        <EqualStops group={waiting.stop} choices={waiting.choices ?? []} isOpen={isOpen} />
+      ) : null}
+      {props.children}
+    </fieldset>
+  );
+}

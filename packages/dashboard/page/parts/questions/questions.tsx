@@ -1,0 +1,132 @@
+/**
+ * Lists open questions to people. A question keeps its place when it is over, until the reader
+ * leaves the view or removes it: otherwise the next one would come to stand where somebody is about
+ * to click.
+ */
+import { type OpenQuestion, plural } from "@triad/protocol/words";
+import { useRef, useState } from "preact/hooks";
+import { urgent } from "../../open-questions.ts";
+import { personName, setPersonName } from "../../person.ts";
+import { useMay } from "../../reader.ts";
+import { hrefs } from "../../route.ts";
+import { useStore } from "../../store.ts";
+import { Failed } from "../controls/states.tsx";
+import { type Asked, Question } from "./question.tsx";
+import { FoldedContext } from "./question-context.tsx";
+
+/**
+ * With so many questions in the list, further ones wait until the reader removes those that are
+ * over.
+ */
+const SHOWN_MAX = 50;
+
+export function Name() {
+  const name = useStore(personName);
+  return (
+    <label class="person">
+      Your name{" "}
+      <input
+        dir="auto"
+        maxLength={64}
+        autocomplete="name"
+        placeholder="stored with the answer"
+        value={name}
+        onInput={(event) => setPersonName(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+export function askedOf({
+  task,
+  conversation,
+  input,
+  user,
+  askedAt,
+  dueAt,
+  waiting,
+}: OpenQuestion): Asked {
+  return {
+    task,
+    waiting,
+    dueAt,
+    about: {
+      text: input || task,
+      href: hrefs.conversation(conversation, task),
+      conversation,
+      askedAt,
+      user,
+    },
+  };
+}
+
+export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: Asked): string =>
+  [task, step, member, n, questionId].join("/");
+
+interface QuestionsProps {
+  readonly of: readonly Asked[];
+  /**
+   * These are only the most urgent questions. One that is no longer among them may still be open.
+   */
+  readonly isPart?: boolean;
+}
+
+export function Questions({ of: open, isPart = false }: QuestionsProps) {
+  const mayAnswer = useMay("answer");
+  const kept = useRef(new Map<string, Asked>());
+  const [, setRemovals] = useState(0);
+  const list = useRef<HTMLUListElement>(null);
+  const listed = new Map(open.map((asked) => [nameOf(asked), asked]));
+  for (const [name, asked] of listed)
+    if (kept.current.has(name) || kept.current.size < SHOWN_MAX) kept.current.set(name, asked);
+  if (kept.current.size === 0) return null;
+  const gone = [...kept.current.keys()].filter((name) => !listed.has(name));
+  const remove = (): void => {
+    for (const name of gone) kept.current.delete(name);
+    setRemovals((before) => before + 1);
+    list.current?.focus(); // The button may be gone.
+  };
+  return (
+    <div class="questions">
+      {mayAnswer ? <Name /> : null}
+      <ul ref={list} tabIndex={-1} aria-label="Questions">
+        {[...kept.current].map(([name, asked]) => (
+          <li key={name}>
+            <Question {...asked} name={name} isListed={listed.has(name)}>
+              {asked.about?.conversation === undefined ? null : (
+                <FoldedContext conversation={asked.about.conversation} />
+              )}
+            </Question>
+          </li>
+        ))}
+      </ul>
+      {gone.length === 0 ? null : (
+        <p>
+          <button type="button" onClick={remove}>
+            Remove{" "}
+            {plural(gone.length, isPart ? "answered or less urgent question" : "answered question")}
+          </button>
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The most urgent questions of all tasks, and the way to the others. */
+export function UrgentQuestions() {
+  const { questions, total, error } = useStore(urgent);
+  const more = total - questions.length;
+  return (
+    <>
+      <Questions of={questions.map(askedOf)} isPart={more > 0} />
+      {more > 0 ? (
+        <p>
+          <a href={hrefs.inbox()}>{plural(more, "more question")} in the inbox</a>
+        </p>
+      ) : null}
+      {error === undefined ? null : (
+        <Failed error={error} note="The open questions can't be read now." />
+      )}
+    </>
+  );
+}

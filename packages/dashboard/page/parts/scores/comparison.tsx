@@ -1,0 +1,28 @@
+/** Shows a mean with its interval, and what a comparison has found. */
+import { type IntervalView, intervalWords, type VariantView } from "@triad/protocol/words";
+import { Badge } from "../values/status.tsx";
+
+const TONES = {
+  learning: "run",
+  better: "ok",
+  worse: "bad",
+  "no difference": "off",
+  stopped: "bad",
+} as const;
+
+export function Compared({ state }: { readonly state: VariantView["state"] }) {
+  return <td>{state === undefined ? null : <Badge tone={TONES[state]}>{state}</Badge>}</td>;
+}
+
+export function IntervalCell({
+  of,
+  hasSigns = false,
+}: {
+  readonly of: IntervalView | undefined;
+  readonly hasSigns?: boolean;
+}) {
+  return <td class="num interval">{of === undefined ? "–" : intervalWords(of, hasSigns)}</td>;
+}
+
+export const INTERVALS =
+  "The intervals are 95 %, and hold however often you look. A conversation counts once.";

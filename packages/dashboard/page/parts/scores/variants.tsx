@@ -1,0 +1,166 @@
+/** Shows what an agent has learned about its variants: a table, and their shares over time. */
+import {
+  type AgentVariantsView,
+  AS_WRITTEN,
+  RATING_SCORE,
+  type VariantView,
+} from "@triad/protocol/words";
+import { useEffect } from "preact/hooks";
+import { duration, percent, usd, whole } from "../../format.ts";
+import { Columns } from "../charts/columns.tsx";
+import { Operation } from "../controls/operation.tsx";
+import { ScrollBox } from "../controls/scroll-box.tsx";
+import { useAnswer } from "../hooks/use-answer.ts";
+import { Ago } from "../values/ago.tsx";
+import { Compared, INTERVALS, IntervalCell } from "./comparison.tsx";
+
+/** A person's stop changes no task, so the view is also read again by the clock. */
+const EVERY_MS = 3_000;
+const COLOURS = 6;
+const COLUMNS = [
+  "Variant",
+  "State",
+  "Share|num",
+  "Scored|num",
+  "Score|num",
+  "Difference|num",
+  "Cost|num",
+  "Took|num",
+  "Change",
+];
+
+const colourOf = (k: number): string => `variant-${k === 0 ? 0 : 1 + ((k - 1) % (COLOURS - 1))}`;
+
+/** Nothing if the agent has no variants. */
+export function Variants({ agent }: { readonly agent: string }) {
+  const { value, again } = useAnswer<{ readonly agents: readonly AgentVariantsView[] }>(
+    `/v1/variants?agent=${encodeURIComponent(agent)}`,
+  );
+  const [view] = value?.agents ?? [];
+  const hasVariants = view !== undefined;
+  useEffect(() => {
+    const timer = hasVariants ? setInterval(again, EVERY_MS) : undefined;
+    return () => clearInterval(timer);
+  }, [hasVariants]);
+  if (view === undefined) return null;
+  return (
+    <section aria-labelledby="variants">
+      <h4 id="variants">Variants</h4>
+      <p class="lead">
+        They learn from{" "}
+        {view.learnsFrom === RATING_SCORE ? "people's ratings" : `the score ${view.learnsFrom}`}.{" "}
+        {INTERVALS}
+      </p>
+      <ScrollBox label="Variants">
+        <table>
+          <Columns of={COLUMNS} />
+          <tbody>
+            {view.variants.map((one, k) => (
+              <Row key={one.name} agent={agent} one={one} k={k} />
+            ))}
+          </tbody>
+        </table>
+      </ScrollBox>
+      {view.variants.map(({ name, stopped }) =>
+        stopped === undefined ? null : (
+          <p key={name} class="tone-bad">
+            {name} was stopped <Ago at={stopped.at} />: {stopped.reason}.
+          </p>
+        ),
+      )}
+      <Shares view={view} />
+    </section>
+  );
+}
+
+function Row({
+  agent,
+  one,
+  k,
+}: {
+  readonly agent: string;
+  readonly one: VariantView;
+  readonly k: number;
+}) {
+  const isStopped = one.stopped !== undefined;
+  const change = (runs: boolean, name: string, means: string) => (
+    <Operation
+      name={name}
+      title={`${name} the variant ${one.name}`}
+      means={means}
+      path={`/v1/agents/${encodeURIComponent(agent)}/variants`}
+      body={{ variant: one.name, runs }}
+      isOffered={one.name !== AS_WRITTEN && runs === isStopped}
+    />
+  );
+  return (
+    <tr>
+      <th scope="row">
+        <span class={`variant-key ${colourOf(k)}`} /> {one.name}
+        <span class="quiet variant-about" title={one.about} dir="auto">
+          {one.about}
+        </span>
+      </th>
+      <Compared state={one.state} />
+      <td class="num">{percent(one.share)}</td>
+      <td class="num">
+        {whole(one.scored)} of {whole(one.conversations)}
+      </td>
+      <IntervalCell of={one.score} />
+      <IntervalCell of={one.difference} hasSigns />
+      <td class="num">{one.costUsd === null ? "–" : usd(one.costUsd)}</td>
+      <td class="num">{one.latencyMs === null ? "–" : duration(one.latencyMs)}</td>
+      <td>
+        {change(
+          false,
+          "Stop",
+          "It gets no more conversations. Those that have it draw again at their next step.",
+        )}
+        {change(true, "Start", "It begins anew, without its earlier scores.")}
+      </td>
+    </tr>
+  );
+}
+
+/**
+ * The shares lie on top of each other. What stays empty belonged to variants that the agent no
+ * longer has.
+ */
+function Shares({ view: { history = [], variants } }: { readonly view: AgentVariantsView }) {
+  const [first, last] = [history[0], history.at(-1)];
+  if (first === undefined || last === undefined || first === last) return null;
+  const edge = (count: number): readonly string[] =>
+    history.map(({ conversations, shares }) => {
+      const below = variants
+        .slice(0, count)
+        .reduce(
+          (sum, { name }) => sum + (Object.hasOwn(shares, name) ? (shares[name] ?? 0) : 0),
+          0,
+        );
+      return `${(100 * conversations) / last.conversations},${100 - 100 * below}`;
+    });
+  return (
+    <figure class="card variant-shares">
+      <figcaption>Shares of new conversations, from 0 to 100 %</figcaption>
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+        {variants.map(({ name }, k) => (
+          <polygon
+            key={name}
+            class={colourOf(k)}
+            points={[...edge(k + 1), ...edge(k).toReversed()].join(" ")}
+          >
+            <title>{name}</title>
+          </polygon>
+        ))}
+      </svg>
+      <p class="quiet variant-axis">
+        <span>
+          first conversation, <Ago at={first.at} />
+        </span>
+        <span>
+          after {whole(last.conversations)}, <Ago at={last.at} />
+        </span>
+      </p>
+    </figure>
+  );
+}

@@ -1,0 +1,214 @@
+/**
+ * Lists the tasks of a conversation with their state, cost and questions, and with buttons to
+ * change them.
+ */
+
+import { answererWords } from "@triad/protocol/internal";
+import {
+  type AskedView,
+  answerWords,
+  describeFailedCall,
+  END_STATUSES,
+  questionWords,
+  refusalWords,
+  type TaskTimelineView,
+} from "@triad/protocol/words";
+import { costWords, duration, plural, shortId, whole } from "../../format.ts";
+import { useMay } from "../../reader.ts";
+import { hrefs } from "../../route.ts";
+import { Aimed } from "../controls/aimed.tsx";
+import { Progress } from "../controls/progress.tsx";
+import { Failed } from "../controls/states.tsx";
+import { idempotencyKey, useSending } from "../hooks/use-sending.ts";
+import { TaskScores } from "../scores/task-scores.tsx";
+import { Ago } from "../values/ago.tsx";
+import { Id } from "../values/copy-id.tsx";
+import { Files } from "../values/files.tsx";
+import { TaskStatus } from "../values/status.tsx";
+import { GoesOn } from "./goes-on.tsx";
+
+const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
+
+/** A button that changes a task with one request. */
+export function Change({
+  name,
+  method,
+  path,
+}: {
+  readonly name: string;
+  readonly method: "POST" | "DELETE";
+  readonly path: string;
+}) {
+  const { sent, send, miss } = useSending();
+  const may = useMay("submit");
+  const change = (): void =>
+    send(
+      name,
+      path,
+      method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method },
+    );
+  if (!may) return null;
+  return (
+    <div class="decision">
+      <Aimed label={`${name} the task`} isOn={sent.state !== "sending"} onMissed={miss}>
+        <button type="button" onClick={change}>
+          {name}
+        </button>
+      </Aimed>
+      <Progress sent={sent} done="Done" />
+      {sent.state === "refused" ? <Failed error={sent.error} /> : null}
+    </div>
+  );
+}
+
+export function Asked({
+  conversation,
+  task,
+  asked,
+}: {
+  readonly conversation: string;
+  readonly task: string;
+  readonly asked: AskedView;
+}) {
+  const { agent, step, answer, endedAt } = asked;
+  const answerer = answererWords(asked);
+  const by = answerer === undefined ? "" : ` by ${answerer}`;
+  return (
+    <li>
+      <a href={hrefs.conversation(conversation, task, step)}>{agent}</a> asked:{" "}
+      <span dir="auto">{questionWords(asked)}</span>{" "}
+      {endedAt === undefined ? (
+        <span class="quiet">not answered</span>
+      ) : (
+        <>
+          <strong dir="auto">
+            {answer === undefined ? "no answer in time" : answerWords(answer)}
+          </strong>{" "}
+          <span class="quiet">
+            {answer === undefined ? "" : `answered${by} `}
+            <Ago at={endedAt} />
+          </span>
+        </>
+      )}
+    </li>
+  );
+}
+
+/** A bar may stand for several steps, so the last one's number tells. */
+export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number =>
+  steps.at(-1)?.n ?? stepsLeftOut;
+
+function figuresOf(task: TaskTimelineView): string {
+  const { openedAt, endedAt, usage } = task;
+  return [
+    ...(endedAt === undefined
+      ? []
+      : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`]),
+    plural(stepCount(task), "step"),
+    ...(usage === undefined
+      ? []
+      : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, costWords(usage)]),
+  ].join(" · ");
+}
+
+function TaskLine({
+  conversation,
+  task,
+}: {
+  readonly conversation: string;
+  readonly task: TaskTimelineView;
+}) {
+  const { asked = [], status, error, calledBy, refusal, steeredBy } = task;
+  const path = `/v1/tasks/${encodeURIComponent(task.task)}`;
+  const failedStep = stepCount(task) + 1;
+  return (
+    <li class="task-line">
+      <TaskStatus
+        status={status}
+        refusal={refusal}
+        steeredBy={steeredBy}
+        queued={task.queued}
+        sleeps={task.sleepsUntil !== undefined}
+      />
+      <div class="task-line-text">
+        <p dir="auto">{task.input === "" ? "(empty)" : task.input}</p>
+        <p class="quiet">
+          <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> ·{" "}
+          {figuresOf(task)}
+          {task.user === undefined ? null : (
+            <>
+              {" · for "}
+              <a href={hrefs.user(task.user, task.task)}>
+                <bdi>{task.user}</bdi>
+              </a>
+            </>
+          )}
+        </p>
+        <Files of={task.outputFiles} />
+        <GoesOn of={task} />
+        {calledBy === undefined ? null : (
+          <p class="quiet">
+            called by{" "}
+            <a href={hrefs.conversation(calledBy.conversation, calledBy.task, calledBy.step)}>
+              step {calledBy.step}
+            </a>{" "}
+            of {shortId(calledBy.task)}
+          </p>
+        )}
+        {asked.length === 0 ? null : (
+          <ul class="asked" aria-label="Questions to people">
+            {asked.map((one) => (
+              <Asked
+                key={`${one.step}/${one.member}/${one.n}`}
+                conversation={conversation}
+                task={task.task}
+                asked={one}
+              />
+            ))}
+          </ul>
+        )}
+        {task.failedCalls?.map((call) => (
+          <p key={`${call.kind}:${call.name}`} class="tone-bad">
+            <a href={hrefs.conversation(conversation, task.task, call.step)}>In step {call.step}</a>
+            , the {describeFailedCall(call)}
+          </p>
+        ))}
+        <TaskScores task={task} />
+        {refusal === undefined ? null : <p class="tone-warn">{refusalWords(refusal)}</p>}
+        {steeredBy === undefined ? null : (
+          <p class="quiet">A newer message took over. Nothing was undone.</p>
+        )}
+        {error === undefined || steeredBy !== undefined ? null : (
+          <p class="tone-bad" dir="auto">
+            <code>{error.code}</code> {error.message}
+          </p>
+        )}
+        {status === "failed" ? (
+          <div class="field-line">
+            <a href={hrefs.conversation(conversation, task.task, failedStep)}>See what it did</a>
+            <Change name="Retry" method="POST" path={`${path}/retry`} />
+          </div>
+        ) : ENDED.has(status) ? null : (
+          <Change name="Cancel" method="DELETE" path={path} />
+        )}
+      </div>
+    </li>
+  );
+}
+
+/** Newest first. */
+export function TaskLines({
+  conversation,
+  tasks,
+}: {
+  readonly conversation: string;
+  readonly tasks: readonly TaskTimelineView[];
+}) {
+  return (
+    <ul class="task-lines">
+      {tasks.toReversed().map((task) => (
+        <TaskLine key={task.task} conversation={conversation} task={task} />
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,33 @@
+/** The links from a step to its new tries, as far as the reader may make them. */
+import type { AgentView } from "@triad/protocol/words";
+import { useIsOperator, useMay } from "../../reader.ts";
+import { hrefs } from "../../route.ts";
+import type { ShownStep } from "../../step-times.ts";
+import { useAnswer } from "../hooks/use-answer.ts";
+
+export function TryAgain({ step: { task, n, agent, isInternal } }: { readonly step: ShownStep }) {
+  const [maySubmit, isOperator] = [useMay("submit"), useIsOperator()];
+  const mayEdit = isOperator && !isInternal && agent !== null;
+  // An agent that has left the team has no instructions to edit.
+  const { value } = useAnswer<AgentView>(
+    mayEdit ? `/v1/agents/${encodeURIComponent(agent)}` : undefined,
+  );
+  if (!maySubmit) return null;
+  if (isInternal && !isOperator)
+    return (
+      <p class="step-again quiet">
+        To try this internal agent again, you need the right “operate” without a space.
+      </p>
+    );
+  return (
+    <p class="step-again">
+      <a href={isInternal ? hrefs.compare(task, n) : hrefs.try("", task, n)}>Try this step again</a>
+      {value?.instructed && (
+        <>
+          {" · "}
+          <a href={hrefs.compare(task, n)}>Try other instructions</a>
+        </>
+      )}
+    </p>
+  );
+}

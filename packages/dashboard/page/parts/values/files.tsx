@@ -1,0 +1,75 @@
+/**
+ * The files of a message or of an answer. A user made them, so none may run here: a picture is only
+ * shown in an `img`, and every other file is saved as plain bytes.
+ */
+import { type FileView, PICTURE_TYPES } from "@triad/protocol/words";
+import { useEffect, useState } from "preact/hooks";
+import { request } from "../../cluster.ts";
+import { whole } from "../../format.ts";
+import { Failed } from "../controls/states.tsx";
+
+const PICTURE_BYTES_MAX = 20 * 1024 * 1024;
+/** The browser has begun to save the file by then. */
+const SAVED_MS = 60_000;
+
+/** The page's token is no cookie, so a plain link to the file would be refused. */
+async function addressOf({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
+  const answer = await request(
+    `/v1/files/${encodeURIComponent(id)}`,
+    signal === undefined ? {} : { signal },
+  );
+  return URL.createObjectURL(new Blob([await answer.blob()], { type }));
+}
+
+async function save(file: FileView): Promise<void> {
+  const href = await addressOf(file, "application/octet-stream");
+  Object.assign(document.createElement("a"), { href, download: file.name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), SAVED_MS);
+}
+
+function OneFile({ file }: { readonly file: FileView }) {
+  const { id, name, type, bytes } = file;
+  const [picture, setPicture] = useState<string>();
+  const [error, setError] = useState<unknown>();
+  useEffect(() => {
+    if (!PICTURE_TYPES.includes(type) || bytes > PICTURE_BYTES_MAX) return undefined;
+    const left = new AbortController();
+    const shown = (address: string): void => {
+      if (left.signal.aborted) URL.revokeObjectURL(address);
+      else left.signal.addEventListener("abort", () => URL.revokeObjectURL(address));
+      setPicture(address);
+    };
+    addressOf(file, type, left.signal).then(
+      shown,
+      (reason: unknown) => left.signal.aborted || setError(reason),
+    );
+    return () => left.abort();
+  }, [id]);
+  return (
+    <li>
+      {picture === undefined ? null : <img src={picture} alt={name} />}
+      <button
+        type="button"
+        title="Save this file"
+        onClick={() => save(file).then(() => setError(undefined), setError)}
+      >
+        <bdi>{name}</bdi>
+      </button>
+      <small class="quiet">
+        {type}, {whole(Math.ceil(bytes / 1024))} KiB
+      </small>
+      {error === undefined ? null : <Failed error={error} />}
+    </li>
+  );
+}
+
+export function Files({ of: files = [] }: { readonly of: readonly FileView[] | undefined }) {
+  if (files.length === 0) return null;
+  return (
+    <ul class="files" aria-label="Files">
+      {files.map((file, at) => (
+        <OneFile key={`${at} ${file.id}`} file={file} />
+      ))}
+    </ul>
+  );
+}
