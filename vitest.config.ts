@@ -12,7 +12,7 @@ const ALL = ["{packages,examples,bench,research}/*/test/**/*.test.ts", "test/**/
  */
 const PROCESSES = [
   "**/test/cluster.test.ts",
-  "packages/agent-worker/test/worker.test.ts",
+  "packages/agent-worker/test/process/worker.test.ts",
   "**/test/integration/**/*.test.ts",
   "test/stories/integration/*.test.ts",
 ];
@@ -64,7 +64,7 @@ const ORDER = [
     "check-team",
     "source-watch",
     "raw-http",
-    "agent-worker/test/main",
+    "agent-worker/test/process/main",
   ],
   // The project `processes`.
   ...["stories", "benchmarks", "large", "upgrade", "dashboard"],

@@ -24,9 +24,9 @@ const EXEMPT = [
   "**/node_modules/**",
   // These describe the function, or older releases.
   "docs/*/{define-team,upgrading}.md",
-  "packages/agent-worker/test/define.test.ts",
+  "packages/agent-worker/test/authoring/define.test.ts",
   // It tests which level a value needs.
-  "packages/coordinator/test/services/older-levels.test.ts",
+  "packages/coordinator/test/rules/older-levels.test.ts",
   // Older releases run these teams too.
   "test/released/**",
   "test/integration/teams/orders.ts",

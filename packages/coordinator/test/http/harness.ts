@@ -13,7 +13,7 @@ import { createHttpServer, type HttpServerOptions, listen } from "../../src/api/
 import { createMetrics, type Metrics } from "../../src/api/metrics/metrics.ts";
 import type { Commands } from "../../src/api/requests/commands.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import { ObservedState } from "../observer/observed-state.ts";
+import { ObservedState } from "../api/observed-state.ts";
 import { FakeCoordinator } from "./fake-coordinator.ts";
 import { FakeObserver } from "./fake-observer.ts";
 

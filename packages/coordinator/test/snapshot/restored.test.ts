@@ -5,8 +5,8 @@
 import { encodeCommands } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { TaskWaiters } from "../../src/api/streams/task-waiters.ts";
-import { SingleCoordinator } from "../services/single-coordinator.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { SingleCoordinator } from "../support/single-coordinator.ts";
 
 async function propose(
   one: SingleCoordinator,

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { conversationsOf } from "../../src/api/views/user-view.ts";
 import { ownsFile } from "../../src/rules/state/accounts/owners.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { ObservedState } from "../observer/observed-state.ts";
+import { ObservedState } from "../api/observed-state.ts";
 import {
   finished,
   manifest,

@@ -4,7 +4,7 @@
  */
 import { EXIT_KILLED, EXIT_SURVIVED } from "@triad/testkit";
 import fc from "fast-check";
-import { equalRequestsMakeOneTask } from "../services/one-task.ts";
+import { equalRequestsMakeOneTask } from "../support/one-task.ts";
 import { effectMoves, playEffects } from "./effect-history.ts";
 import { onlyAnExperimentIsUnsafe, unsafeGrowsAsTheorySays } from "./experiment-history.ts";
 import { move, playToTheEnd } from "./random-history.ts";

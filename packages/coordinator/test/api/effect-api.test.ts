@@ -1,0 +1,79 @@
+/**
+ * An answer counts only for the question that the person read, even if the step now asks another
+ * one at the same place.
+ */
+import { describe, expect, it } from "vitest";
+import { EffectApi } from "../../src/api/requests/effect-api.ts";
+import { taskView } from "../../src/api/views/task-view.ts";
+import { openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { ObservedState } from "./observed-state.ts";
+
+function asking() {
+  const state = new ObservedState();
+  const write = async (command: Parameters<typeof state.apply>[0][number]) => {
+    const [result] = state.apply([command], 5_000).results;
+    if (result === undefined) throw new Error("no result");
+    return result;
+  };
+  const found = (id: string) => {
+    const task = state.tx.task(id);
+    if (task === undefined) throw new Error(`no task ${id}`);
+    return task;
+  };
+  const api = new EffectApi({ state, write, reads: { current: async () => undefined, found } });
+  state.apply([registerTeam(), registerWorker("w1", "b1")], 1_000);
+  state.apply([openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] })], 1_000);
+  const ask = (question: string, at: number): string => {
+    const fence = found("t").step?.members[0]?.fence ?? 0;
+    const effect = {
+      type: "EffectIntended",
+      task: "t",
+      step: 1,
+      member: 0,
+      fence,
+      n: 1,
+      name: "ask",
+      inputDigest: "",
+    } as const;
+    state.apply([{ ...effect, onDoubt: "ask", question }], at);
+    return taskView(state, found("t"), [], () => "").waitingFor?.[0]?.questionId ?? "";
+  };
+  return { state, api, ask };
+}
+
+describe("an answer", () => {
+  it("is refused for a later question at the same place", async () => {
+    const { state, api, ask } = asking();
+    const first = ask("Refund 20?", 2_000);
+    // Somebody lets the step ask again.
+    state.apply(
+      [
+        {
+          type: "EffectResolved",
+          task: "t",
+          n: 1,
+          verdict: { kind: "repeat" },
+          request: "r",
+          assign: [pick(state, "t", 1, "alice", "w1")],
+        },
+      ],
+      3_000,
+    );
+    const second = ask("Refund 650?", 4_000);
+    expect(second).not.toBe(first);
+    const yes = { kind: "said", text: "yes" } as const;
+    await expect(
+      api.resolve("t", { n: 1, step: 1, questionId: first }, yes, {
+        request: "late",
+        who: "owner",
+      }),
+    ).rejects.toMatchObject({
+      code: "TRIAD_EFFECT_NOT_WAITING",
+    });
+    await api.resolve("t", { n: 1, step: 1, questionId: second }, yes, {
+      request: "right",
+      who: "owner",
+    });
+    expect(state.tx.effect("t", 1, 0, 1)?.outcome).toEqual({ kind: "returned", value: '"yes"' });
+  });
+});
