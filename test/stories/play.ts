@@ -46,7 +46,9 @@ export class Play {
   readonly cancelled = new Set<string>();
 
   constructor(given: Story, defaults: Defaults, access: Access, trace: Trace) {
-    const story = defaults.allowsLargeValues ? given : { ...given, hasLargeValues: undefined };
+    const story = defaults.allowsLargeValues
+      ? given
+      : { ...given, hasLargeValues: undefined, hasOwnLoop: undefined };
     this.story = story;
     this.defaults = defaults;
     this.access = access;

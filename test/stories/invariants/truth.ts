@@ -22,7 +22,8 @@ export function checkTruth(play: Play): void {
     if (request.text.includes(CUT_VALUE)) trace.fail("truth/value-cut", `line ${request.at}`);
     const row = tasks.known.get(request.task);
     if (row === undefined || request.move.content.startsWith(SUMMARY)) continue;
-    if (!request.text.includes(restorePadding(row.input)))
+    const isClick = play.story.hasOwnLoop && !row.input.includes("job");
+    if (!isClick && !request.text.includes(restorePadding(row.input)))
       trace.fail("truth/own-message-missing", `line ${request.at}`);
     const steered = [...tasks.known.values()].find(({ steeredBy }) => steeredBy === row.task);
     if (steered && isWhole(request) && !request.text.includes(restorePadding(steered.input)))
@@ -88,6 +89,7 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
   const { tasks, story } = play;
   if (request.agent === "scribe" || request.agent === "writer") return false;
   if (call.task === request.task) return true;
+  if (story.hasOwnLoop) return false;
   const reader = tasks.known.get(request.task);
   const chain = tasks.listChain(call.task);
   if (reader?.calledBy || (story.isGuarded && chain.length > 1 && user !== request.user))

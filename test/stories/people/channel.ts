@@ -18,4 +18,6 @@ export interface Channel {
   reload?(): Promise<void>;
   /** Checks what the user sees, once all tasks have ended. */
   check?(): Promise<void>;
+  /** No task waits for the buttons of a chat agent. False if the page has none. */
+  clickButtons?(isYes: boolean): Promise<boolean>;
 }

@@ -102,6 +102,7 @@ export class ChatPage implements Channel {
   }
 
   async stop(): Promise<void> {
+    if (this.play.story.hasOwnLoop) await this.disconnect();
     await this.request("POST", "/stop", {});
   }
 
@@ -131,9 +132,16 @@ export class ChatPage implements Channel {
       await this.waitUntilIdle();
     }
     if (!(await tasks.isOpen(question))) return true;
-    const buttons = this.listButtons();
-    if (buttons.length === 0)
+    if (this.listButtons().length === 0)
       throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
+    return this.clickButtons(isYes);
+  }
+
+  async clickButtons(isYes: boolean): Promise<boolean> {
+    this.play.world.gate.open();
+    await this.waitUntilIdle();
+    const buttons = this.listButtons();
+    if (buttons.length === 0) return false;
     for (const [n, button] of buttons.entries()) await this.click(button, isYes || n > 0);
     // The SDK sends a tool's output at once. Further clicks follow when that stream has ended.
     await this.play.waitUntil(

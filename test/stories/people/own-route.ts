@@ -1,4 +1,4 @@
-/** A route of an application that keeps its chats itself, and gets answers from `streamChat`. */
+/** A route of an application that keeps its chats itself, and gets answers from `streamChat` or `runChat`. */
 
 import { createUIMessageStream, createUIMessageStreamResponse, type UIMessage } from "ai";
 import { SHAPES } from "../../history-shapes.ts";
@@ -16,11 +16,24 @@ export function createOwnRoute({
 
   async function openAnswer(request: Request): Promise<ReadableStream | undefined> {
     const options = { user: USER, signal: request.signal, onError: String };
-    if (request.method === "GET") return client.chats.resume(CHAT, { ...options, messageId });
+    if (request.method === "GET") {
+      return client.chats.resume(CHAT, {
+        ...options,
+        ...(story.hasOwnLoop ? { wholeMessage: true } : { messageId }),
+      });
+    }
     if (request.url.endsWith("/stop")) return void (await client.chats.stop(CHAT, { user: USER }));
     originalMessages = (await request.json()).messages;
     const last = originalMessages.at(-1);
     messageId = last?.role === "assistant" ? last.id : crypto.randomUUID();
+    if (story.hasOwnLoop) {
+      return client.runChat({
+        id: CHAT,
+        messages: originalMessages,
+        body: { messageId },
+        ...options,
+      });
+    }
     const agent = story.isHandWritten && "scribe";
     return client.streamChat({
       id: CHAT,

@@ -91,6 +91,7 @@ export class People {
 
   private async answer(options: ActionOptions): Promise<void> {
     const { play, channel } = this;
+    if (play.story.hasOwnLoop) return void (await channel.clickButtons?.(!options.saysNo));
     const question = choose(play.tasks.questions, options.which);
     if (question === undefined) return;
     checkApproval(play, question);
@@ -167,6 +168,7 @@ export class People {
     const { tasks, trace, client } = play;
     await play.waitUntil("progress/never-ends", async () => {
       await play.advance();
+      if (play.story.hasOwnLoop && (await this.channel.clickButtons?.(true))) return false;
       if (tasks.open.length === 0) return true;
       const [signal] = tasks.open.flatMap((row) => row.awaitedSignals ?? []);
       if (tasks.questions.length > 0) await this.answer({});

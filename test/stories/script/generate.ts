@@ -3,6 +3,7 @@
  * meet often, and stories stay short. A change of this file changes the stories of all seeds.
  */
 import { SeededRandom } from "@triad/testkit";
+import { moveToOwnLoop } from "./own-loop.ts";
 import {
   type Action,
   type Call,
@@ -116,7 +117,7 @@ class Generator {
     const shape =
       this.flip(channel === "ownRoute" ? 0.6 : 0) &&
       random.pick(["onlyTexts", "withNotes", "window", "summarized"] as const);
-    return tidy({
+    const story = {
       shape,
       channel,
       isGuarded,
@@ -125,7 +126,8 @@ class Generator {
       repeats,
       tools,
       actions,
-    });
+    };
+    return tidy(this.flip(isPage(channel) ? 0.2 : 0) ? moveToOwnLoop(story) : story);
   }
 
   private addAction(): void {

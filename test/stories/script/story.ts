@@ -133,6 +133,8 @@ export interface Story
     isGuarded: true;
     /** Messages go to an agent with a hand-written step. */
     isHandWritten: true;
+    /** A route of its own calls a chat agent. */
+    hasOwnLoop: true;
     /** What a route of its own does to the history. */
     shape: "onlyTexts" | "withNotes" | "window" | "summarized";
     /** Messages, arguments, questions, signals and facts are too large for the log. */

@@ -1,10 +1,20 @@
 /** One team for all stories. Each story has a space, and its tools are built from its traits. */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
+import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import { type DefaultsVersion, getDefaults } from "@triad/protocol";
-import { tool as defineSdkTool } from "ai";
+import {
+  convertToModelMessages,
+  tool as defineSdkTool,
+  isStepCount,
+  isToolUIPart,
+  streamText,
+  type ToolSet,
+  type UIMessage,
+} from "ai";
 import {
   defineAgent,
+  defineChatAgent,
   defineTeam,
   defineTool,
   type InstructedAgentConfig,
@@ -29,8 +39,9 @@ import {
 } from "../world/contract.ts";
 
 const { WORLD_URL, DEFAULTS, GUARDED, VERSION } = process.env;
-const hasJobs =
-  Boolean(GUARDED) && getDefaults({ defaults: DEFAULTS as DefaultsVersion }).jobsAreSkills;
+const defaults = getDefaults({ defaults: DEFAULTS as DefaultsVersion });
+const hasJobs = Boolean(GUARDED) && defaults.jobsAreSkills;
+const price = { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE };
 /** The world holds a response back while other stories get ready for a kill. */
 const STEP_TIMEOUT_MS = 900_000;
 const inputSchema = z.object({ order: z.string() });
@@ -168,7 +179,10 @@ const browserTool = defineSdkTool({
   outputSchema: z.string(),
 });
 
-async function createTools(turn: Turn): Promise<Record<string, Tool>> {
+async function createTools(
+  turn: Pick<Turn, "task" | "step" | "agent" | "user" | "conversation" | "input"> &
+    Partial<Pick<Turn, "mcp">>,
+): Promise<Record<string, Tool>> {
   const { task, step, agent, user, conversation } = turn;
   const space = conversation.split("@").at(-1)!;
   const setup: Setup = setups.get(space) ?? JSON.parse(await post(space, "setup"));
@@ -187,7 +201,7 @@ async function createTools(turn: Turn): Promise<Record<string, Tool>> {
       inputSchema,
       execute: () => "",
     }),
-    ...(setup.mcpUrl !== undefined && (await turn.mcp(setup.mcpUrl))),
+    ...(setup.mcpUrl !== undefined && (await turn.mcp?.(setup.mcpUrl))),
   };
   for (const [name, traits] of Object.entries(setup.tools)) {
     if (traits.kind === "mcp") tools[name] = { ...tools[name]!, ...requireApproval(traits) };
@@ -240,13 +254,44 @@ const handWritten = defineAgent({
   },
 });
 
+/** The AI SDK refuses a call that the user has left open. */
+const dropOpenCalls = (message: UIMessage, n: number, all: readonly UIMessage[]): UIMessage => ({
+  ...message,
+  parts: message.parts.filter(
+    (part) => n === all.length - 1 || !isToolUIPart(part) || part.state.startsWith("output-"),
+  ),
+});
+
+const ownLoop = defineChatAgent<UIMessage, { messageId: string }>({
+  name: "looper",
+  price,
+  async chat({ messages, body, turn }) {
+    const { task, agent, user, conversation } = turn;
+    const input = JSON.stringify(messages.findLast(({ role }) => role === "user")?.parts);
+    const tools = await createTools({ task, agent, user, conversation, step: 0, input });
+    const provider = createOpenAICompatible({ name: "world", baseURL: `${WORLD_URL}/v1` });
+    return streamText({
+      model: turn.model(provider("simulated")),
+      tools: turn.tools(tools) as ToolSet,
+      abortSignal: turn.signal,
+      instructions: "Help.",
+      messages: await convertToModelMessages(messages.map(dropOpenCalls)),
+      stopWhen: isStepCount(20),
+    }).toUIMessageStream({
+      originalMessages: messages,
+      generateMessageId: () => body.messageId,
+      onError: String,
+    });
+  },
+});
+
 const refuseForbidden = (turn: Turn) => (turn.input.includes(FORBIDDEN) ? "Refused." : undefined);
 
 export default defineTeam({
   name: "stories",
   defaults: DEFAULTS as DefaultsVersion,
   model: `openai-compatible:${WORLD_URL}/v1#simulated`,
-  price: { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE },
+  price,
   entry: "desk",
   failover: hasJobs,
   ...(GUARDED && { memory: true, guardrails: [refuseForbidden] }),
@@ -260,5 +305,6 @@ export default defineTeam({
     createAgent("member2", { calls: ["clerk"], capabilities: { vote: 0.9 } }),
     createAgent("writer"),
     handWritten,
+    ...(defaults.allowsLargeValues && !GUARDED ? [ownLoop] : []),
   ],
 });

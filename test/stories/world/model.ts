@@ -66,7 +66,9 @@ export class SimulatedModel {
     this.gate = gate;
   }
 
-  async respond(sender: Sender, body: WireRequest, response: ServerResponse): Promise<void> {
+  async respond(from: Sender, body: WireRequest, response: ServerResponse): Promise<void> {
+    // A chat agent has one step, but the invariants tell rounds apart by it.
+    const sender = this.story.hasOwnLoop ? { ...from, step: body.messages.length } : from;
     const text = JSON.stringify(body.messages.slice(1));
     const move = this.decide(sender, body, text);
     const { content, calls = [], fault } = move;
@@ -113,8 +115,10 @@ export class SimulatedModel {
     );
     if (repeats.length > 0) return { content: "I try again.", calls: repeats };
     const pass = this.startedOver.filter((task) => task === sender.task).length;
+    // After a click, another task of a chat agent goes on with the job.
+    const owner = this.story.hasOwnLoop ? "chat" : this.trace.name(sender.task);
     for (const [n, round] of job.rounds.entries()) {
-      const mark = `[${job.id} ${this.trace.name(sender.task)} round ${pass}.${n}]`;
+      const mark = `[${job.id} ${owner} round ${pass}.${n}]`;
       if (text.includes(mark)) continue;
       const wanted = round.handsOff ? [...round.calls, "transfer_to_"] : round.calls;
       const calls = wanted.flatMap((call) => this.createCall(sender, call, offered) ?? []);
