@@ -19,7 +19,7 @@ interface Plan {
 }
 
 const COMPARED = ["ai-sdk", "restate", "langgraph", "start"] as const;
-const OTHERS = ["start-object", "start-chat", "dev", "cluster"] as const;
+const OTHERS = ["start-object", "dev", "cluster"] as const;
 const WARM_DEFAULT = 3;
 
 const PLANS: Readonly<Record<Part, Plan>> = {
@@ -33,7 +33,7 @@ const PLANS: Readonly<Record<Part, Plan>> = {
   },
   answers: {
     systems: ["ai-sdk", "langgraph", "start", "start-object"],
-    others: ["dev", "cluster"],
+    others: ["start-chat", "dev", "cluster"],
     sizeOption: "streams",
     sizes: [40],
     repeats: 3,

@@ -1,7 +1,7 @@
 /** A chat agent behind `client.runChat`, with real provider packages and simulated providers. */
 import { once } from "node:events";
 import { TriadClient } from "@triad/client";
-import { isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
+import { isToolUIPart, readUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { describe, expect, it } from "vitest";
 import { AppPage } from "./chat-agent/app-page.ts";
 import { compareWithSdk } from "./chat-agent/comparison.ts";
@@ -207,6 +207,28 @@ it("keeps an answer for resume, export and the run's tree, until its user is era
     await house.owner.removeConversation(id);
   }
   expect([await resume(page), await listTasks(page)]).toEqual([undefined, []]);
+});
+
+it.each(PROVIDERS)("resumes the whole message of %s after a no and a yes", async (provider) => {
+  const page = new AppPage(house.owner, { version: 7, provider });
+  await page.say("card+write", "pay", "refund");
+  await page.click(false);
+  await page.chat.sendMessage();
+  await page.click();
+  await page.chat.sendMessage();
+  expect(page.calls.slice(2).map(({ state }) => state)).toEqual([
+    "output-denied",
+    "output-available",
+  ]);
+
+  const stream = await house.owner.chats.resume(page.chat.id, {
+    user: page.user,
+    wholeMessage: true,
+  });
+  const states = await Array.fromAsync(
+    readUIMessageStream({ stream: stream!, terminateOnError: true }),
+  );
+  expect(states.at(-1)?.parts).toEqual(page.chat.lastMessage?.parts);
 });
 
 it("stores each picture once, and does not count it as text", async () => {

@@ -259,3 +259,16 @@ it("warns of a tool that is not recorded", async () => {
   await chat.say("Hello");
   expect(chat.warnings).toEqual([expect.stringContaining("turn.tools")]);
 });
+
+it("takes a tool that is written in place, without `tool()` or types", async () => {
+  const chat = open(
+    ({ turn }) =>
+      streamText({
+        model: turn.model(model),
+        prompt: "Hi",
+        tools: turn.tools({ echo: { inputSchema, readOnly: true, execute: (input) => [input] } }),
+      }).toUIMessageStream(),
+    [calling("echo")],
+  );
+  expect((await chat.say("Hi")).chunks).toContainEqual(expect.objectContaining({ output: [{}] }));
+});

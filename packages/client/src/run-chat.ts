@@ -49,7 +49,9 @@ export interface RunChatOptions {
   readonly stopSignal?: AbortSignal | undefined;
 }
 
-type Reader = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal">;
+type Reader = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal"> & {
+  readonly wholeMessage?: boolean | undefined;
+};
 
 const OPTIONS = [
   "id",
@@ -114,7 +116,7 @@ export function followChatAgent(
     tryHeader,
   };
   const open = (): Promise<Opened> => reopen(() => requests.open(PATH, again, "POST"), signal);
-  const decoder = new AnswerDecoder(reader.onError);
+  const decoder = new AnswerDecoder(reader);
   const batches = readBatches(first, open, signal, decoder);
 
   // It names the task, because the chat's next request may arrive first.
@@ -202,19 +204,24 @@ class AnswerDecoder {
   private readonly onError: (error: Error) => string;
   private readonly ready: UiChunk[] = [];
   private readonly joiner = new StartJoiner((chunk) => this.ready.push(chunk));
+  /** The chunks of what the message had before this request, if the reader wants them. */
+  private readonly continued: UiChunk[] | undefined;
   private lines = new ChunkLines();
   private fence = "";
   private linesRead = 0;
   private linesToSkip = 0;
   private hasError = false;
 
-  constructor(onError: (error: Error) => string = maskError) {
+  constructor({ onError = maskError, wholeMessage }: Reader) {
+    this.continued = wholeMessage ? [] : undefined;
     this.onError = onError;
   }
 
   read(event: string, data: string): readonly UiChunk[] {
     if (event === "start") {
       this.start(data);
+    } else if (event === "continued") {
+      this.continued?.push(JSON.parse(data));
     } else if (event === "end") {
       this.end(JSON.parse(data));
     } else {
@@ -245,6 +252,9 @@ class AnswerDecoder {
     if (chunk !== undefined) {
       this.hasError ||= chunk.type === "error";
       this.joiner.add(chunk);
+      if (chunk.type === "start") {
+        this.ready.push(...(this.continued?.splice(0) ?? []));
+      }
     }
   }
 

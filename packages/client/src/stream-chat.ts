@@ -82,6 +82,11 @@ export interface StreamChatOptions extends ChatAnswerOptions {
 export interface ResumeChatOptions extends ChatAnswerOptions {
   /** The id of the user's message. Default: the last one. */
   readonly answerTo?: string | undefined;
+  /**
+   * For a chat agent: also sends what the message had before the last click. A page of `ai` 7 needs
+   * that, and one of `ai` 6 keeps its own. Default: false.
+   */
+  readonly wholeMessage?: boolean | undefined;
 }
 
 const NO_CONTENT = 204;

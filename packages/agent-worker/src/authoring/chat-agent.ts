@@ -39,6 +39,9 @@ export const SHARED_WITH_TURN = [
   "call",
 ] as const;
 
+/** Gives types to the parameters of a tool that is written without `tool()`, as `streamText` does. */
+type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
+
 /** The `turn` of a chat agent. */
 export interface ChatTurn
   extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] | "effect" | "signal"> {
@@ -56,7 +59,7 @@ export interface ChatTurn
    * The same tools, whose calls are recorded. Those of the page and of the provider stay as they are.
    * @example const tools = turn.tools({ findOrder });
    */
-  tools<Tools extends object>(tools: Tools, options?: ChatToolsOptions): Tools;
+  tools<Tools extends object | InlineTools>(tools: Tools, options?: ChatToolsOptions): Tools;
   /** Sends chunks to the page. What a tool writes here is recorded with its result. */
   readonly writer: PageWriter;
 }

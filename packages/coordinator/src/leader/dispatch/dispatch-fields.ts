@@ -8,7 +8,7 @@
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
-import { readChatRequestAt } from "../../rules/state/conversations/chat-agents.ts";
+import { listChatSpans } from "../../rules/state/conversations/chat-agents.ts";
 import { findTaskChat } from "../../rules/state/conversations/chat-store.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
@@ -138,20 +138,14 @@ export function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<Dispatc
   };
 }
 
-/** The request for a chat agent. Absent if a part of it has been removed with an earlier task. */
+/** The request for a chat agent. */
 export function buildChatFields(
   tx: StateReader,
   task: TaskRecord,
   { chatRequest }: InputRecord,
 ): Pick<DispatchBody, "chat"> {
-  if (chatRequest === undefined) {
-    return {};
-  }
-  const spans = chatRequest.spans.flatMap(({ place, pack, from, to }) => {
-    const owner = place === 0 ? chatRequest : readChatRequestAt(tx, task.conversation, place);
-    const { text, body } = owner?.packs[pack] ?? {};
-    return body === undefined ? (text?.slice(from, to) ?? []) : { body, from, to };
-  });
-  const id = findTaskChat(tx, task)?.id ?? task.conversation;
-  return spans.length === chatRequest.spans.length ? { chat: { id, spans } } : {};
+  const spans = listChatSpans(tx, task, chatRequest);
+  return spans === undefined
+    ? {}
+    : { chat: { id: findTaskChat(tx, task)?.id ?? task.conversation, spans } };
 }

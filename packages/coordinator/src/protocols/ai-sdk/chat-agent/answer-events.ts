@@ -17,9 +17,17 @@ const ASK_AGAIN_MS = 200;
 
 type Event = StreamEvent | string;
 
-/** @returns whether the reader got all of it */
-export function sendAnswer(ports: PartPorts, call: AdapterCall, task: string): Promise<boolean> {
-  const events = new AnswerFollower(ports, task).follow(call.signal);
+/**
+ * @param continued see continued-message.ts
+ * @returns whether the reader got all of it
+ */
+export function sendAnswer(
+  ports: PartPorts,
+  call: AdapterCall,
+  task: string,
+  continued: readonly object[] = [],
+): Promise<boolean> {
+  const events = new AnswerFollower(ports, task).follow(call.signal, continued);
   return sendEvents(call, events, { "triad-chat-task": task });
 }
 
@@ -38,7 +46,8 @@ class AnswerFollower {
     this.id = id;
   }
 
-  async *follow(signal: AbortSignal): AsyncGenerator<Event, void> {
+  async *follow(signal: AbortSignal, continued: readonly object[]): AsyncGenerator<Event, void> {
+    yield* continued.map((data) => ({ event: "continued", data }));
     const { messenger, onApplied } = this.ports;
     const cleanUps = [
       messenger.onLiveEvents(this.id, (event) => this.onLive(event)),

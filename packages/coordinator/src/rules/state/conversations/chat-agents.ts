@@ -2,6 +2,7 @@
  * The rules for the tasks of chat agents (docs/internals/chat-agents.md). Such an agent runs an
  * application's own loop, and needs a route's request for that. From feature level 8 on.
  */
+import type { Dispatch } from "@triad/protocol";
 import { type CommandResult, type EffectIntended, isAgentsDeed, isSleep } from "@triad/protocol";
 import type { ChatAgentRequest } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
@@ -54,4 +55,18 @@ export function checkChatQuestion(
   const message =
     "nobody can be asked during the answer of a chat agent; for that, let an agent of `defineAgent` answer";
   return refuseCommand("TRIAD_STEP_INVALID", message);
+}
+
+/** Where the text of a request is. Undefined if a part has been removed with an earlier task. */
+export function listChatSpans(
+  state: StateReader,
+  { conversation }: { readonly conversation: string },
+  request: ChatAgentRequest | undefined,
+): NonNullable<Dispatch["chat"]>["spans"] | undefined {
+  const spans = request?.spans.flatMap(({ place, pack, from, to }) => {
+    const owner = place === 0 ? request : readChatRequestAt(state, conversation, place);
+    const { text, body } = owner?.packs[pack] ?? {};
+    return body === undefined ? (text?.slice(from, to) ?? []) : { body, from, to };
+  });
+  return spans?.length === request?.spans.length ? spans : undefined;
 }

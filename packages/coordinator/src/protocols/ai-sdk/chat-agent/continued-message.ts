@@ -1,0 +1,107 @@
+/**
+ * After a click, an answer continues the page's last message. But a page of `ai` 7 builds a resumed
+ * message from nothing. So this makes the chunks of what the message had before.
+ */
+import type { UiChunk } from "@triad/protocol/words";
+import { listChatSpans } from "../../../rules/state/conversations/chat-agents.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { PartPorts } from "../../parts/task-parts.ts";
+
+/** Empty if the task's request ends with a user's message. */
+export async function replayContinuedMessage(
+  ports: PartPorts,
+  task: TaskRecord,
+): Promise<readonly UiChunk[]> {
+  const { role, metadata, parts } = await readLastMessage(ports, task);
+  if (role !== "assistant") {
+    return [];
+  }
+  return [
+    { type: "message-metadata", messageMetadata: metadata ?? null },
+    ...parts.flatMap(replayPart),
+  ];
+}
+
+interface Message {
+  readonly role?: string;
+  readonly metadata?: unknown;
+  readonly parts: readonly UiChunk[];
+}
+
+/** Each message is a line, and follows that of the body. */
+async function readLastMessage({ state, readBody }: PartPorts, task: TaskRecord): Promise<Message> {
+  let text = "";
+  for (const span of listChatSpans(state, task, state.input(task.id)?.chatRequest)?.toReversed() ??
+    []) {
+    text =
+      (typeof span === "string" ? span : (await readBody(span.body)).slice(span.from, span.to)) +
+      text;
+    const start = text.slice(0, -1).lastIndexOf("\n");
+    if (start >= 0) {
+      return JSON.parse(text.slice(start));
+    }
+  }
+  return { parts: [] };
+}
+
+function replayPart(part: UiChunk): readonly UiChunk[] {
+  const { type, id = "continued", text, providerMetadata } = part;
+  if (type === "step-start") {
+    return [{ type: "start-step" }];
+  }
+  if (type === "text" || type === "reasoning") {
+    return [
+      { type: `${type}-start`, id, providerMetadata },
+      { type: `${type}-delta`, id, delta: text },
+      { type: `${type}-end`, id },
+    ];
+  }
+  // Files, sources and data are their own chunks.
+  return "toolCallId" in part ? [...replayCall(part)] : [part];
+}
+
+function* replayCall(part: UiChunk): Generator<UiChunk> {
+  const { type, toolCallId, state, providerExecuted, title, toolMetadata, output, errorText } =
+    part;
+  const call = { toolCallId, providerExecuted, ...(type === "dynamic-tool" && { dynamic: true }) };
+  yield {
+    type: "tool-input-available",
+    ...call,
+    toolName: part["toolName"] ?? type.slice("tool-".length),
+    input: part["input"] ?? part["rawInput"] ?? {},
+    title,
+    toolMetadata,
+    providerMetadata: part["callProviderMetadata"],
+  };
+
+  const {
+    id: approvalId,
+    approved,
+    reason,
+    requestReason,
+    descriptor,
+    ...rest
+  } = Object(part["approval"]);
+  if (approvalId !== undefined) {
+    yield {
+      ...rest,
+      type: "tool-approval-request",
+      toolCallId,
+      approvalId,
+      reason: requestReason,
+      approvalDescriptor: descriptor,
+    };
+  }
+  if (approved !== undefined) {
+    yield { type: "tool-approval-response", approvalId, approved, reason };
+  }
+
+  const result = { ...call, providerMetadata: part["resultProviderMetadata"] };
+  if (state === "output-available") {
+    yield { type: "tool-output-available", ...result, output: output ?? null };
+  } else if (state === "output-error") {
+    yield { type: "tool-output-error", ...result, errorText };
+  } else if (state === "output-denied") {
+    yield { type: "tool-output-denied", toolCallId };
+  }
+}
