@@ -47,3 +47,27 @@ test("the staff says whether a payment has happened", async () => {
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
   expect(asked?.answer?.answeredBy).toBe("staff");
 });
+
+test("a call that a person has undone is not undone again by mended code", async () => {
+  let isBroken = false;
+  let undos = 0;
+  const booker = defineAgent({
+    name: "booker",
+    retry: { attempts: 1 },
+    async step(turn) {
+      if (isBroken) throw new Error("a mistake");
+      await turn.effect("hold", {}, () => (isBroken = true), { undo: () => undos++ });
+      throw new Error("the card was refused");
+    },
+  });
+  const cluster = new SmallCluster(defineTestTeam({ name: "hotel", agents: [booker] }));
+  const task = cluster.say("chat", "A room, please.");
+  await cluster.rest();
+  const [question] = cluster.questions();
+  expect(question?.text).toContain("throws: a mistake");
+
+  isBroken = false;
+  cluster.answer(question!, "null");
+  await cluster.rest();
+  expect([cluster.task(task).status, undos]).toEqual(["failed", 0]);
+});

@@ -24,6 +24,7 @@ import {
   type StepJournal,
 } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
+import { hashJson } from "./input-digest.ts";
 import { toStepFailure } from "./step-failure.ts";
 import { recordToError } from "./thrown-error.ts";
 import { isUncertain } from "./uncertain-outcome.ts";
@@ -40,6 +41,7 @@ interface Reached {
  * without a record.
  */
 const STOPPED_MS = 1_000;
+const BY_HAND = "undo by hand";
 const AGENT_CALL = "call";
 
 export class UndoWork {
@@ -55,6 +57,8 @@ export class UndoWork {
   private readonly missing: Set<number>;
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
+  /** What the replay has thrown. */
+  private replayError: string | undefined;
   private hasBegun = false;
   /** With default tries, the journal makes and records them all (call-retries.ts). */
   private readonly unrecordedTries: number;
@@ -103,7 +107,9 @@ export class UndoWork {
    */
   async awaitReplay(code: unknown, timeoutMs: number): Promise<void> {
     using limit = startTimer(timeoutMs);
-    const ended = Promise.allSettled([code]);
+    const ended = Promise.resolve(code).catch((error: unknown) => {
+      this.replayError = toStepFailure(error).error.message;
+    });
     await Promise.race([this.allReached.promise, ended, limit.over, this.stopped.promise]);
     using grace = startTimer(STOPPED_MS);
     await Promise.race([this.allReached.promise, ended, limit.over, grace.over]);
@@ -113,18 +119,26 @@ export class UndoWork {
   async undoAll(run: StepJournal["run"], timeoutMs: number): Promise<void> {
     this.hasBegun = true;
     const questions: EffectCall[] = [];
+    const answered = this.records.filter(
+      ({ name, outcome }) => name === BY_HAND && outcome?.kind === "returned",
+    );
+    const confirmed = new Set(answered.map(({ inputDigest }) => inputDigest));
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
     for (const record of this.records.filter(
       ({ n }) => !withoutUndo.has(n) && !this.unasked.has(n),
     )) {
+      const { n, name } = record;
+      const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
+      // Other code may reach the call by now, and must not undo it a second time.
+      const isUndoneByHand = confirmed.size > 0 && confirmed.has(hashJson({ id }));
+      if (isUndoneByHand) continue;
+
       const problem = await this.undo(record, run, timeoutMs);
       if (problem === undefined) continue;
-      const { n, name } = record;
       const question = `"${name}" (effect ${n}) could not be undone: ${problem}. Undo it yourself, and then say so.`;
-      const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
       questions.push({
         kind: "question",
-        name: "undo by hand",
+        name: BY_HAND,
         input: n,
         id,
         question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
@@ -157,6 +171,9 @@ export class UndoWork {
       );
     if (!this.needsUndo(record, reached?.call)) return undefined;
     const undo = reached?.call.undo;
+    if (reached === undefined && this.replayError !== undefined) {
+      return `the code does not make this call any more, and throws: ${this.replayError}`;
+    }
     if (reached === undefined || undo === undefined)
       return "the code does not make this call any more, or has no `undo` for it";
     const { call, invoke, delivered } = reached;
