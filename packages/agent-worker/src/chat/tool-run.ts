@@ -78,7 +78,7 @@ export function readResult(recorded: unknown, writer: ChatWriter): unknown {
     return recorded;
   }
   for (const chunk of chunks as UiChunk[]) {
-    writer.write(chunk);
+    void writer.write(chunk);
   }
   return output;
 }
