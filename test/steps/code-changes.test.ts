@@ -93,6 +93,14 @@ describe("a changed prompt", () => {
     ]);
   });
 
+  it("does not stop again in a later version after redo", async () => {
+    const job = await Job.approve(write(SUMMARY));
+    await job.run(write(BRITISH));
+    job.answer("redo");
+    await job.run(write(BRITISH));
+    expect(await job.run(write(BRITISH), "3333")).toBe('"answer 2"');
+  });
+
   it("shows nothing of a result that it has only borrowed", async () => {
     const job = await Job.approve(write(SUMMARY));
     await job.run(async (turn) => turn.show("draft", await write(BRITISH)(turn)));

@@ -69,8 +69,17 @@ export class CodeChanges {
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
     const past = new RecordedPast(this.mayStop ? records : [], matcher, version);
     const staffAnswers = readStaffAnswers(this.stops, version);
-    const { given } = this;
-    this.fit = new PastFit({ past, given, matcher, findings, staffAnswers, isStrict, isUndoing });
+    const { given, stops } = this;
+    this.fit = new PastFit({
+      past,
+      given,
+      matcher,
+      findings,
+      staffAnswers,
+      stops,
+      isStrict,
+      isUndoing,
+    });
     this.draws = new RecordedDraws(records, { past, given, findings, fit: this.fit });
     this.held = past.isEdited ? [] : undefined;
   }

@@ -27,7 +27,7 @@ import type { Match } from "../decide-call.ts";
 import type { EffectCall } from "../effect-call.ts";
 import type { GivenResults } from "./given-results.ts";
 import { follows, type RecordedPast } from "./recorded-past.ts";
-import type { CurrentCall, Stop } from "./stop-question.ts";
+import { type CurrentCall, type Stop, wasRedone } from "./stop-question.ts";
 
 /** What earlier runs of this start have shown. It only grows, so the runs come to an end. */
 export interface Findings {
@@ -48,6 +48,7 @@ interface FitParts {
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
   readonly staffAnswers: ReadonlySet<unknown>;
+  readonly stops: readonly RecordedEffect[];
   readonly isStrict: boolean;
   /** An undo borrows records to find its calls, and never stops. */
   readonly isUndoing: boolean;
@@ -180,7 +181,8 @@ export class PastFit {
       this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current: rival.current });
     }
 
-    if (isSettled(record.like) && record.kind === "model") this.addRival(current, record.n);
+    const wasRival = isSettled(record.like) && record.kind === "model";
+    if (wasRival && !wasRedone(this.parts.stops, record)) this.addRival(current, record.n);
     past.noteReached(record);
   }
 

@@ -6,6 +6,10 @@ import type { EffectCall } from "../effect-call.ts";
 import type { ReadInput } from "../effect-input.ts";
 
 const NAME = "code changed";
+const REDO_CALL =
+  "goes on with the new call or value. An action then happens a second time, and earlier approvals count for the new result";
+const REDO_ERROR =
+  "lets the step fail. This code can't undo the calls that it does not reach, so roll back before that or a cancellation";
 const REASON_LENGTH = 1_000;
 
 /** A call as today's code makes it. */
@@ -40,14 +44,18 @@ export function readStaffAnswers(
   );
 }
 
+/** Whether the staff has asked for this record with "redo", in whichever version. */
+export function wasRedone(stops: readonly RecordedEffect[], { n }: RecordedEffect): boolean {
+  return stops.some(
+    (stop) => stop.n < n && stop.outcome?.kind === "returned" && stop.outcome.value === '"redo"',
+  );
+}
+
 export function toStopQuestion({ reason, recorded, current, mayKeep, error }: Stop): EffectCall {
   const meanings = {
     retry: "replays the step, as each deployment does",
     ...(mayKeep && { keep: "gives the new call the recorded result" }),
-    redo:
-      error === undefined
-        ? "goes on with a new value, which nobody has approved"
-        : "lets the step fail",
+    redo: error === undefined ? REDO_CALL : REDO_ERROR,
   };
   const question = [
     `The code no longer fits this task: ${reason.slice(0, REASON_LENGTH).toWellFormed()}.`,
