@@ -4,9 +4,14 @@
  * once. One coordinator and its workers run in this process and exchange the same messages as
  * separate processes.
  */
+
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { type RunningWorker, runWorker } from "@triad/agent-worker/main";
 import { TriadClient } from "@triad/client";
@@ -72,9 +77,17 @@ interface Started extends RunningWorker {
   lose(): Promise<void>;
 }
 
-async function start(id: string): Promise<Started> {
+async function start(id: string, skipModelCheck = false): Promise<Started> {
   const connection = bus.connect();
-  const worker = await runWorker({ nats: "", connection, team, id, threads: 1, log });
+  const worker = await runWorker({
+    nats: "",
+    connection,
+    team,
+    id,
+    threads: 1,
+    log,
+    skipModelCheck,
+  });
   await eventually(`${id} is up`, async () =>
     (await client.cluster()).workers.some((one) => one.id === id && one.state === "up"),
   );
@@ -161,4 +174,46 @@ it("a team that changes ten times under load runs every task exactly once, and a
     (await client.versions()).find(({ takenBack }) => takenBack !== undefined)?.takenBack,
   ).toContain("prices is not a function");
   await Promise.all([broken.stop(), worker.stop()]);
+});
+
+it("an idle cluster keeps a mistyped model out, and lets a good or an overruled one in", async () => {
+  const asked: string[] = [];
+  await using provider = createServer(async (request, response) => {
+    const { model } = (await json(request)) as { model: string };
+    asked.push(model);
+    const choices = [{ index: 0, delta: { content: "OK" }, finish_reason: "stop" }];
+    if (model === "mistyped") response.writeHead(404).end('{"error":{"message":"No such model."}}');
+    else response.end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
+  }).listen(0, "127.0.0.1");
+  await once(provider, "listening");
+  const saveModel = (name: string): void => {
+    const model = `openai-compatible:http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1#${name}`;
+    const agents = [{ name: "desk", instructions: "Greet." }];
+    const options = JSON.stringify({ name: "shop", defaults: NEWEST_DEFAULTS, model, agents });
+    writeFileSync(
+      team,
+      `import { defineTeam } from "@triad/agent-worker"; export default defineTeam(${options});`,
+    );
+  };
+
+  saveModel("first");
+  const first = await start("first");
+  saveModel("second");
+  const second = await start("second");
+  saveModel("mistyped");
+  const refused = await runWorker({
+    nats: "",
+    connection: bus.connect(),
+    team,
+    id: "refused",
+    threads: 1,
+    log,
+  });
+  expect(await refused.done).toBe(1);
+  expect(refused.failure()?.message).toMatch(/--skip-model-check.*No such model/);
+  expect((await client.cluster()).versionFaults).toMatchObject([{ kind: "refused" }]);
+
+  const overruled = await start("overruled", true);
+  expect(asked).toEqual(["second", "mistyped"]);
+  await Promise.all([first.stop(), second.stop(), overruled.stop()]);
 });

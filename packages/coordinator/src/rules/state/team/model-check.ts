@@ -34,7 +34,8 @@ export function holdForModelCheck(
   const running = new Set(listModels(tx, older));
   const newModels = models.filter((label) => !running.has(label));
   if (newModels.length === 0) return undefined;
-  return refuseCommand("TRIAD_NOT_READY", "the new models are not checked yet", { newModels });
+  // With a retryable code, the worker would only send the same command again.
+  return refuseCommand("TRIAD_VERSION_FAILED", "the new models are not checked yet", { newModels });
 }
 
 /** Keeps a version's models, with which those of the next one are compared. */
