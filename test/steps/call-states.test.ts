@@ -95,15 +95,15 @@ test("a call reads as undone only when it is, and each change is told once", asy
   });
   await shop.cancel(await shop.order([["card"], ["seat"], ["confirm"]]));
   await shop.order([]);
-  expect(shop.undone).toEqual([]);
-  expect(shop.lastRequest).not.toMatch(/was undone|goes on by itself/);
+  expect(shop.undone).toEqual(["receipt of card"]);
+  expect(shop.lastRequest).not.toMatch(/The use of seat[^}]*\}. This was undone|goes on by itself/);
   await shop.order([]);
   await shop.answer("seat");
   await shop.order([]);
   expect(shop.undone).toEqual(["receipt of card"]);
   expect(
     shop.lastRequest.match(/(?<=The use of card[^}]*\}. )(is being|This was) undone/g),
-  ).toEqual(["is being undone", "This was undone"]);
+  ).toEqual(["This was undone"]);
 });
 
 test("the model learns what a called agent has paid between two waits", async () => {

@@ -197,7 +197,10 @@ test("an edited step goes on with its wait, and takes no signal of another name"
   const paid = await runWork((turn) => turn.waitFor("invoice:7"), { after: waiting, signals });
   expect(paid.output).toBe('"paid"');
   const renamed = await runWork((turn) => turn.waitFor("invoice:8"), { after: paid });
-  expect(renamed).toMatchObject({ outcome: "waiting", question: undefined });
+  expect(renamed).toMatchObject({
+    outcome: "waiting",
+    question: expect.stringMatching(/no longer fits.*invoice:8/s),
+  });
 });
 
 test.each([

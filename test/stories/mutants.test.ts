@@ -121,8 +121,8 @@ const MUTANTS: {
   accounts: {
     name: "tokens are not added up",
     file: `${STATE}/accounts/usage-sums.ts`,
-    find: "a.tokensOut + b.tokensOut",
-    replace: "b.tokensOut",
+    find: "...sumUsage(a, b),",
+    replace: "...sumUsage(a, b), tokensOut: b.tokensOut,",
     rule: "accounts/usage-differs",
     story: { channel: "tasks", tools: { pay1: {} }, actions: [say(job(["pay1"]))] },
   },

@@ -186,7 +186,7 @@ export interface AgentOptions<Tools = ToolTable>
 }
 
 /** The value that an agent's `input` gives its step. Without a schema, a step takes none. */
-type ParsedInput<Schema> = [Schema] extends [never]
+export type ParsedInput<Schema> = [Schema] extends [never]
   ? []
   : [input: Schema extends AnswerSchema<infer Value> ? Value : never];
 

@@ -40,7 +40,7 @@ export const SHARED_WITH_TURN = [
 ] as const;
 
 /** Gives types to the parameters of a tool that is written without `tool()`, as `streamText` does. */
-type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
+export type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
 
 /** The `turn` of a chat agent. */
 export interface ChatTurn

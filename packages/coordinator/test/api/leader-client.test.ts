@@ -198,7 +198,11 @@ it("the outcome is unknown after 4 s if the log stands still, and after 8 s if i
 
 it("a leader that is 5 s behind refuses new tasks, and takes other commands", async () => {
   const clock = Object.assign(new NodeClock(), { soon: () => undefined });
-  const queue = new ProposalQueue({ clock, leads: () => true } as never);
+  const queue = new ProposalQueue({
+    clock,
+    leads: () => true,
+    timeBeforeTeam: () => undefined,
+  } as never);
   const outcomeOf = (command: Parameters<typeof queue.propose>[0]): Promise<unknown> =>
     Promise.race([
       queue.propose(command).catch(({ reason }) => reason),

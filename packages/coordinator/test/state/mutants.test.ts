@@ -51,7 +51,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "chunks of partial answers never released",
     file: `${STATE}/store/step-outputs.ts`,
-    find: "app.release((record as PartialRecord).output);",
+    find: "app.release(record.output);",
     replace: "",
   },
   {

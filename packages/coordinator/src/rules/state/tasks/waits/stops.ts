@@ -23,7 +23,7 @@ export function describeStop(
 ): Pick<EffectRecord, "question" | "stop"> {
   const { recorded: n = 0, call } = command.stop ?? {};
   const recorded = app.tx.effect(command.task, command.step, command.member, n);
-  const before = recorded?.input ?? JSON.stringify(recorded?.question ?? null);
+  const before = recorded?.input ?? recorded?.question ?? "(its input is not stored)";
   const now = call?.arguments ?? "";
 
   const from = Math.max(0, countEqualStart(before, now) - LEAD_LENGTH);
