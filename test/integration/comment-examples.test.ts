@@ -17,7 +17,7 @@ import { convertToModelMessages, generateText, hasToolCall, isStepCount, streamT
 import type * as types from "triad";
 import type { AnswerGuardrail, MessageGuardrail } from "triad";
 import { chatHandler, chatListener, defineAgent, defineChatAgent, defineTeam, defineTool } from "triad";
-import { recall, remember, startTriad, TriadClient, TriadError } from "triad";
+import { NonRetryableError, recall, remember, startTriad, TriadClient, TriadError } from "triad";
 import { recordedAnswers, replayTask, runStep, testConversation } from "triad/testing";
 import { z } from "zod";
 
@@ -36,6 +36,7 @@ declare function isStaff(user: string | undefined): boolean;
 `;
 const TYPE_ARGUMENTS: Readonly<Record<string, string>> = {
   ToolOptions: "<{ euros: number }, { id: string }>",
+  StepAgentOptions: "<types.Models, z.ZodType>",
 };
 
 /** An example is an option of its type, a module, or statements. */
