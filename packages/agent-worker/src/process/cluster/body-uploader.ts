@@ -39,6 +39,15 @@ const WRITE_MS = 1_500;
 const LAGGARDS_MS = 150;
 /** Maximum number of uploads at the same time, because each output is held in memory. */
 const UPLOADS_AT_ONCE = 4;
+/** B6: Sent one by one, chunks would become due as fast as they are sent again. */
+const REPEATS_AT_ONCE = 8;
+
+/** Sends one chunk after the other. */
+interface Sender {
+  readonly quorum: Quorum;
+  /** The coordinators that have not answered it yet. It sends them no further chunk. */
+  readonly busy: Set<string>;
+}
 
 export class NatsBodyUploader implements BodyUploader {
   private readonly options: BodyUploaderOptions;
@@ -62,12 +71,20 @@ export class NatsBodyUploader implements BodyUploader {
     const askedAtMs = new Map<string, number>();
     const isDue = ([hash]: readonly [string, Uint8Array]): boolean =>
       clock.monotonicMs() - (askedAtMs.get(hash) ?? Number.NEGATIVE_INFINITY) >= quorum.graceMs / 2;
-    // Sends only the chunks that are due. Sending all of them again might never end on a slow disk.
-    for (let due = [...chunks]; due.length > 0; due = [...chunks].filter(isDue)) {
-      for (const [hash, bytes] of due) {
+    const send = async (queue: Iterable<[string, Uint8Array]>): Promise<void> => {
+      const busy = new Set<string>();
+      for (const [hash, bytes] of queue) {
         askedAtMs.set(hash, clock.monotonicMs());
-        await this.storeChunk(hash, bytes, quorum, signal);
+        await this.storeChunk(hash, bytes, { quorum, busy }, signal);
       }
+    };
+
+    await send(chunks);
+
+    // Sends only the chunks that are due. Sending all of them again might never end on a slow disk.
+    for (let due = [...chunks].filter(isDue); due.length > 0; due = [...chunks].filter(isDue)) {
+      const queue = due.values();
+      await Promise.all(Array.from({ length: REPEATS_AT_ONCE }, () => send(queue)));
     }
     return body;
   }
@@ -76,7 +93,7 @@ export class NatsBodyUploader implements BodyUploader {
   private async storeChunk(
     hash: string,
     bytes: Uint8Array,
-    quorum: Quorum,
+    { quorum, busy }: Sender,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock, directory } = this.options;
@@ -86,13 +103,11 @@ export class NatsBodyUploader implements BodyUploader {
       clock,
       signal,
       ask: async () => {
-        const missing = directory.coordinators.filter(
-          (id) => !stored.has(id) && !quorum.busy.has(id),
-        );
+        const missing = directory.coordinators.filter((id) => !stored.has(id) && !busy.has(id));
         const answers = missing.map(async (id) => {
           const { promise: over, resolve } = Promise.withResolvers<void>();
           const cancel = clock.schedule(WRITE_MS + directory.paceMs, resolve);
-          quorum.busy.add(id);
+          busy.add(id);
           void this.put(id, hash, bytes, quorum).then((isStored) => {
             if (isStored) stored.add(id);
             if (quorum.isReached(stored.size)) reached.resolve();
@@ -101,7 +116,7 @@ export class NatsBodyUploader implements BodyUploader {
           });
           await over;
           if (!stored.has(id)) directory.silent.add(id);
-          quorum.busy.delete(id);
+          busy.delete(id);
         });
         const all = Promise.all(answers);
         await Promise.race([all, reached.promise]);
@@ -145,12 +160,8 @@ export class NatsBodyUploader implements BodyUploader {
   }
 }
 
-/**
- * What one upload has learned about the cluster. `busy` holds coordinators that have not answered
- * yet: they are sent no further chunk.
- */
+/** What one upload has learned about the cluster. */
 class Quorum {
-  readonly busy = new Set<string>();
   graceMs: number = Number.POSITIVE_INFINITY;
   private voters = 0;
 
