@@ -22,6 +22,7 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
+import { limits } from "@triad/protocol";
 import { build, type Plugin } from "esbuild";
 
 const root = resolve(import.meta.dirname, "..");
@@ -54,6 +55,23 @@ const withoutSideEffects: Plugin = {
   },
 };
 
+/** Writes each limit's value where it is used. Else esbuild keeps the whole namespace `limits`. */
+const inlineLimits: Plugin = {
+  name: "inline-limits",
+  setup({ onLoad }) {
+    const values = new Map<string, unknown>(Object.entries(limits));
+    const inline = (reference: string, name: string): string => {
+      const value = values.get(name);
+      const isLiteral = typeof value === "string" || Number.isFinite(value);
+      return isLiteral ? `(${JSON.stringify(value)})` : reference;
+    };
+    onLoad({ filter: /\.tsx?$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(/(?<![\w.])limits\.([A-Z][A-Z\d_]*)\b/g, inline),
+      loader: "default",
+    }));
+  },
+};
+
 async function bundle(): Promise<{ readonly script: string; readonly style: string }> {
   const { outputFiles } = await build({
     entryPoints: { app: join(root, "page", "main.tsx") },
@@ -67,7 +85,7 @@ async function bundle(): Promise<{ readonly script: string; readonly style: stri
     outdir: target,
     legalComments: "none",
     logLevel: "warning",
-    plugins: [withoutSideEffects],
+    plugins: [withoutSideEffects, inlineLimits],
   });
   const textOf = (suffix: string): string =>
     outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
