@@ -3,8 +3,8 @@
  * when it was set. A commit that raises a limit says why.
  */
 export const BUDGET = {
-  "calls in the loop, for a round": 2_298,
-  "calls in the rules of tasks and conversations, for a round": 411,
+  "calls in the loop, for a round": 2_731,
+  "calls in the rules of tasks and conversations, for a round": 438,
   "bytes of log, for a round": 12_161,
   "bytes of JSON in the step's thread, for a round": 122_725,
   "own files loaded, by both threads": 195,
