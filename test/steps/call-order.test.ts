@@ -165,3 +165,19 @@ test("of two calls that read late, the last one wins, and a replay tells the mod
   await chat.answer("yes");
   expect([chat.facts, isTold()]).toEqual([{ log: "a" }, true]);
 });
+
+test.each([0, 20])("a call that ends %i ms after one in doubt is not made again", async (ms) => {
+  const meet = createBarrier(2);
+  let mails = 0;
+  const loseAnswer: Run = async () => {
+    await meet();
+    throw new DOMException("too slow", "TimeoutError");
+  };
+  const sendMail: Run = async () => {
+    await meet();
+    await pause(ms);
+    mails++;
+  };
+  const { chat } = await playRound({ pay: [loseAnswer, { onDoubt: "ask" }], mail: [sendMail] });
+  expect([(await chat.answer("paid")).status, mails]).toEqual(["completed", 1]);
+});

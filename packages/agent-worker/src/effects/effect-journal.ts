@@ -359,7 +359,7 @@ export class EffectJournal implements StepJournal {
 
   /** The step's code has thrown. Waits for pending calls and starts no new ones. */
   async closeAfterThrow(thrown: unknown): Promise<void> {
-    const { phase, attemptEnd, queue, activity } = this.start;
+    const { phase, attemptEnd } = this.start;
     if (this.isAsking) await phase.gate;
     this.checkThrow(thrown);
     if (this.start.hasMisfit) return this.start.leaveMisfit();
@@ -367,9 +367,7 @@ export class EffectJournal implements StepJournal {
     // The next attempt calls again what had failed, even if this one never got the failure.
     for (const n of this.results.undeliveredFailures) attemptEnd.noteLateFailure(n);
     phase.end("threw");
-    await queue.end();
-    await activity.untilNoCalls();
-    await queue.end();
+    await this.start.endCalls();
   }
 
   private checkThrow(thrown: unknown): void {

@@ -98,9 +98,7 @@ export class StepStart {
 
     this.phase.end("suspended");
     this.heldFailures.record();
-    await this.queue.end();
-    await this.activity.untilNoCalls();
-    await this.queue.end();
+    await this.endCalls();
     await this.log.allRecorded;
 
     if (misfit === "rerun") {
@@ -130,11 +128,21 @@ export class StepStart {
     return place.n;
   }
 
+  /**
+   * Resolves when all running calls have ended, and have given their results to the log. A result
+   * that still waited for its delivery would be lost, and the next start would repeat its call.
+   */
+  async endCalls(): Promise<void> {
+    await this.queue.end();
+    await this.activity.untilNoCalls();
+    await this.queue.end();
+  }
+
   /** Starts the step anew when its running calls have ended. */
   async restart(): Promise<never> {
     this.phase.end("suspended");
     this.heldFailures.record();
-    await this.activity.untilNoCalls();
+    await this.endCalls();
     await this.log.allRecorded;
     this.ports.halt("again");
     return never();
