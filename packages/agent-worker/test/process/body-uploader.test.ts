@@ -4,6 +4,7 @@ import {
   type DiscoverReply,
   limits,
   type Message,
+  pause,
   splitBody,
   subjectsOf,
   utf8Length,
@@ -157,6 +158,16 @@ describe("the upload of a large output", () => {
       );
     },
   );
+
+  test("ends although sending all chunks once takes more than half of their grace period", async () => {
+    const { uploader, clock, bus } = bench(() => () => "stored", IDS, 2_000);
+    const request = bus.request.bind(bus);
+    bus.request = async (subject, message) => {
+      await pause(clock, 400);
+      return request(subject, message);
+    };
+    expect(await run(clock, uploader.upload(text, live()), 60_000)).toEqual(expected.body);
+  });
 
   test("can be read back from any coordinators that have the chunks, and fails if no one has them", async () => {
     const { uploader, clock, bus, directory, disks } = bench(() => () => "stored");

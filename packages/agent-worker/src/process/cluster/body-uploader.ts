@@ -69,8 +69,8 @@ export class NatsBodyUploader implements BodyUploader {
     const { body, chunks } = splitBody(text, new TextEncoder().encode(text), sha256);
     const quorum = new Quorum();
     const askedAtMs = new Map<string, number>();
-    const isDue = ([hash]: readonly [string, Uint8Array]): boolean =>
-      clock.monotonicMs() - (askedAtMs.get(hash) ?? Number.NEGATIVE_INFINITY) >= quorum.graceMs / 2;
+    const listOlderThan = (ms: number): readonly [string, Uint8Array][] =>
+      [...chunks].filter(([hash]) => clock.monotonicMs() - Number(askedAtMs.get(hash)) >= ms);
     const send = async (queue: Iterable<[string, Uint8Array]>): Promise<void> => {
       const busy = new Set<string>();
       for (const [hash, bytes] of queue) {
@@ -81,9 +81,9 @@ export class NatsBodyUploader implements BodyUploader {
 
     await send(chunks);
 
-    // Sends only the chunks that are due. Sending all of them again might never end on a slow disk.
-    for (let due = [...chunks].filter(isDue); due.length > 0; due = [...chunks].filter(isDue)) {
-      const queue = due.values();
+    // Chunks that are due soon go too. Otherwise they would take turns at being due, for ever.
+    while (listOlderThan(quorum.graceMs / 2).length > 0) {
+      const queue = listOlderThan(quorum.graceMs / 4).values();
       await Promise.all(Array.from({ length: REPEATS_AT_ONCE }, () => send(queue)));
     }
     return body;
