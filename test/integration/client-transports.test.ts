@@ -106,6 +106,18 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
   });
   afterAll(() => client?.close());
 
+  it("keeps the chats of two users apart, and passes their context on", async () => {
+    const id = randomUUID();
+    const messages = [{ id: "m", role: "user", parts: [{ type: "text", text: "Hello" }] }];
+    for (const user of ["ada", "zoë"]) {
+      const stream = await client.runChat({ id, user, messages, runtimeContext: { user } });
+      expect(await Array.fromAsync(stream)).toEqual([{ type: "data-context", data: { user } }]);
+      await client.chats.change(id, { title: user }, { user });
+    }
+    expect((await client.chats.get(id, { user: "ada" })).title).toBe("ada");
+    expect((await errorOf(client.chats.get(id))).code).toBe("TRIAD_CHAT_NOT_FOUND");
+  });
+
   it("submits one task per idempotency key and returns its result", async () => {
     const user = `ada over ${way}`;
     const request = {
@@ -196,7 +208,11 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
     expect(
       (await client.explain({ input: "run an errand", requires: { errands: 1 } })).candidates,
     ).toHaveLength(2);
-    expect((await client.agents()).map(({ id }) => id).sort()).toEqual(["left", "right"]);
+    expect((await client.agents()).map(({ id }) => id).sort()).toEqual([
+      "greeter",
+      "left",
+      "right",
+    ]);
     expect((await client.agent("left")).id).toBe("left");
     expect(await client.conversation(task.conversation, { verify: true })).toMatchObject({
       verified: true,

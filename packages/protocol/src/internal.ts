@@ -71,3 +71,4 @@ export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";
+export { pickOwnHeaders } from "./wire/own-headers.ts";

@@ -6,10 +6,12 @@ import { existsSync } from "node:fs";
 import {
   type AgentConfig,
   defineAgent,
+  defineChatAgent,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { simulateReadableStream } from "ai";
 import { defineTestTeam } from "../../test-team.ts";
 import { largeText } from "../support/large-text.ts";
 
@@ -60,9 +62,15 @@ const agent = (name: string, other: string): AgentConfig =>
     step: (turn) => run(turn, other),
   });
 
+const greeter = defineChatAgent({
+  name: "greeter",
+  chat: ({ turn }) =>
+    simulateReadableStream({ chunks: [{ type: "data-context", data: turn.runtimeContext }] }),
+});
+
 const team: TeamDefinition = defineTestTeam({
   name: "errands",
   skills: ["errands"],
-  agents: [agent("left", "right"), agent("right", "left")],
+  agents: [agent("left", "right"), agent("right", "left"), greeter],
 });
 export default team;

@@ -95,8 +95,14 @@ export class IncomingAnswer {
     this.#wake = undefined;
   }
 
-  #responseOf({ status, contentType, retryAfter }: NonNullable<ApiAnswer["head"]>): Response {
+  #responseOf({
+    status,
+    contentType,
+    retryAfter,
+    headers: own,
+  }: NonNullable<ApiAnswer["head"]>): Response {
     const headers = {
+      ...own,
       "content-type": contentType,
       ...(retryAfter === "" ? {} : { "retry-after": retryAfter }),
     };

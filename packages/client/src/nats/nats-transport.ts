@@ -18,6 +18,7 @@ import {
   subjectsOf,
   TriadError,
 } from "@triad/protocol";
+import { pickOwnHeaders } from "@triad/protocol/internal";
 import { connectNats, newInbox, ServerSearch } from "@triad/protocol/nats";
 import { backOffMs } from "../back-off.ts";
 import { pause } from "../pause.ts";
@@ -262,7 +263,7 @@ function requestBytes(
   const headers = new Headers(init.headers);
   const method = init.method ?? "GET";
   const authorization = headers.get("authorization");
-  if (method !== "GET" && method !== "POST" && method !== "DELETE")
+  if (method !== "GET" && method !== "POST" && method !== "PATCH" && method !== "DELETE")
     throw new Error(`the API does not support the method ${method}`);
   if (init.body instanceof Blob || path.startsWith("/v1/files/"))
     throw new TriadError(
@@ -276,6 +277,7 @@ function requestBytes(
     path,
     accept: headers.get("accept") ?? "",
     lastEventId: headers.get("last-event-id") ?? "",
+    headers: pickOwnHeaders(headers),
     body: typeof init.body === "string" && bodyBytes === 0 ? init.body : "",
     ...(bodyBytes > 0 && { bodyBytes }),
     // Over NATS, the token of the whole API was never needed, so a wrong one does no harm.
@@ -283,8 +285,11 @@ function requestBytes(
   });
 }
 
-/** Leaves room in the message for the path and the key. */
-const SHORT_BODY_BYTES_MAX = limits.FRAME_BYTES_MAX - 2 * limits.API_PATH_LENGTH_MAX;
+/** What Node's HTTP server takes. */
+const HEADER_BYTES_MAX = 16 * 1024;
+/** Leaves room in the message for the path, the key and the headers. */
+const SHORT_BODY_BYTES_MAX =
+  limits.FRAME_BYTES_MAX - 2 * limits.API_PATH_LENGTH_MAX - HEADER_BYTES_MAX;
 
 /** Empty unless the body must follow its request in pieces. */
 function encodeLongBody({ body }: RequestInit): Uint8Array {

@@ -24,6 +24,7 @@ import {
   type Subjects,
   TriadError,
 } from "@triad/protocol";
+import { pickOwnHeaders } from "@triad/protocol/internal";
 import { toHttpResponse } from "../api/http/error-answers.ts";
 import { HELD_REQUESTS_MAX, STALLED_READER_MS } from "../api/http/http-limits.ts";
 import { type ApiHead, OutgoingAnswer } from "./api-answer.ts";
@@ -173,6 +174,7 @@ export class NatsApiServer {
     path,
     accept,
     lastEventId,
+    headers,
     body,
     bodyBytes = Buffer.byteLength(body),
     authorization = this.own,
@@ -191,6 +193,7 @@ export class NatsApiServer {
           return near;
         },
         headers: {
+          ...headers,
           host: "127.0.0.1",
           accept,
           ...(lastEventId === "" ? {} : { "last-event-id": lastEventId }),
@@ -262,6 +265,7 @@ async function pump(
     status: response.statusCode ?? 500,
     contentType,
     retryAfter: response.headers["retry-after"] ?? "",
+    headers: pickOwnHeaders(Object.entries(response.headers)),
   };
   const send = async (bytes: Uint8Array, last: boolean): Promise<boolean> => {
     if (!(await answer.room())) return false;

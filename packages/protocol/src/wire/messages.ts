@@ -31,6 +31,7 @@ import { CONTEXT_DIM, termsSchema, trustSchema } from "../team/triple.ts";
 import { hashSchema, storedBodySchema } from "./body.ts";
 import { membersReplySchema, membersRequestSchema } from "./members.ts";
 import { gateReplySchema, gateRequestSchema, modelLineSchema } from "./model-gate.ts";
+import { OWN_HEADER } from "./own-headers.ts";
 import {
   bytesMax,
   factsDeltaSchema,
@@ -504,6 +505,9 @@ export type ChunkReply =
   | Shape<typeof chunkFound>
   | Shape<typeof refused>;
 
+/** The HTTP server limits their size. Releases before 0.9.0 ignore them. */
+const ownHeaders = z.record(name.regex(OWN_HEADER), text(limits.FRAME_BYTES_MAX));
+
 const apiRequest = z.object({
   kind: z.literal("apiRequest"),
   /** Id that the client chose. It identifies the answer in ApiFlow messages. */
@@ -514,6 +518,7 @@ const apiRequest = z.object({
   accept: text(limits.KEY_LENGTH_MAX).regex(/^[\x20-\x7e]*$/),
   /** Last-Event-ID, or empty. */
   lastEventId: name.regex(/^[\x20-\x7e]*$/),
+  headers: optional(ownHeaders),
   /** JSON text, or empty. */
   body: text(limits.FRAME_BYTES_MAX),
   /** Set if the body is too long for one message. The rest follows in `apiFlow` messages. */
@@ -540,6 +545,7 @@ const apiAnswer = z.object({
       status: z.number().int().min(200).max(599),
       contentType: text(limits.KEY_LENGTH_MAX),
       retryAfter: name,
+      headers: optional(ownHeaders),
     }),
   ),
   bytes: bytesMax(limits.API_PIECE_BYTES_MAX),
