@@ -51,6 +51,7 @@ export interface RunChatOptions {
 
 type Reader = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal"> & {
   readonly wholeMessage?: boolean | undefined;
+  readonly messages?: RunChatOptions["messages"];
 };
 
 const OPTIONS = [
@@ -211,8 +212,10 @@ class AnswerDecoder {
   private linesRead = 0;
   private linesToSkip = 0;
   private hasError = false;
+  private continuesMessage: boolean;
 
-  constructor({ onError = maskError, wholeMessage }: Reader) {
+  constructor({ onError = maskError, wholeMessage, messages }: Reader) {
+    this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
     this.continued = wholeMessage ? [] : undefined;
     this.onError = onError;
   }
@@ -221,6 +224,7 @@ class AnswerDecoder {
     if (event === "start") {
       this.start(data);
     } else if (event === "continued") {
+      this.continuesMessage = true;
       this.continued?.push(JSON.parse(data));
     } else if (event === "end") {
       this.end(JSON.parse(data));
@@ -261,7 +265,7 @@ class AnswerDecoder {
   private end({ status, code, message }: Readonly<Record<string, string>>): void {
     this.hasEnded = true;
     if (status === "cancelled") {
-      this.ready.push({ type: "abort" });
+      this.joiner.abort(this.continuesMessage);
     } else if (status !== "completed" && !this.hasError) {
       const errorText = String(this.onError(Object.assign(new Error(message), { code })));
       this.joiner.add({ type: "error", errorText });

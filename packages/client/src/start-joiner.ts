@@ -25,6 +25,7 @@ interface IncomingPart {
 }
 
 const STREAMED = /^(text|reasoning|tool-input)-(start|delta|end|available|error)$/;
+const CALL_ENDS = /^tool-(?:output-|input-error)/;
 const ENDS: readonly string[] = ["finish-step", "finish", "error"];
 const FRAMES: readonly string[] = ["start", "start-step", ...ENDS];
 const BROKEN_CALL = "This call was not made.";
@@ -47,9 +48,15 @@ export class StartJoiner {
   private step = 0;
   /** Of the latest step. */
   private calls = { whole: 0, broken: 0 };
+  /** Whether the page's last stored step has a call that has ended. Undefined before its first part. */
+  private endsWithResult: boolean | undefined;
+  private isStepEmpty = false;
 
   constructor(send: (chunk: UiChunk) => void) {
-    this.send = send;
+    this.send = (chunk) => {
+      this.noteSent(chunk);
+      send(chunk);
+    };
   }
 
   /** The next chunk is the first of the answer again. */
@@ -73,6 +80,36 @@ export class StartJoiner {
     } else {
       this.incoming.delete(name);
       this.end(part, chunk);
+    }
+  }
+
+  /**
+   * Ends a cancelled answer. If its last step has the result of a call, or a click, a page would
+   * send the chat again by itself. That would undo Stop, and bring a deleted chat back.
+   * @param continuesMessage whether the request has followed a click or a tool of the page
+   */
+  abort(continuesMessage: boolean): void {
+    if (this.endsWithResult ?? continuesMessage) {
+      this.sendEmptyStep();
+    }
+    this.send({ type: "abort" });
+  }
+
+  private noteSent({ type }: UiChunk): void {
+    if (type === "start-step") {
+      this.isStepEmpty = true;
+    } else if (CALL_ENDS.test(type)) {
+      this.isStepEmpty = false;
+      this.endsWithResult = true;
+    } else if (this.isStepEmpty && STREAMED.test(type)) {
+      this.isStepEmpty = false;
+      this.endsWithResult = false;
+    }
+  }
+
+  private sendEmptyStep(): void {
+    for (const chunk of EMPTY_STEP) {
+      this.send({ ...chunk });
     }
   }
 
@@ -185,9 +222,7 @@ export class StartJoiner {
     }
     // If the last step has only calls that have ended, a page may send the chat again by itself.
     if (type === "finish" && this.calls.broken > 0 && this.calls.whole === 0) {
-      for (const one of EMPTY_STEP) {
-        this.send({ ...one });
-      }
+      this.sendEmptyStep();
     }
     this.send(chunk);
   }

@@ -85,3 +85,22 @@ it.each([
     ...parts,
   ]);
 });
+
+it.each([
+  ["start", false, false],
+  ["start", true, true],
+  ["start start-step text-start", true, false],
+  ["start start-step tool-input-available", false, false],
+  ["start start-step tool-output-available text-start", false, true],
+  ["start start-step tool-output-error finish-step start-step", false, true],
+  ["start start-step tool-output-error finish-step start-step text-start", false, false],
+])("after %s, and a click (%s), a stop adds an empty step: %s", (types, hasClicked, addsStep) => {
+  const sent: string[] = [];
+  const joiner = new StartJoiner(({ type }) => sent.push(type));
+  for (const type of types.split(" ")) {
+    joiner.add({ type });
+  }
+  joiner.abort(hasClicked);
+  const step = addsStep ? " start-step message-metadata finish-step" : "";
+  expect(sent.join(" ")).toBe(`${types}${step} abort`);
+});

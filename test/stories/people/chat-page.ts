@@ -102,7 +102,6 @@ export class ChatPage implements Channel {
   }
 
   async stop(): Promise<void> {
-    if (this.play.story.hasOwnLoop) await this.disconnect();
     await this.request("POST", "/stop", {});
   }
 
