@@ -1,7 +1,13 @@
 /** A chat agent behind `client.runChat`, with real provider packages and simulated providers. */
 import { once } from "node:events";
 import { TriadClient } from "@triad/client";
-import { isToolUIPart, readUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
+import {
+  isToolUIPart,
+  lastAssistantMessageIsCompleteWithApprovalResponses,
+  readUIMessageStream,
+  type UIMessage,
+  type UIMessageChunk,
+} from "ai";
 import { describe, expect, it } from "vitest";
 import { AppPage } from "./chat-agent/app-page.ts";
 import { compareWithSdk } from "./chat-agent/comparison.ts";
@@ -104,6 +110,16 @@ describe.each([6, 7] as const)("with ai %i", (version) => {
     expect(page.world.runs).toHaveLength(1);
   });
 
+  it("leaves a page no reason to send a deleted chat again", async () => {
+    const [page] = await approve();
+    const [held, sending] = [page.world.hold("pay"), page.chat.sendMessage()];
+    await held;
+    await house.owner.chats.remove(page.chat.id, { user: page.user });
+    await sending;
+    expect([page.chat.error, page.chunks.at(-1)]).toEqual([undefined, { type: "abort" }]);
+    expect(lastAssistantMessageIsCompleteWithApprovalResponses(page.chat)).toBe(false);
+  });
+
   it("streams live, resumes, and stops the model", async () => {
     const page = new AppPage(house.owner, { version, has: ["saves"] });
     const [held, saying] = [page.world.hold("text 1"), page.say()];
@@ -135,7 +151,7 @@ it("says that a lost call may have happened, and gives its repeat the same key",
   const [held, saying] = [page.world.hold("write"), page.say("write")];
   (await held).destroy();
   await saying;
-  expect(page.calls[0]?.errorText).toContain("outcome is unknown");
+  expect(page.calls[0]?.errorText).toMatch(/outcome is unknown.*same idempotency key/s);
   // The next answer has the first one's input.
   page.world.bodies.length = 0;
   await page.say("write");

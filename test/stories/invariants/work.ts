@@ -33,12 +33,17 @@ function readOwnResults({ world: { model } }: Play): ReadonlyMap<ToolCall, strin
   return results;
 }
 
-function checkSecondOrders({ world, trace }: Play, results: ReadonlyMap<ToolCall, string>): void {
+function checkSecondOrders(
+  { story, world, trace }: Play,
+  results: ReadonlyMap<ToolCall, string>,
+): void {
   for (const { call: first, tries, receipt, isConfirmedByHand } of world.bank.ledger) {
     if (isConfirmedByHand) continue;
     for (const { call } of tries.filter((one) => one.call.order !== first.order)) {
       const result = results.get(call) ?? "";
-      if (result.includes(receipt) && !tellsOfSharedKey(result)) {
+      // A chat agent gets each result as it is, so the error of the first call must say it.
+      const told = story.hasOwnLoop ? (results.get(first) ?? "") : result;
+      if (result.includes(receipt) && !tellsOfSharedKey(told)) {
         trace.fail("work/second-order-swallowed", `${call.id} reads ${result.slice(0, 200)}`);
       }
     }

@@ -250,6 +250,17 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { approval: "staff", isEdited: true, bank: "gatewayFails", wrapsErrors: true } },
     actions: [say(job(["pay1"])), { do: "finish" }, say(job())],
   },
+  "a chat agent's model learns that a second order would share the key of a lost one": {
+    channel: "ownRoute",
+    hasOwnLoop: true,
+    tools: { pay1: { bank: "drops" } },
+    actions: [say(job(["pay1"], ["pay1"]))],
+  },
+  "a payment beside a call in doubt is made once": {
+    channel: "tasks",
+    tools: { pay1: { kind: "mcp" }, pay2: { kind: "mcp", bank: "drops" }, pay3: {} },
+    actions: [say(job(["pay1"], ["pay2", "pay3"]))],
+  },
   "three parallel additions to a cart give three items": {
     channel: "tasks",
     tools: { pay1: { setsFacts: true } },

@@ -7,8 +7,10 @@ import type { UiChunk } from "@triad/protocol/words";
 import type { ChatTurn } from "../authoring/chat-agent.ts";
 import { UnstorableValue, valueToText } from "../authoring/results/stored-value.ts";
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
+import { rewordError } from "../effects/thrown-error.ts";
 import { addDoubt } from "../effects/uncertain-outcome.ts";
 import { asJson } from "../tools/json-value.ts";
+import { sharesKey } from "../tools/recorded-call.ts";
 import { callTool, readFinalResult } from "../tools/tool-call.ts";
 import { shortenToolName } from "../tools/tool-names.ts";
 import { isForModel, type ToolUse } from "../tools/tool-use.ts";
@@ -33,6 +35,8 @@ interface ToolRun extends ToolRequest {
 
 /** A result has this field beside its `output`, if the tool has written chunks. */
 const CHUNKS = "triad:chunks";
+const KEPT_KEY =
+  "An equal call gets the same idempotency key. Only if the service checks that key do the two count as one.";
 
 export async function runTool(run: ToolRun, { calls, fail, signal }: ChatPorts): Promise<unknown> {
   const { tool, input, id } = run;
@@ -56,19 +60,33 @@ export async function runTool(run: ToolRun, { calls, fail, signal }: ChatPorts):
     }
   };
 
+  const use: ToolUse = {
+    ...describeUse(run, execute),
+    onKeyNotes(notes) {
+      if (notes.includes("shared")) {
+        calls.warn(
+          `the tool "${run.name}" got the idempotency key of an equal call whose outcome is unknown, so the two count as one`,
+        );
+      }
+    },
+  };
   try {
-    const recorded = await callTool(describeUse(run, execute), calls);
+    const recorded = await callTool(use, calls);
     return live === undefined ? readResult(recorded, run.writer) : live.output;
   } catch (error) {
     signal.throwIfAborted();
     if (!isForModel(error, tool, calls)) {
       throw fail(error);
     }
-    if (thrown === undefined) {
-      throw error;
-    }
-    throw saysUnknown(error) && !saysUnknown(thrown.error) ? addDoubt(thrown.error) : thrown.error;
+    const own = thrown === undefined ? error : thrown.error;
+    throw saysUnknown(error) ? explainDoubt(own, use) : own;
   }
+}
+
+/** Triad adds nothing to the result of a later call. So the model learns of the shared key here. */
+function explainDoubt(own: unknown, use: ToolUse): unknown {
+  const error = saysUnknown(own) ? own : addDoubt(own);
+  return sharesKey(use) ? rewordError(`${messageOf(error)}\n${KEPT_KEY}`, error) : error;
 }
 
 /** Writes the recorded chunks again, and returns the output. */

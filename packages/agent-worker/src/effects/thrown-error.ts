@@ -78,7 +78,12 @@ export function rebuildError(record: TaskError, original: unknown): unknown {
 
 /** A copy whose message begins with words for the model. Code still finds its class and fields. */
 export function prefixError(words: string, error: unknown): Error {
-  const copy = new Error(words + messageOf(error), { cause: error });
+  return rewordError(words + messageOf(error), error);
+}
+
+/** A copy with the same class and fields. */
+export function rewordError(message: string, error: unknown): Error {
+  const copy = new Error(message, { cause: error });
   if (!(error instanceof Error)) return copy;
   const { message: _message, stack: _stack, ...fields } = Object.getOwnPropertyDescriptors(error);
   Object.defineProperties(copy, { ...fields, name: { value: error.name, configurable: true } });

@@ -118,12 +118,17 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
   };
 }
 
-function describeEquality(use: ToolUse): EffectCall["equality"] {
+/** Whether an equal call gets this one's key after an unknown outcome. */
+export function sharesKey(use: ToolUse): boolean {
   const { tool } = use;
   const { onDoubt = use.onDoubt } = tool;
   // An MCP server gets no key.
-  const sharesKey = tool.readOnly !== true && onDoubt !== "repeat" && !isServerCall(tool.execute);
-  const rule = tool.once === true ? "once" : sharesKey ? "sameKey" : undefined;
+  return tool.readOnly !== true && onDoubt !== "repeat" && !isServerCall(tool.execute);
+}
+
+function describeEquality(use: ToolUse): EffectCall["equality"] {
+  const { tool } = use;
+  const rule = tool.once === true ? "once" : sharesKey(use) ? "sameKey" : undefined;
   if (rule === undefined && !tool.needsApproval) return undefined;
   return {
     digest: digestUse(use),
