@@ -34,8 +34,9 @@ function checkPayment(play: Play, payment: Payment): void {
   const isReliedOn = chains.some(
     (chain) => chain.length > 0 && chain.every((row) => keepsWork(row) || isOnlyStopped(row)),
   );
-  if (isReliedOn && !stands(payment) && !play.wasRetried(call.task))
-    trace.fail("undo/of-completed-work", receipt);
+  // A retried task had failed first. The undo belongs to the task of the last try.
+  const hadFailed = [call, tries.at(-1)?.call ?? call].some(({ task }) => play.wasRetried(task));
+  if (isReliedOn && !stands(payment) && !hadFailed) trace.fail("undo/of-completed-work", receipt);
 
   // A task that was open at the deletion may have ended either way, unless it waited.
   const hasFailed = (row: TaskRow): boolean =>

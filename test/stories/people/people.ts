@@ -22,6 +22,9 @@ function createChannel(play: Play): Channel {
   return isPage(channel) ? new ChatPage(play) : new OpenAiWindow(play);
 }
 
+/** As docs/connect/stored-chats.md says. On a stalled machine, any undo can take longer. */
+const DELETION_WAITS_MS = 25_000;
+
 export class People {
   readonly channel: Channel;
   private readonly play: Play;
@@ -192,7 +195,7 @@ export class People {
       await unlessRefused(client.removeConversation(id), "TRIAD_CONVERSATION_NOT_FOUND");
   }
 
-  /** It cancels what runs, and may be refused only while an undo needs the staff. */
+  /** It cancels what runs, and may be refused only while an undo needs the staff or takes long. */
   private async deleteChat(): Promise<void> {
     const { tasks, client, world, trace } = this.play;
     if (tasks.rows.length === 0) return;
@@ -201,9 +204,11 @@ export class People {
         () => true,
       );
     world.gate.open();
+    const sinceMs = performance.now();
     if (await unlessRefused(remove(), "TRIAD_CONVERSATION_BUSY")) return;
+    const hasWaited = performance.now() - sinceMs >= DELETION_WAITS_MS;
     await this.play.advance();
-    if (tasks.questions.length === 0)
+    if (tasks.questions.length === 0 && !hasWaited)
       trace.fail("privacy/deletion-refused", "no undo needs the staff");
     await this.finish();
     await remove();
