@@ -41,6 +41,16 @@ import type { Shell } from "./workspace/shell.ts";
 /** The texts that live events continue. */
 export type LiveChannel = "delta" | "chunks" | NonNullable<LiveEvent["beside"]>["of"];
 
+/** Passes the parts of a stream on, unchanged and in their order. */
+export interface PartQueue<Part> {
+  /** @param mayWait whether it may wait a moment, and leave with the next parts */
+  add(part: Part, mayWait: boolean): void;
+  /** Must come when the stream ends or fails. */
+  flush(): void;
+}
+
+export type PaceParts = <Part>(pass: (part: Part) => void) => PartQueue<Part>;
+
 /** A connection to an MCP server. It opens on the first request. */
 export interface McpLink {
   /** The server's name without secrets. */

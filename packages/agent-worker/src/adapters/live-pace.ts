@@ -8,8 +8,14 @@
 const PAUSE_MS = { least: 50, perStream: 5, most: 200 } as const;
 
 /**
- * Where a stream holds its pieces back: before a named model's bytes are parsed, or before any text
- * leaves the thread.
+ * The pieces of an answer that leave at once. Its first word may have several tokens, and a short
+ * answer that ends before the first tick must still stream.
+ */
+export const FIRST_PIECES = 3;
+
+/**
+ * Where a stream holds its pieces back: before the AI SDK reads them, or before any text leaves
+ * the thread.
  */
 type Stage = "parse" | "send";
 

@@ -4,15 +4,9 @@
  */
 import type { AnyLivePart, InputPiece } from "@triad/protocol/internal";
 import type { LiveChannel } from "../ports.ts";
-import type { LivePace } from "./live-pace.ts";
+import { FIRST_PIECES, type LivePace } from "./live-pace.ts";
 
 type Send = (fence: number, text: string, channel: LiveChannel) => void;
-
-/**
- * The pieces of an answer that leave at once. Its first word may have several tokens, and a short
- * answer that ends before the first tick must still stream.
- */
-const FIRST_PIECES = 3;
 
 interface Stream {
   readonly channel: LiveChannel;

@@ -65,7 +65,7 @@ export class ChatModels {
     const { id = "", ...pick } = options;
     this.hasUnnamedModel ||= id === "" && runningTool.getStore() === undefined;
 
-    return createPlainModel(model, async (call) => {
+    return createPlainModel(model, this.ports.paceParts, async (call) => {
       this.isUsed = true;
       // A replay skips the code of a recorded tool or effect, so a call there gets no number.
       const isInEffect = within.getStore() === this.ports.journal;

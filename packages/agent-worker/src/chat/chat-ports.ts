@@ -7,7 +7,7 @@ import type { Turn } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { ModelPorts } from "../models/ask-model.ts";
 import type { ListedModel } from "../models/model-tries.ts";
-import type { EffectRecorder } from "../ports.ts";
+import type { EffectRecorder, PaceParts } from "../ports.ts";
 
 export interface ChatStepPorts {
   readonly turn: Turn;
@@ -15,6 +15,7 @@ export interface ChatStepPorts {
   readonly journal: EffectJournal;
   readonly recorder: EffectRecorder;
   readonly calls: ModelPorts;
+  readonly paceParts: PaceParts | undefined;
   listModels(picked: object): Promise<readonly ListedModel[]>;
   /** A test's script, which answers in place of this model. */
   findStandIn(model: LanguageModelV4): Promise<LanguageModelV4 | undefined>;

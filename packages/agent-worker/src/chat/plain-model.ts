@@ -13,6 +13,7 @@ import type {
 } from "@ai-sdk/provider";
 import type { CallMeter } from "../models/call-meter.ts";
 import { AnswerStream } from "../models/stream-answer.ts";
+import type { PaceParts } from "../ports.ts";
 import {
   isOwnToolCall,
   listStreamParts,
@@ -31,10 +32,14 @@ export interface PlainCall {
 /** Resolves when the log has the answer. @throws what `send` has thrown */
 type RecordCall = (call: PlainCall) => Promise<ModelRecord>;
 
-export function createPlainModel(model: LanguageModelV4, record: RecordCall): LanguageModelV4 {
+export function createPlainModel(
+  model: LanguageModelV4,
+  pace: PaceParts | undefined,
+  record: RecordCall,
+): LanguageModelV4 {
   const own: Pick<LanguageModelV4, "doGenerate" | "doStream"> = {
     doGenerate: (options) => generate(options, record),
-    doStream: (options) => stream(options, record),
+    doStream: (options) => stream(options, record, pace),
   };
   const { specificationVersion, provider, modelId } = model;
   return new Proxy({ specificationVersion, provider, modelId, ...own } as LanguageModelV4, {
@@ -58,9 +63,12 @@ async function generate(
 const mayPassEarly = (part: LanguageModelV4StreamPart): boolean =>
   part.type !== "finish" && part.type !== "error" && !isOwnToolCall(part);
 
+const passAtOnce: PaceParts = (pass) => ({ add: pass, flush: () => undefined });
+
 function stream(
   options: LanguageModelV4CallOptions,
   record: RecordCall,
+  pace: PaceParts = passAtOnce,
 ): Promise<LanguageModelV4StreamResult> {
   const opened = Promise.withResolvers<LanguageModelV4StreamResult>();
   const out = new AnswerStream(mayPassEarly);
@@ -74,14 +82,19 @@ function stream(
     opened.resolve({ ...result, stream: out.stream });
     const recorder = new StreamRecorder();
     const errors: unknown[] = [];
-    for await (const part of result.stream) {
-      if ("delta" in part) {
-        meter.heard(part.delta);
-      } else if (part.type === "error") {
-        errors.push(part.error);
+    const queue = pace(pass);
+    try {
+      for await (const part of result.stream) {
+        if ("delta" in part) {
+          meter.heard(part.delta);
+        } else if (part.type === "error") {
+          errors.push(part.error);
+        }
+        recorder.add(part);
+        queue.add(part, "delta" in part);
       }
-      recorder.add(part);
-      pass(part);
+    } finally {
+      queue.flush();
     }
 
     // The AI SDK may run a tool despite an error, and then a replay needs that call.

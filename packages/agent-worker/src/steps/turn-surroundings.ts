@@ -11,6 +11,7 @@ import type {
   EffectRecorder,
   LiveChannel,
   ModelCall,
+  PaceParts,
   SdkPorts,
   Sleep,
   ToolRun,
@@ -29,6 +30,8 @@ export interface TurnSurroundings {
   readonly hasModelScript?: boolean;
   readonly sdk: SdkPorts;
   emit(fence: number, text: string, event: LiveChannel, mayJoin: boolean): void;
+  /** Without it, no part waits. */
+  readonly paceParts?: PaceParts;
   modelCalled(call: ModelCall): void;
   readonly toolCalled?: ((run: ToolRun) => void) | undefined;
   /**

@@ -171,6 +171,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
         surroundings.hasModelScript ? (await surroundings.model(definition, model)).sdk : undefined,
       readBody: (body) => this.readBody(body),
       sendLine: (line, mayJoin) => surroundings.emit(dispatch.fence, line, "chunks", mayJoin),
+      paceParts: surroundings.paceParts,
       hasRoomFor: (line) => transient.take(line, () => this.log) !== "",
     });
   }

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { LivePace } from "../../src/adapters/live-pace.ts";
 import { PacedOutput } from "../../src/adapters/paced-output.ts";
+import { PacedParts } from "../../src/adapters/paced-parts.ts";
 import type { LiveChannel } from "../../src/ports.ts";
 
 interface Piece {
@@ -114,4 +115,22 @@ test("each step's text arrives whole and in order, also if the step never ends",
       expect(vi.getTimerCount()).toBe(0);
     }),
   );
+});
+
+test("a chat agent gets each token by the next tick, and its first ones and other parts at once", async () => {
+  const passed: string[] = [];
+  const queue = new PacedParts<string>(new LivePace(), (part) => passed.push(part));
+  const add = (parts: string): string => {
+    for (const part of parts) queue.add(part, part !== ".");
+    return passed.splice(0).join();
+  };
+
+  expect(add("abcde")).toBe("a,b,c");
+  await advance(50);
+  expect(add("f")).toBe("d,e");
+  expect(add("g.hijk")).toBe("f,g,.,h,i,j");
+  await advance(100);
+  expect(add("lmno")).toBe("k,l,m,n");
+  queue.flush();
+  expect([passed, vi.getTimerCount()]).toEqual([["o"], 0]);
 });
