@@ -1,4 +1,6 @@
 /** A try of a chat's request whose response is lost, or that a frozen coordinator takes late. */
+import { once } from "node:events";
+import { connect } from "node:net";
 import { describe, expect, it } from "vitest";
 import type { House } from "./house.ts";
 import { Site, StoredPage } from "./stored-page.ts";
@@ -66,5 +68,33 @@ export function testRepeatedTries(house: House): void {
     };
     expect([await stop("one 3600000"), await stop("one")]).toEqual([204, 400]);
     expect((await house.owner.task(page.task)).status).toBe("waiting");
+  });
+
+  it("a try that was given up during a freeze does not bring a deleted chat back", async () => {
+    const site = new Site(house, "frozen");
+    const page = new StoredPage(site, "deleted");
+    await page.type("red");
+    await site.json("DELETE", "/deleted");
+
+    const { host, hostname, port } = new URL(house.url);
+    const socket = connect(Number(port), hostname).resume();
+    await once(socket, "connect");
+    const body = JSON.stringify({ id: page.id, message: page.messages[0] });
+    const head = [
+      "POST /v1/chat HTTP/1.1",
+      `host: ${host}`,
+      `authorization: Bearer ${house.keys.full}`,
+      "triad-user: frozen",
+      "triad-try: first 0",
+      "content-type: application/json",
+      `content-length: ${body.length}`,
+    ];
+    socket.end([...head, "", body].join("\r\n"));
+    // The coordinator runs in this thread.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_500);
+    await once(socket, "close");
+
+    await new StoredPage(site, "next").type("green");
+    expect((await site.list()).chats.map(({ id }) => id)).toEqual(["next"]);
   });
 }

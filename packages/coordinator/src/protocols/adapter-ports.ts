@@ -1,4 +1,5 @@
 /** What the protocol adapters use of their coordinator. */
+import type { LoopLag } from "@triad/protocol";
 import type { Guard } from "../api/access/guard.ts";
 import type { SignInOptions } from "../api/access/sign-in.ts";
 import type { Reads } from "../api/reads/reads.ts";
@@ -12,6 +13,7 @@ export interface AdapterPorts extends PartPorts {
   readonly level: () => number;
   readonly reads: Pick<Reads, "current" | "found">;
   readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel" | "forget">;
+  readonly loopLag: Pick<LoopLag, "recentMs">;
   readonly sha256: Sha256;
   /** Signatures that all coordinators can check: one for each key of TRIAD_CONTEXT_KEY. */
   readonly sign: (text: string) => readonly string[];

@@ -24,8 +24,7 @@ const DELAYS: Readonly<Record<string, (delays: Histogram) => number>> = {
   p99: (delays) => delays.percentile(99),
 };
 
-/** Returns a function that stops measuring. */
-export function measureProcess(registry: Registry, clock: Clock | undefined): () => void {
+export function measureProcess(registry: Registry, clock: Clock | undefined): LoopLag {
   const delaysNs = createHistogram();
   const lag = new LoopLag(BUSY_PERIOD_MS, {
     nowMs: () => performance.now(),
@@ -51,7 +50,7 @@ export function measureProcess(registry: Registry, clock: Clock | undefined): ()
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: NEVER_MS });
   measureAnonymousMemory(registry);
   replaceDelays(registry, delaysNs);
-  return () => lag.stop();
+  return lag;
 }
 
 function replaceDelays(registry: Registry, delaysNs: Histogram): void {

@@ -10,6 +10,7 @@
  * listed here. All others become `other`.
  */
 
+import type { LoopLag } from "@triad/protocol";
 import {
   ALL_ROUTE_REASONS,
   type ClusterView,
@@ -264,7 +265,7 @@ export class Metrics {
   readonly #agents = new BoundedLabel();
   readonly #agentSeries: readonly { remove: (agent: string) => void }[];
   readonly #tasks: Counter<"status">;
-  readonly #stopMeasuring: () => void;
+  readonly loopLag: LoopLag;
 
   /** @param clock lets the event loop be measured on the timers of other passes */
   constructor(clock?: Clock) {
@@ -354,7 +355,7 @@ export class Metrics {
       "agent",
     );
 
-    this.#stopMeasuring = measureProcess(this.registry, clock);
+    this.loopLag = measureProcess(this.registry, clock);
   }
 
   setFaults(cluster: ClusterView, now: number): void {
@@ -393,7 +394,7 @@ export class Metrics {
 
   /** Stops measuring the event loop. */
   close(): void {
-    this.#stopMeasuring();
+    this.loopLag.stop();
     this.registry.clear();
   }
 

@@ -14,6 +14,10 @@ import { Session } from "../session/session.ts";
 
 /** How long the next try of a request may take to arrive. */
 const NEXT_TRY_MS = 3_000;
+/** A process counts as frozen if its event loop has stood for so long. */
+const FREEZE_MS = 3_000;
+/** A process that wakes reads a request first, and the end of its connection a moment later. */
+const CLOSE_MS = 50;
 
 export class RequestTry {
   /** The same for all tries of the request. */
@@ -58,6 +62,21 @@ export class RequestTry {
   get isOvertaken(): boolean {
     const { tasks = [] } = this.ports.state.request(this.digest) ?? {};
     return tasks.some(({ shown }) => Number(shown) > this.afterMs);
+  }
+
+  /**
+   * Refuses a try that its client has given up while this process was frozen. The state alone can't
+   * tell that if the chat was deleted meanwhile, or had no task yet.
+   * @throws TriadError TRIAD_NOT_READY
+   */
+  async refuseIfAbandoned({ hasLeft }: AdapterCall): Promise<void> {
+    if (this.ports.loopLag.recentMs() < FREEZE_MS) {
+      return;
+    }
+    await pause(this.ports.clock, CLOSE_MS);
+    if (hasLeft()) {
+      throw new TriadError("TRIAD_NOT_READY", "The client has left a frozen coordinator.");
+    }
   }
 
   /** The tasks without those that came after the request's first try. Both have the oldest first. */

@@ -47,6 +47,7 @@ export async function runChat(ports: AdapterPorts, call: AdapterCall): Promise<v
   checkIsServer(caller);
   const sent = "task" in Object(body) ? check(followSchema, body) : check(requestSchema, body);
   const tried = RequestTry.read(ports, call.request, sent.id);
+  await tried?.refuseIfAbandoned(call);
   await ports.reads.current();
   needsLevel(8, ports.level(), "A chat agent can answer");
 
