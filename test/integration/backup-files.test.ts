@@ -65,7 +65,10 @@ it("keeps each byte of 2,000 files, although garbage is collected all the time",
   expect(await triad([...BACKUP, "--url", url], { NODE_OPTIONS: COLLECTING })).toMatchObject({
     code: 0,
   });
-  expect(await triad([...BACKUP, "--verify"])).toMatchObject({ code: 0 });
+  expect(await triad([...BACKUP, "--verify"])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("its files are right"),
+  });
   await triad(["restore", "monday.triad", "--files", "copy", "--data-dir", "restored"]);
 
   const store = join(folder, "restored/files");

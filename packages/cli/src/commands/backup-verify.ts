@@ -27,6 +27,7 @@ export async function runVerify(word: string, flags: BackupFlags): Promise<numbe
       );
     }
     reportBackup(file, contents, undefined, flags.json === true);
+    note("The backup's checksums are right.");
     return EXIT.done;
   }
 
@@ -39,5 +40,6 @@ export async function runVerify(word: string, flags: BackupFlags): Promise<numbe
       `${folder} lacks a whole copy of ${plural(faults.length, "file")}; delete the changed ones there, and make a new backup with the same --files`,
     );
   }
+  note("The checksums of the backup and of its files are right.");
   return EXIT.done;
 }
