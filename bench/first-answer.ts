@@ -3,13 +3,14 @@
  * memory of its process at that point: `scripts/triad bench first-answer [RUNS [PROJECT…]]`.
  * A PROJECT is a folder in which npm has installed Triad, and they take turns. Without one, the
  * checkout's sources run, which start more slowly. Each run begins with an empty folder. A run
- * before them fills the compile cache.
+ * before them fills the compile cache. `--json FILE` writes the figures of each run.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
 import { messageOf } from "@triad/protocol";
 import { freePorts } from "@triad/testkit";
@@ -60,12 +61,19 @@ async function measureStart({ main, team, env }: TriadFiles, modelUrl: string): 
   }
 }
 
-const runs = Number(process.argv[2] ?? RUNS);
+let runs: number;
+let json: string | undefined;
 let projects: readonly string[];
 try {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { json: { type: "string" } },
+  });
+  json = values.json;
+  runs = Number(positionals[0] ?? RUNS);
   if (!Number.isInteger(runs) || runs < 1)
     throw new Error(`RUNS is the number of runs, at least 1 (default ${RUNS})`);
-  projects = process.argv.slice(3).map(checkProject);
+  projects = positionals.slice(1).map(checkProject);
 } catch (error) {
   process.stderr.write(`bench first-answer [RUNS [PROJECT…]]: ${messageOf(error)}\n`);
   process.exit(2);
@@ -81,6 +89,11 @@ const series = (projects.length > 0 ? projects : [undefined]).map((project) => (
 if (!IS_BRIEF) for (const { files } of series) await measureStart(files, modelUrl);
 for (let run = 0; run < runs; run++)
   for (const { files, starts } of series) starts.push(await measureStart(files, modelUrl));
+
+if (json !== undefined) {
+  const results = { series: series.map(({ project, starts }) => ({ project, starts })) };
+  writeFileSync(json, `${JSON.stringify(results, undefined, 1)}\n`);
+}
 
 const firstStarts = series[0]?.starts ?? [];
 for (const { project, starts } of series) {

@@ -21,7 +21,13 @@ const TITLES: Readonly<Record<Part, string>> = {
 /** These figures get a row of ratios. */
 const COMPARED = /^(processor ms an? (model call|round|answer)|uncached KB a round)$/;
 /** Restate does not stream, so its fair match is `start-whole`. */
-const WITH_RATIOS: readonly string[] = ["start", "start-whole", "start-object", "dev"];
+const WITH_RATIOS: readonly string[] = [
+  "start",
+  "start-whole",
+  "start-object",
+  "start-chat",
+  "dev",
+];
 
 const shown = (value: number): string =>
   value.toLocaleString(
@@ -34,10 +40,10 @@ const nameColumn = ({ system, isPrevious }: Series): string =>
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
-const numbersOf = ({ figures }: Series, name: string): readonly number[] =>
+export const numbersOf = ({ figures }: Series, name: string): readonly number[] =>
   figures.map((one) => one[name]).filter((value) => typeof value === "number");
 
-function cell(series: Series, name: string): string {
+export function formatCell(series: Series, name: string): string {
   const numbers = numbersOf(series, name);
   const texts = series.figures.map((one) => one[name]).filter((value) => typeof value === "string");
   const [low, high] = [shown(Math.min(...numbers)), shown(Math.max(...numbers))];
@@ -50,7 +56,7 @@ function cell(series: Series, name: string): string {
 }
 
 /** The median of the ratios of trials that ran one after the other. */
-function ratio(own: Series, other: Series, name: string): string {
+export function formatRatio(own: Series, other: Series, name: string): string {
   const others = numbersOf(other, name);
   const ratios = numbersOf(own, name)
     .slice(0, others.length)
@@ -64,10 +70,10 @@ function table(title: string, columns: readonly Series[]): string {
   );
   const own = columns.filter(({ system }) => columns.length > 1 && WITH_RATIOS.includes(system));
   const rows = [...names].flatMap((name) => [
-    [name, ...columns.map((one) => cell(one, name))],
+    [name, ...columns.map((one) => formatCell(one, name))],
     ...(COMPARED.test(name) ? own : []).map((triad) => [
       `  ${nameColumn(triad)} ÷ this system`,
-      ...columns.map((one) => ratio(triad, one, name)),
+      ...columns.map((one) => formatRatio(triad, one, name)),
     ]),
   ]);
   const head = [title, ...columns.map(nameColumn)];

@@ -18,6 +18,9 @@ export function checkProject(project: string): string {
   throw new Error(`${project} has no ${PACKAGE}; install the package there with npm`);
 }
 
+export const readVersion = (project: string): string =>
+  JSON.parse(readFileSync(join(project, PACKAGE, "package.json"), "utf8")).version;
+
 /** @param scratch gets a copy of the team, which imports the project's packages */
 export function prepareTriad(project: string | undefined, scratch: string): TriadFiles {
   if (project === undefined)
@@ -31,8 +34,7 @@ export function prepareTriad(project: string | undefined, scratch: string): Tria
     cpSync(join(import.meta.dirname, file), join(folder, file));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   symlinkSync(join(project, "node_modules"), join(folder, "node_modules"));
-  const { version } = JSON.parse(readFileSync(join(project, PACKAGE, "package.json"), "utf8"));
-  const release = String(version).replace(/\.\d+$/, "");
+  const release = readVersion(project).replace(/\.\d+$/, "");
   const isOlder = release.localeCompare(NEWEST_DEFAULTS, "en", { numeric: true }) < 0;
   return {
     main: join(project, PACKAGE, "lib/cli/dist/main.js"),

@@ -109,7 +109,7 @@ function memoryTable({ rssIdleMib, anonymousIdleMib, throughput }: PathResults):
   return table(["RSS / anonymous MiB", ...names], rows);
 }
 
-function peerTable({ peers, throughput, handOff }: PathResults): string {
+export function peerTable({ peers, throughput, handOff }: PathResults): string {
   if (peers === null) return "peers: not measured (--no-peers)";
   if (peers.kind === "missing") return `peers: not measured: ${peers.why}`;
   const widths = throughput.map(({ conversations }) => String(conversations));

@@ -8,7 +8,10 @@ const ROLES = ["worker", "leader", "follower", "NATS", "users and model"];
 
 const percent = (share: number): string => (100 * share).toFixed(1);
 
-function renderTable(head: readonly string[], rows: readonly (readonly unknown[])[]): string {
+export function renderTable(
+  head: readonly string[],
+  rows: readonly (readonly unknown[])[],
+): string {
   return [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
 }
 

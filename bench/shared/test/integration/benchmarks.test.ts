@@ -29,6 +29,7 @@ const RUNS: Readonly<Record<string, readonly [args: string, printed: RegExp]>> =
   outage: ["--chats 1 --seconds 1", /failed tasks, of 1 \| 0 \| 0/],
   path: ["--no-peers --no-failover", /hand-off/],
   "prompt-cache": ["", /'rare'/],
+  publish: ["--check", /match the results/],
   recall: ["shared/test/dialogues", /BM25 \| 1\.00/],
   recovery: ["--mb 1 --behind 10", /totalMs +\d/],
   "run-tree": ["--calls 2 --repeats 1", /fan-out: opens in \d/],
