@@ -137,6 +137,14 @@ describe.each([6, 7] as const)("with ai %i", (version) => {
     expect(await resume(page)).toBeUndefined();
   });
 
+  it("waits after an error within a stream, and saves only the whole answer as finished", async () => {
+    const page = new AppPage(house.owner, { version, provider: "openai", has: ["saves"] });
+    page.options = { agent: "patient" };
+    await page.say(503, "overloaded");
+    expect([page.chat.error, page.world.bodies.length]).toEqual([undefined, 3]);
+    expect(page.world.saved.filter(({ isAborted }) => !isAborted)).toHaveLength(1);
+  });
+
   it("shows nothing twice when a subagent makes it run again", async () => {
     const page = new AppPage(house.owner, { version, has: ["database", "title", "smooth"] });
     await page.say(429, "card+yields", "expert");
@@ -245,6 +253,18 @@ it.each(PROVIDERS)("resumes the whole message of %s after a no and a yes", async
     readUIMessageStream({ stream: stream!, terminateOnError: true }),
   );
   expect(states.at(-1)?.parts).toEqual(page.chat.lastMessage?.parts);
+});
+
+it("resumes a whole message with the parts that came before its start", async () => {
+  const page = new AppPage(house.owner, { version: 7, has: ["status"] });
+  await page.say();
+  const [status, start, ...rest] = page.chunks;
+  expect([status?.type, start?.type]).toEqual(["data-status", "start"]);
+  const stream = await house.owner.chats.resume(page.chat.id, {
+    user: page.user,
+    wholeMessage: true,
+  });
+  expect(await Array.fromAsync(stream ?? [])).toEqual([start, status, ...rest]);
 });
 
 it("stores each picture once, and does not count it as text", async () => {

@@ -190,6 +190,8 @@ async function* readBatches(
   return;
 }
 
+const WHOLE_PART = /^(?:data-|source-|file$|message-metadata$)/;
+
 /** These have only Triad's advice for the developer. Other errors may quote anything. */
 const SHOWN_CODES: readonly unknown[] = ["TRIAD_STEP_INVALID", "TRIAD_EFFECT_MISMATCH"];
 
@@ -204,9 +206,11 @@ class AnswerDecoder {
   hasEnded = false;
   private readonly onError: (error: Error) => string;
   private readonly ready: UiChunk[] = [];
-  private readonly joiner = new StartJoiner((chunk) => this.ready.push(chunk));
+  private readonly joiner = new StartJoiner((chunk) => this.pass(chunk));
   /** The chunks of what the message had before this request, if the reader wants them. */
   private readonly continued: UiChunk[] | undefined;
+  /** A resuming page of `ai` 7 drops the parts before `start`. So they wait here, and follow it. */
+  private early: UiChunk[] | undefined;
   private lines = new ChunkLines();
   private fence = "";
   private linesRead = 0;
@@ -217,6 +221,7 @@ class AnswerDecoder {
   constructor({ onError = maskError, wholeMessage, messages }: Reader) {
     this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
     this.continued = wholeMessage ? [] : undefined;
+    this.early = wholeMessage ? [] : undefined;
     this.onError = onError;
   }
 
@@ -256,14 +261,31 @@ class AnswerDecoder {
     if (chunk !== undefined) {
       this.hasError ||= chunk.type === "error";
       this.joiner.add(chunk);
-      if (chunk.type === "start") {
-        this.ready.push(...(this.continued?.splice(0) ?? []));
-      }
     }
+  }
+
+  private pass(chunk: UiChunk): void {
+    if (chunk.type === "start") {
+      this.ready.push(chunk, ...(this.continued?.splice(0) ?? []));
+      this.passEarly();
+    } else if (this.early !== undefined && WHOLE_PART.test(chunk.type)) {
+      this.early.push(chunk);
+    } else {
+      this.passEarly();
+      this.ready.push(chunk);
+    }
+  }
+
+  private passEarly(): void {
+    for (const chunk of this.early ?? []) {
+      this.ready.push(chunk);
+    }
+    this.early = undefined;
   }
 
   private end({ status, code, message }: Readonly<Record<string, string>>): void {
     this.hasEnded = true;
+    this.passEarly();
     if (status === "cancelled") {
       this.joiner.abort(this.continuesMessage);
     } else if (status !== "completed" && !this.hasError) {

@@ -22,7 +22,7 @@ export function serveWorlds(): void {
 export class World {
   readonly url =
     `http://127.0.0.1:${(server.address() as AddressInfo).port}/${worlds.push(this) - 1}`;
-  /** The next answers to requests with tools: a status, or names with "+". Then texts follow. */
+  /** The next answers to requests with tools: a status, "overloaded", or names with "+". Then texts follow. */
   plan: (number | string)[] = [];
   /** Of the requests to models. */
   readonly bodies: string[] = [];
@@ -62,6 +62,13 @@ export class World {
     const next = (JSON.parse(body).tools && this.plan.shift()) ?? "";
     if (typeof next === "number") {
       response.writeHead(next, { "retry-after-ms": "1" }).end("{}");
+      return;
+    }
+    if (next === "overloaded") {
+      const text = { choices: [{ index: 0, delta: { content: "Well" } }] };
+      const error = { error: { type: "server_error", message: "Overloaded" } };
+      response.writeHead(200, { "content-type": "text/event-stream" });
+      response.end([text, error].map((one) => `data: ${JSON.stringify(one)}\n\n`).join(""));
       return;
     }
 

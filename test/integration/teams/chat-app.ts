@@ -32,7 +32,7 @@ export interface Settings {
   readonly version: 6 | 7;
   readonly provider: (typeof PROVIDERS)[number];
   /** `database` reads a value that always changes into the prompt. `saves` reports the answer. */
-  readonly has: readonly ((typeof FEATURES)[number] | "database" | "saves")[];
+  readonly has: readonly ((typeof FEATURES)[number] | "database" | "saves" | "status")[];
 }
 
 class ShopError extends Error {}
@@ -103,6 +103,9 @@ export async function chat(request: ChatRequest<ai7.UIMessage, Settings>): Promi
   const { has, url } = body;
   const sdk = SDKS[body.version];
   const tools = turn.tools(createTools(request));
+  if (has.includes("status")) {
+    turn.writer.write({ type: "data-status", data: "working" });
+  }
   if (has.includes("title")) {
     const model = turn.model(createModel(body), { id: "title" });
     await sdk.streamText({ model, prompt: "A title." }).text;

@@ -19,7 +19,7 @@ import { type CallOutline, isSameCall, outlineCall } from "./call-outline.ts";
 import { type ChatPorts, runningTool } from "./chat-ports.ts";
 import { countTokensOf, isOwnToolCall, type ModelRecord } from "./model-record.ts";
 import { createPlainModel, type PlainCall } from "./plain-model.ts";
-import { restoreError, shrinkError } from "./provider-errors.ts";
+import { isTemporary, restoreError, shrinkError } from "./provider-errors.ts";
 
 const OPTIONS: readonly string[] = ["id", "price", "limits", "keyOwner"];
 const ID_LENGTH_MAX = 64;
@@ -207,7 +207,7 @@ function describeEffect(id: string, { options }: PlainCall, model: string): Effe
 /** The journal waits for an outage only if the agent has `outageWaitMs`. */
 function describeFailure(thrown: unknown, { label, key }: ChosenModel): Error {
   const error = shrinkError(thrown);
-  const { statusCode, isRetryable, responseHeaders } = Object(thrown);
+  const { statusCode, responseHeaders } = Object(thrown);
   const service = nameService(label);
   const ownKey = OF_THE_ACCOUNT.includes(statusCode) && key?.owner !== "shared" ? key : undefined;
   const isCustomersFault = ownKey?.owner === "customer";
@@ -215,7 +215,7 @@ function describeFailure(thrown: unknown, { label, key }: ChosenModel): Error {
     Object.assign(error, { details: { isCustomersFault } });
     pickedModelErrors.set(error, { fallback: service, isCustomersFault });
   }
-  if (isRetryable !== true) {
+  if (!isTemporary(thrown)) {
     return error;
   }
   return markOutage(error, {

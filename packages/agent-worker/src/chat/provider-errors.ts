@@ -5,6 +5,19 @@
 import { TriadError } from "@triad/protocol";
 
 const RESPONSE_LENGTH_KEPT = 800;
+const TEMPORARY = /^(?:408|429|5\d\d|server_error|api_error|rate_limit_\w+)$|overloaded/i;
+
+/** An error within a stream is often the provider's plain JSON, without `isRetryable`. */
+export function isTemporary(thrown: unknown): boolean {
+  const outer = Object(thrown);
+  if (thrown instanceof Error || typeof outer.isRetryable === "boolean") {
+    return outer.isRetryable === true;
+  }
+  const { type, code, statusCode } = Object(outer.error ?? outer);
+  return [thrown, type, code, statusCode].some(
+    (one) => typeof one !== "object" && TEMPORARY.test(String(one)),
+  );
+}
 
 export function shrinkError(thrown: unknown): Error {
   if (thrown instanceof TriadError) {

@@ -76,12 +76,15 @@ class ChatRun {
 
   async run(chat: ChatAgentOptions["chat"]): Promise<StepResult> {
     const { output, ports } = this;
+    // A wait for a provider ends this start. `onFinish` must not take its answer for a whole one.
+    ports.journal.onRelease = () => this.controller.abort();
     try {
       await Promise.race([this.failure.promise, this.passAnswer(chat)]);
     } catch (error) {
       this.controller.abort();
       throw error;
     } finally {
+      ports.journal.onRelease = undefined;
       output.close();
     }
 
@@ -133,10 +136,15 @@ class ChatRun {
   }
 
   private createTurn(): ChatTurn {
-    const { turn, signal, journal } = this.ports;
+    const { turn, signal, journal, calls } = this.ports;
     const effect: Turn["effect"] = (name, input, run, options) => {
       if (options?.undo !== undefined || options?.onDoubt === "ask") {
         throw this.fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
+      }
+      if (calls.signal().aborted) {
+        calls.warn(
+          `the effect "${name}" throws, because the answer was stopped; save the answer before it`,
+        );
       }
       return turn.effect(name, input, run, options);
     };

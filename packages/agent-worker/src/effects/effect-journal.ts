@@ -64,6 +64,8 @@ const LONG_STEP_EFFECTS = 64;
 export class EffectJournal implements StepJournal {
   /** The calls that the code has made so far, without those of agents. */
   otherEffects = 0;
+  /** Runs just before `release` rejects the open calls. */
+  onRelease: (() => void) | undefined;
   readonly delivered: DeliveredResults;
   readonly files: AttachedFiles;
   readonly log: EffectLog;
@@ -96,6 +98,7 @@ export class EffectJournal implements StepJournal {
   /** This start will never go on. Once no call runs, its other branches free what they hold. */
   async release(): Promise<void> {
     await this.start.activity.untilNoCalls();
+    this.onRelease?.();
     this.openCalls.release();
   }
 
