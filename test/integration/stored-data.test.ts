@@ -105,7 +105,7 @@ describe("the stored data of a released version", { timeout: CHECK_MS }, () => {
     async (more, test) => {
       // Besides the last line, the check prints one for each part, each folder and each failure.
       const said = test.expect.stringMatching(
-        /^(?:(?:router|matrix): \d+ passed\n)*(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
+        /^(?:(?:router|matrix|week): \d+ passed\n|\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
       );
       test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
     },
