@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { TriadClient } from "@triad/client";
 import { eventually, freePorts, TestCluster } from "@triad/testkit";
 import type { Page } from "playwright-core";
@@ -39,12 +40,23 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
     PORT: String(await freePorts(1)),
     TRIAD_URL: cluster.info.http.join(),
   };
-  using server = spawn(process.execPath, ["server.ts"], {
+  const preload = import.meta.resolve("./print-coordinator.ts");
+  using server = spawn(process.execPath, ["--import", preload, "server.ts"], {
     cwd: folder,
     env,
     stdio: ["ignore", "pipe", "inherit"],
   });
   const [address] = await once(server.stdout, "data", { signal: AbortSignal.timeout(60_000) });
+  let serving = "";
+  createInterface(server.stdout).on("line", (line) => {
+    serving = line;
+  });
+  const killServing = (): void => {
+    const { pids, http } = cluster.info;
+    const pid = pids.coordinators[http.indexOf(serving)];
+    process.kill(pid ?? assert.fail(`"${serving}" is no coordinator`), "SIGKILL");
+  };
+
   await using browser = await startBrowser();
   if (hasStoredChats) {
     const { useStoredChats } = await import("./chat-product.ts");
@@ -53,6 +65,7 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
         browser,
         address: String(address).trim(),
         cluster,
+        killServing,
         screenshots: join(root, ".screenshots"),
       },
       checks,
@@ -60,12 +73,17 @@ async function useExample(root: string, folder: string, checks: Checks): Promise
     return;
   }
   const { page, mistakes } = await openPage(browser, String(address).trim());
-  await chat(page, cluster, checks);
+  await chat(page, cluster, killServing, checks);
   await page.screenshot({ path: join(root, ".screenshots", "chat.png"), fullPage: true });
   await checks.check("the page had no errors", async () => assert.deepEqual(mistakes, []));
 }
 
-async function chat(page: Page, cluster: TestCluster, checks: Checks): Promise<void> {
+async function chat(
+  page: Page,
+  cluster: TestCluster,
+  killServing: () => void,
+  checks: Checks,
+): Promise<void> {
   const click = (name: string): Promise<void> => page.getByRole("button", { name }).click();
   const answer = page.locator("article.assistant:last-child");
   const see = (text: string): Promise<void> => answer.getByText(text).waitFor();
@@ -98,7 +116,7 @@ async function chat(page: Page, cluster: TestCluster, checks: Checks): Promise<v
   });
   await checks.check("a coordinator is killed in the middle of an answer", async () => {
     await say("Hello again", "I am a");
-    process.kill(cluster.info.pids.coordinators[0] ?? assert.fail("no coordinator"), "SIGKILL");
+    killServing();
     await click("Reload");
     await isWhole();
   });

@@ -20,6 +20,8 @@ export interface ChatSite {
   readonly browser: Browser;
   readonly address: string;
   readonly cluster: TestCluster;
+  /** Kills the coordinator that has got the latest message. */
+  readonly killServing: () => void;
   readonly screenshots: string;
 }
 
@@ -216,7 +218,7 @@ async function remove({ cluster }: ChatSite, ada: Visitor, other: Visitor): Prom
   assert.equal(await ada.list.getByText("Archived").count(), 0);
 }
 
-async function interrupt({ cluster }: ChatSite, bob: Visitor): Promise<void> {
+async function interrupt({ killServing }: ChatSite, bob: Visitor): Promise<void> {
   const { page } = bob;
   const isWhole = async (): Promise<void> => {
     await bob.see("for a refund.");
@@ -229,7 +231,7 @@ async function interrupt({ cluster }: ChatSite, bob: Visitor): Promise<void> {
   await page.reload();
   await isWhole();
   await bob.say("Hello again", "I am a");
-  process.kill(cluster.info.pids.coordinators[0] ?? assert.fail("no coordinator"), "SIGKILL");
+  killServing();
   await isWhole();
   await bob.say("I want a refund", "Which order");
   await bob.click("bulbs");
