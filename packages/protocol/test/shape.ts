@@ -5,7 +5,7 @@
  */
 
 /** Objects with arbitrary names. */
-const TABLES = new Set(["requires", "facts", "userFacts", "capabilities", "prototypes"]);
+const TABLES = new Set(["requires", "facts", "userFacts", "capabilities", "prototypes", "headers"]);
 /** Their field `type` is no discriminant. */
 const WITH_OWN_TYPE = /\.(?:events\.\[\]|files\.\[\]|file)$/;
 /** Fields that hold any JSON. */
