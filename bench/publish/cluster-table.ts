@@ -1,6 +1,5 @@
 /** The figures of `bench path` that matter to an operator. */
 import type { PathResults } from "../path/run.ts";
-import { WIDEST } from "../path/throughput.ts";
 import { renderTable } from "../scale/report.ts";
 import { medianAndRange } from "../shared/statistics.ts";
 
@@ -28,15 +27,21 @@ export function renderCluster(results: PathResults): string {
       ["ms of a commit on a majority, with fsync", formatTimes(results.commit.inProcess)],
       ["ms of a bare request over NATS", formatTimes(floors.nats)],
       ["ms of a bare `fdatasync`", formatTimes(floors.flush)],
-      [`steps a second with ${WIDEST} conversations`, medianAndRange(widest?.windows ?? [])],
+      [
+        `steps a second with ${widest?.conversations} conversations`,
+        medianAndRange(widest?.windows ?? []),
+      ],
       ["the same with a dashboard and Prometheus", medianAndRange(results.watched.windows)],
       [
         "ms from `kill -9` of the leader to the next commit",
         medianAndRange(failover?.samplesMs ?? []),
       ],
-      [`the same with ${WIDEST} conversations`, medianAndRange(busyFailover?.samplesMs ?? [])],
+      [
+        `the same with ${widest?.conversations} conversations`,
+        medianAndRange(busyFailover?.samplesMs ?? []),
+      ],
       [`MiB when idle: ${ROLES.join(", ")}`, formatMemory(results.rssIdleMib)],
-      [`MiB after ${WIDEST} conversations`, formatMemory(widest?.rssMib)],
+      [`MiB after ${widest?.conversations} conversations`, formatMemory(widest?.rssMib)],
       ["the same without pages of files", formatMemory(widest?.anonymousMib)],
     ],
   );
