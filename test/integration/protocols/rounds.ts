@@ -1,7 +1,7 @@
 /**
  * Agents with instructions through the chat protocols: rounds, hand-offs, steering and guardrails.
  */
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { SendMessageRequest, type Task, TaskState } from "@a2a-js/sdk";
 import { ClientFactory, JsonRpcTransportFactory } from "@a2a-js/sdk/client";
 import { Client, StreamableHTTPClientTransport } from "@modelcontextprotocol/client";
@@ -116,6 +116,7 @@ async function steer<First, Next>(
   const file = house.input();
   const steered = first(`slow ${file}`);
   const { task } = await taskWith(house, `slow ${file}`, ({ lastAgent }) => lastAgent !== null);
+  await eventually("the tool waits", () => existsSync(`${file}.waits`));
   const steering = next(`then ${file}`);
   const queued = await taskWith(house, `then ${file}`, () => true);
   writeFileSync(file, "");

@@ -2,7 +2,7 @@
  * Agents with instructions. Their simulated model does what the first word of the user's last
  * message says.
  */
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent, defineTool, type Turn } from "@triad/agent-worker";
 import { APICallError, simulateReadableStream } from "ai";
@@ -131,6 +131,7 @@ const wait = defineTool({
   description: "Waits until a file exists.",
   inputSchema: z.object({ file: z.string() }),
   async execute({ file }) {
+    writeFileSync(`${file}.waits`, "");
     while (!existsSync(file)) await pause(20);
     return "there";
   },
