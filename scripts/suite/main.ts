@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { marked, strike } from "@triad/testkit";
-import { type Part, type PartResult, runApart, timed } from "./part.ts";
+import { type Part, type PartResult, RUN_VARIABLE, runApart, timed } from "./part.ts";
 import { PARTS } from "./parts.ts";
 
 const EXIT_FAILED = 1;
@@ -99,12 +99,11 @@ async function main(args: readonly string[]): Promise<number> {
  * stopped, their clusters must be stopped too.
  */
 function endAllWhenStopped(): void {
-  const variable = "TESTS_OF_RUN";
   const run = randomUUID();
-  process.env[variable] = run;
+  process.env[RUN_VARIABLE] = run;
   for (const [signal, exitCode] of [["SIGINT", 130] as const, ["SIGTERM", 143] as const])
     process.once(signal, () => {
-      for (const pid of marked(run, variable)) strike(pid, "SIGTERM");
+      for (const pid of marked(run, RUN_VARIABLE)) strike(pid, "SIGTERM");
       process.exit(exitCode);
     });
 }

@@ -8,6 +8,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+/** Marks the processes of one run, so that Ctrl+C ends them all. */
+export const RUN_VARIABLE = "TESTS_OF_RUN";
+
 export interface PartResult {
   readonly name: string;
   readonly passed: number;

@@ -2,9 +2,11 @@
  * Stands in for the kubelets of four nodes, and for a provisioner of volumes. It runs each pod as a
  * process, and reports its probes. An image is a folder with a team, which this checkout runs.
  */
+
 import { mkdirSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { RUN_VARIABLE } from "../part.ts";
 import { type ControlPlane, spawnLogged } from "./control-plane.ts";
 import type { PodNetwork } from "./pod-network.ts";
 import { type PodSources, type PodSpec, resolveContainer, type Variables } from "./pod-spec.ts";
@@ -157,6 +159,7 @@ export class Kubelet implements Disposable {
         cwd: join(folder, "images"),
         env: {
           PATH: dirname(process.execPath) + delimiter + process.env["PATH"],
+          [RUN_VARIABLE]: process.env[RUN_VARIABLE],
           ...Object.fromEntries(variables),
         },
       },
