@@ -203,13 +203,13 @@ const acceptance: Part = {
 
 const released: Part = {
   name: "released",
-  does: "only if named: upgrades from each release, runs its programs, and opens all stored data in ../shared/release; takes up to 30 minutes",
+  does: "only if named: upgrades from the older releases, runs the programs of each release, and opens all stored data in ../shared/release; takes up to an hour",
   onRequest: true,
   run: (root) => {
+    // The upgrade from the previous release belongs to `slow`. Beside these clusters, it times out.
     const files = [
-      ...["upgrade", "stored-data", "released-programs"].map(
-        (name) => `test/integration/${name}.test.ts`,
-      ),
+      "test/integration/stored-data.test.ts",
+      "test/integration/released-programs.test.ts",
       "test/released/",
     ];
     return vitest(root, ["processes", "released"], files, { TRIAD_TEST_RELEASED: "all" });
