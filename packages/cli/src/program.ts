@@ -26,7 +26,7 @@ export async function runCli(args: readonly string[]): Promise<number> {
     code = result;
   });
   try {
-    await program.parseAsync([...args], { from: "user" });
+    await program.parseAsync(expandInspect(args), { from: "user" });
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return wrongUsage(error, commandOf(program, args));
@@ -35,6 +35,15 @@ export async function runCli(args: readonly string[]): Promise<number> {
   } finally {
     nameClusterInHints({});
   }
+}
+
+/**
+ * People write `--inspect=9230`, as for Node. An optional value of commander would also take the
+ * team in `--inspect team.ts`.
+ */
+function expandInspect(args: readonly string[]): readonly string[] {
+  if (args[0] !== "dev") return args;
+  return args.map((arg) => arg.replace(/^--inspect=/, "--inspect-port="));
 }
 
 /**

@@ -197,7 +197,7 @@ it("triad dev loses no accepted task and repeats no committed step when it is ki
 
 it("triad dev reloads .env, shows a load error, and stops at a breakpoint", async () => {
   write("Hello");
-  const { url, text, end } = await dev("--inspect-port", "0");
+  const { url, text, end } = await dev("--inspect=0");
   writeFileSync(join(folder, ".env"), "COMMA=;\n");
   await eventually("the variables are read again", () => text().includes(".env changed"));
   expect((await ask(url, "Ada")).output).toBe("Hello; Ada");
@@ -213,11 +213,14 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
   const { stdout } = await runCli(["status", "--url", url], options);
   expect(stdout).toMatch(/The team does not load\n.*a typo/);
   expect(stdout).not.toMatch(/Start workers|More workers/);
+  const waiting = ask(url, "Cy");
+  await expect.poll(text).toMatch(/Cy\n +the task waits until the team loads.*a typo/);
   writeFileSync(
     team,
     source.replace("output: greeting", "output: (() => { debugger; return greeting; })()"),
   );
   await eventually("the team loads", () => text().includes("team.ts changed"));
+  expect((await waiting).output).toBe("Hello; Cy");
 
   const socket = new WebSocket(/ws:\/\/127\.0\.0\.1\S+/.exec(text())?.[0] ?? "");
   const send = (method: string, params: object): void =>
@@ -238,6 +241,15 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
   await eventually("the debugger is attached", () => heard.includes("debuggerId"));
   expect((await ask(url, "Bob")).output).toBe("Hello; Bob");
   expect(heard).toContain("Debugger.paused");
-  socket.close();
+  // The debugger is still attached.
+  expect(await end("SIGINT")).toBe(0);
+});
+
+it("triad dev takes a key that is saved while it starts", async () => {
+  const save = `if (process.env.COMMA !== "!") process.getBuiltinModule("fs").writeFileSync(".env", "COMMA=!");`;
+  writeFileSync(team, `${save}\n${readFileSync(team, "utf8")}`);
+  const { url, text, end } = await dev();
+  await expect.poll(text).toContain(".env changed");
+  expect((await ask(url, "Ada")).output).toBe("Hello! Ada");
   expect(await end("SIGINT")).toBe(0);
 });

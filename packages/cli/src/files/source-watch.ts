@@ -67,6 +67,14 @@ export class SourceWatch implements Disposable {
       if (!this.isFull && !this.folders.has(folder)) this.watch(folder);
   }
 
+  /** Reports the code and the named files that were saved while the team first loaded. */
+  catchUp(sinceMs: number): void {
+    for (const file of [...this.code, ...(this.options.files ?? [])]) {
+      const savedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+      if (savedMs > sinceMs) this.note(file);
+    }
+  }
+
   private watch(folder: string): void {
     try {
       const watcher = watch(folder, (event, name) => {

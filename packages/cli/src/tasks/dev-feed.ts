@@ -27,6 +27,8 @@ export interface DevFeedOptions {
   readonly open: () => Promise<AsyncIterable<string>>;
   readonly taskOf: (id: string) => Promise<TaskView>;
   readonly signal: AbortSignal;
+  /** Why the team does not load. A chat's page can't show that, so each task that waits says it. */
+  readonly readLoadError?: () => string | undefined;
 }
 
 /** Reads from the coordinator at `url`. */
@@ -58,6 +60,7 @@ export async function showTasks({
   open,
   taskOf,
   signal,
+  readLoadError,
 }: DevFeedOptions): Promise<{ readonly over: Promise<void> }> {
   const known = new Map<string, string>();
   const printed = new Map<string, string>();
@@ -84,7 +87,7 @@ export async function showTasks({
         "sha1",
         JSON.stringify([view.status, view.endedAt, view.waitingFor, view.awaitedSignals]),
       );
-      if (printed.get(task) !== digest) data(taskLines(view));
+      if (printed.get(task) !== digest) data(taskLines(view, readLoadError?.()));
       printed.set(task, digest);
     }
     if (changed.length > shown.length)

@@ -4,7 +4,7 @@
 import type { TaskView } from "@triad/client";
 import { refusalWords, stepNumbers } from "@triad/protocol/words";
 import { clip, styled } from "../terminal/output.ts";
-import { describeSignalWait, questionLines } from "./standstill.ts";
+import { describeLoadWait, describeSignalWait, questionLines } from "./standstill.ts";
 
 const COLUMNS = 80;
 const STATUS_COLUMNS = 10;
@@ -15,20 +15,24 @@ export type ShownTask = Pick<TaskView, "task" | "status"> & Partial<TaskView>;
 /** The steps of such a task are incomplete, so it has only one line. */
 export const isUnderWay = (status: string): boolean => status === "running" || status === "queued";
 
-export function taskLines({
-  task,
-  status,
-  input = "",
-  steps = [],
-  error,
-  refusal,
-  steeredBy,
-  waitingFor = [],
-  awaitedSignals = [],
-}: ShownTask): string {
+export function taskLines(
+  {
+    task,
+    status,
+    input = "",
+    steps = [],
+    error,
+    refusal,
+    steeredBy,
+    waitingFor = [],
+    awaitedSignals = [],
+  }: ShownTask,
+  loadError?: string,
+): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
-  if (isUnderWay(status)) return first;
+  if (isUnderWay(status))
+    return loadError === undefined ? first : `${first}\n      ${describeLoadWait(loadError)}`;
   const lines = steps.map((step) => {
     const { agent, output = "" } = step;
     const who = `${stepNumbers(step).padStart(4)}  ${clip(agent, AGENT_COLUMNS).padEnd(AGENT_COLUMNS)}  `;

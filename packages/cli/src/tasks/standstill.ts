@@ -28,8 +28,7 @@ export function standstillOf(
     return `the task is queued${queuedBehind === undefined ? "" : ` behind ${queuedBehind}, an earlier task of its conversation`}`;
   }
   if (status !== "running") return undefined;
-  if (loadError !== undefined)
-    return `the task waits until the team loads; fix this and save the file: ${loadError}`;
+  if (loadError !== undefined) return describeLoadWait(loadError);
   if (undoing !== undefined) return `the task undoes its work, and is then ${undoing}`;
   if (leader === null)
     return "the cluster has no leader: nothing is committed until a majority of its coordinators is up (`triad status`)";
@@ -39,6 +38,9 @@ export function standstillOf(
   if (workers.some(({ state }) => state === "up")) return undefined;
   return "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)";
 }
+
+export const describeLoadWait = (loadError: string): string =>
+  `the task waits until the team loads; fix this and save the file: ${loadError}`;
 
 export function describeSignalWait({ name, until, misfit }: AwaitedSignal): string {
   const end = until === undefined ? "" : ` until ${until}`;
