@@ -37,9 +37,9 @@ const END_TO_END = ["test/integration/path.test.ts"];
 
 const ELSEWHERE = [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED];
 
-/** The names by which a test starts a process. */
+/** The names by which a test starts a process or a thread. Both start faster from bundles. */
 const STARTS_PROCESS =
-  /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b/;
+  /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b|new PiscinaThreads\b/;
 
 /**
  * Tests that start single processes, such as a command or a nats-server. They belong to
@@ -72,6 +72,8 @@ const ORDER = [
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
+  ...["backup-files", "restored-retention", "released-programs", "chat-agent", "scraped-up"],
+  ...["chat-agent-kills", "operated", "retries", "heavy-bodies", "kept-steps"],
   ...[
     "nats-cluster",
     "versions",
