@@ -197,7 +197,7 @@ it("triad dev loses no accepted task and repeats no committed step when it is ki
 
 it("triad dev reloads .env, shows a load error, and stops at a breakpoint", async () => {
   write("Hello");
-  const { url, text, end } = await dev("--inspect=0");
+  const { url, text, end } = await dev("--inspect=0", "--drain", "1s");
   writeFileSync(join(folder, ".env"), "COMMA=;\n");
   await eventually("the variables are read again", () => text().includes(".env changed"));
   expect((await ask(url, "Ada")).output).toBe("Hello; Ada");
@@ -226,7 +226,8 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
   const send = (method: string, params: object): void =>
     socket.send(JSON.stringify({ id: 1, method, params }));
   let heard = "";
-  socket.onopen = () => send("NodeWorker.enable", { waitForDebuggerOnStart: false });
+  let resumes = true;
+  socket.onopen = () => send("NodeWorker.enable", { waitForDebuggerOnStart: true });
   socket.onmessage = ({ data }) => {
     const { method, params: { sessionId, message = "" } = {} } = JSON.parse(data);
     const tell = (order: string): void =>
@@ -234,15 +235,27 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
         sessionId,
         message: JSON.stringify({ id: 1, method: order }),
       });
+    if (message.includes('"reason":"Break on start"')) return tell("Debugger.resume");
     heard += message.slice(0, 40);
-    if (method === "NodeWorker.attachedToWorker") tell("Debugger.enable");
-    if (message.startsWith('{"method":"Debugger.paused"')) tell("Debugger.resume");
+    if (method === "NodeWorker.attachedToWorker")
+      ["Debugger.enable", "Runtime.runIfWaitingForDebugger"].forEach(tell);
+    if (resumes && message.startsWith('{"method":"Debugger.paused"')) tell("Debugger.resume");
   };
   await eventually("the debugger is attached", () => heard.includes("debuggerId"));
   expect((await ask(url, "Bob")).output).toBe("Hello; Bob");
   expect(heard).toContain("Debugger.paused");
-  // The debugger is still attached.
+
+  // A step that stays at its breakpoint holds up neither a reload nor Ctrl-C.
+  resumes = false;
+  heard = "";
+  const paused = Promise.allSettled([ask(url, "Di")]);
+  await expect.poll(() => heard).toContain("Debugger.paused");
+  heard = "";
+  write("Hello");
+  await expect.poll(text).toContain("greeting.ts changed");
+  await expect.poll(() => heard).toContain("Debugger.paused");
   expect(await end("SIGINT")).toBe(0);
+  await paused;
 });
 
 it("triad dev takes a key that is saved while it starts", async () => {

@@ -160,7 +160,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     const running = [...new Set(names)].join(", ") || "code outside of a step";
     this.options.warn(
       { thread, steps: suspects.slice(-SUSPECTS_LOGGED) },
-      `a thread is blocked, and gets no new steps until it answers. Await slow work, as with execFile in place of execSync. It runs: ${running}`,
+      `a thread is blocked, and gets no new steps until it answers. Unless it is at a breakpoint, await slow work, as with execFile in place of execSync. It runs: ${running}`,
     );
   }
 
