@@ -1,4 +1,12 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -20,6 +28,7 @@ beforeEach(() => {
   ignored.length = 0;
   sources = new SourceWatch({
     team: join(folder, "team.ts"),
+    files: [join(folder, ".env")],
     code: () => code,
     changed: (files) => {
       for (const file of files) changed.add(relative(folder, file));
@@ -73,6 +82,22 @@ it("the watch reacts to all code while the team can't be loaded", async () => {
   code = [];
   sources.refresh();
   await reactsTo("agents/missing.ts");
+  await reactsTo("src/tools/missing.ts");
+  await reactsTo("agents/tools/missing.ts");
+});
+
+it("the watch reacts when a folder with code is renamed", async () => {
+  renameSync(join(folder, "agents"), join(folder, "staff"));
+  await expect.poll(() => changed).toContain("agents/writer.ts");
+});
+
+it("the watch follows a named file that is a symbolic link", async () => {
+  save(".secrets/shared.env");
+  symlinkSync(".secrets/shared.env", join(folder, ".env"));
+  sources.refresh();
+  await expect.poll(() => changed).toContain(".env");
+  changed.clear();
+  await reactsTo(".env");
 });
 
 it("the watch ignores the results of a batch, and files that change all the time", async () => {

@@ -2,14 +2,22 @@
  * Watches the files of a team for `triad dev`.
  *
  * - Code counts if the team has loaded it, in any folder. While the team can't be loaded, all code
- *   in these folders counts, because a file may be missing.
+ *   in these folders and in new ones below them counts, because a file may be missing.
  * - A team may also read other files when it loads, such as prompts. Nothing tells which, so all
  *   text files count that are beside the team's code or one folder below. Two kinds do not, because
  *   each of their writes would restart the agents: results of `triad run`, and files that are
  *   written all the time, such as logs.
  */
-import { type Dirent, existsSync, type FSWatcher, readdirSync, statSync, watch } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import {
+  type Dirent,
+  existsSync,
+  type FSWatcher,
+  readdirSync,
+  realpathSync,
+  statSync,
+  watch,
+} from "node:fs";
+import { basename, dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { recordFileOf } from "../run/run-record.ts";
 
@@ -44,6 +52,8 @@ export class SourceWatch implements Disposable {
   private beside: ReadonlySet<string> = new Set();
   /** Folders that are watched only for `files`. */
   private readonly outside = new Set<string>();
+  /** Each of `files`, by its own path and by the target of its symbolic link. */
+  private readonly named = new Map<string, string>();
   private code: ReadonlySet<string> = new Set();
   private readonly changes = new Map<string, number[]>();
   private readonly pending = new Set<string>();
@@ -60,7 +70,11 @@ export class SourceWatch implements Disposable {
     this.code = new Set(this.options.code().map((url) => fileURLToPath(url)));
     this.beside = new Set([this.options.team, ...this.code].map((file) => dirname(file)));
     const own = [...this.beside, ...[...this.beside].flatMap(foldersIn)];
-    const others = (this.options.files ?? []).map((file) => dirname(file));
+    for (const file of this.options.files ?? []) {
+      this.named.set(file, file);
+      if (isFile(file)) this.named.set(realpathSync(file), file);
+    }
+    const others = [...this.named.keys()].map((file) => dirname(file));
     for (const folder of others) this.outside.add(folder);
     for (const folder of own) this.outside.delete(folder);
     for (const folder of [...own, ...others])
@@ -70,8 +84,7 @@ export class SourceWatch implements Disposable {
   /** Reports the code and the named files that were saved while the team first loaded. */
   catchUp(sinceMs: number): void {
     for (const file of [...this.code, ...(this.options.files ?? [])]) {
-      const savedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-      if (savedMs > sinceMs) this.note(file);
+      if (isFile(file) && statSync(file).mtimeMs > sinceMs) this.note(file);
     }
   }
 
@@ -79,7 +92,10 @@ export class SourceWatch implements Disposable {
     try {
       const watcher = watch(folder, (event, name) => {
         if (name === null) return;
-        if (event === "rename" && this.beside.has(folder)) this.renew(join(folder, name));
+        const mayGetCode =
+          this.beside.has(folder) || (this.code.size === 0 && !this.outside.has(folder));
+        if (event === "rename" && mayGetCode) this.renew(join(folder, name));
+        if (event === "rename") this.noteCodeBelow(join(folder, name));
         this.note(join(folder, name));
       });
       watcher.on("error", () => this.folders.delete(folder)); // the folder was removed
@@ -100,13 +116,21 @@ export class SourceWatch implements Disposable {
   private renew(path: string): void {
     const isFolder =
       statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
-      isWatchable(basename(path));
+      (isWatchable(basename(path)) || this.outside.has(path));
     this.folders.get(path)?.close();
     this.folders.delete(path);
     if (!isFolder || this.isFull) return;
     this.watch(path);
     // Written before the watcher was there.
     for (const { name } of entriesOf(path)) this.note(join(path, name));
+    if (this.code.size === 0) for (const folder of foldersIn(path)) this.renew(folder);
+  }
+
+  /** A folder that is moved has no events for its files. */
+  private noteCodeBelow(folder: string): void {
+    for (const file of this.code) {
+      if (file.startsWith(folder + sep) && !existsSync(file)) this.note(file);
+    }
   }
 
   [Symbol.dispose](): void {
@@ -118,9 +142,9 @@ export class SourceWatch implements Disposable {
     const counts = TEXT.test(file)
       ? !this.isWrittenByPrograms(file)
       : this.code.has(file) || (this.code.size === 0 && CODE.test(file));
-    const isNamed = this.options.files?.includes(file) === true;
+    const isNamed = this.named.has(file);
     if (!isNamed && (!counts || this.outside.has(dirname(file)))) return;
-    this.pending.add(file);
+    this.pending.add(this.named.get(file) ?? file);
     this.timer ??= setTimeout(() => this.settle(), SETTLE_MS);
   }
 
@@ -143,6 +167,9 @@ export class SourceWatch implements Disposable {
     if (recent.length + 1 === CHANGES_MAX) this.options.ignored(file);
   }
 }
+
+/** False for a pipe, as of `--env-file <(…)`, and for a link that leads nowhere. */
+const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
 const isWatchable = (folder: string): boolean =>
   folder !== "node_modules" && !folder.startsWith(".");
