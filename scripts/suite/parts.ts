@@ -205,7 +205,11 @@ const released: Part = {
   name: "released",
   does: "only if named: upgrades from the older releases, runs the programs of each release, and opens all stored data in ../shared/release; takes up to an hour",
   onRequest: true,
-  run: (root) => {
+  async run(root) {
+    // Otherwise the first manual's type check would build all packages, and time out.
+    const built = await types.run(root);
+    if (built.failed > 0) return built;
+
     // The upgrade from the previous release belongs to `slow`. Beside these clusters, it times out.
     const files = [
       "test/integration/stored-data.test.ts",
