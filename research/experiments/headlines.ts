@@ -15,5 +15,5 @@ export const HEADLINES: Readonly<Record<string, string>> = {
   routing:
     "The router knows only the prompts of ten agents, and asks no model. Its first choice is right for 0.764 of CLINC150's sentences.",
   variants:
-    "With simulated scores, a team that learns its prompts reaches 0.722 in its first tasks, against 0.697 with an A/B test. Consensus among its agents adds little or nothing.",
+    "In a simulation, a team that learns its prompts scores 0.722 in its first tasks, against 0.697 with an A/B test. Consensus among its agents adds little or nothing.",
 };

@@ -27,11 +27,11 @@ const HEAD = "# Experiments: what the paper says, and what we measured";
 const READING = `## How to read the figures
 The paper (arXiv 2510.00326) measures 1,000 conversations from a grammar that it does not publish, against agents that take turns without coordination. So no page claims to
 reproduce one of its figures. If a result is close to one, the page names the conditions. [Theory](../internals/theory.md#the-paper-and-triad) says for each part of the paper
-whether Triad has it. The paper calls consensus the main reason for its gains. Here, consensus on prompts gains about a point at first among similar agents, and nothing later.
+whether Triad has it. The paper calls consensus the main reason for its gains. Here, consensus on prompts raises the score by about 0.01 at first among similar agents, and nothing later.
 Consensus on context vectors changes no answer.
 
 Every result says whether the models behind the agents were simulated, replayed from recordings, or real, and whether its clock was virtual or wall. Intervals are 95 % and
-come from resampling the seeds, in pairs if two arms had the same random numbers. In alpha graphs are resampled, in memory clusters, and in answers parts of the questions.
+come from resampling the seeds, in pairs if two arms had the same random numbers. Three experiments resample something else: *alpha* its graphs, *memory* its clusters, and *answers* its questions.
 
 \`scripts/triad experiment NAME\` runs an experiment. \`node research/experiments/page.ts\` writes this page and the linked ones from the committed results, and a test compares them.`;
 
