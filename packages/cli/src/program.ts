@@ -53,7 +53,11 @@ function expandInspect(args: readonly string[]): readonly string[] {
 function wrongUsage(error: CommanderError, command: string): number {
   if (error.exitCode === 0) return EXIT.done;
   if (error.code !== "commander.help") {
-    const message = error.message.replace(/^error: /, "").replace("\n", " ");
+    const message = error.message
+      .replace(/^error: /, "")
+      .replace("\n", " ")
+      // Commander suggests by spelling alone.
+      .replace("'--port' (Did you mean --host?)", "'--port' (Did you mean --http?)");
     note(errorLine(new TriadError("TRIAD_USAGE", `${message} (see ${command} --help)`)));
   }
   return EXIT.usage;
@@ -162,7 +166,10 @@ function addOneProcessCommands(program: Command, done: Done): void {
       "run a team in one process, without a nats-server, and reload it when you save one of its files",
     )
     .option("--inspect", "let a debugger attach on 127.0.0.1, for breakpoints in tools and steps")
-    .option("--inspect-port <port>", "the same on another port (default: 9229)")
+    .option(
+      "--inspect-port <port>",
+      "the same on another port, as with --inspect=PORT (default: 9229)",
+    )
     .action(async (team: string | undefined, options) => {
       done(await (await import("./commands/dev.ts")).runDev(team, options));
     });

@@ -212,6 +212,7 @@ describe("wrong usage of the command line", () => {
 
   it.each([
     [["dance"], /unknown command/],
+    [["dev", "--port", "8080"], /Did you mean --http\?/],
     [["up", "--no-such-flag"], /unknown option/],
     [
       ["tasks", "list", "--statsu", "x"],

@@ -51,6 +51,8 @@ it("says what it can't read, without the values", () => {
     env: { B: "2" },
     said: "read .env: B\n.env has lines that are left out; write each as NAME=value",
   });
+  expect(load("B=2\nA: secret\n").said).toContain("left out");
+  expect(load('B="Say:\nNote: hello"\n').said).toBe("read .env: B");
 });
 
 it("says nothing if there is no such file, or a folder of that name", () => {

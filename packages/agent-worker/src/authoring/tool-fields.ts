@@ -1,6 +1,7 @@
 /** Checks the fields of a tool. */
 
 import { limits } from "@triad/protocol";
+import { isTypo } from "../core/index.ts";
 import { findRetryProblem } from "./retry-options.ts";
 import type { Tool } from "./turn.ts";
 
@@ -83,7 +84,9 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
     ([option, value]) => value !== undefined && !TOOL_OPTIONS.has(option),
   );
   if (unknown === undefined) return checkToolOptions(name, tool);
-  return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here`;
+  const meant = [...TOOL_OPTIONS].find((option) => isTypo(unknown[0], option));
+  const advice = meant === undefined ? "" : `; did you mean \`${meant}\`?`;
+  return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here${advice}`;
 }
 
 /** Returns what is wrong with `answeredBy`, `userMayEdit`, `once`, `timeoutMs` or `retry`. */

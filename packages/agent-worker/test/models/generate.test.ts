@@ -384,6 +384,10 @@ test.each([
     { tools: { find: { inputSchema: { order: z.number() }, execute: () => 1 } } },
     'the tool "find" is no schema',
   ],
+  [
+    { tools: { pay: { inputSchema: z.object({}), execute: () => 1, needApproval: true } } },
+    "did you mean `needsApproval`?",
+  ],
   [{ schema: {} }, "`schema` must be a zod schema"],
   [{ tools: { search: { inputSchema: z.object({}) } } }, 'the tool "search" has no `execute`'],
   [

@@ -48,16 +48,17 @@ export function loadEnvFile(
   env: Record<string, string | undefined>,
   takeSetting?: (name: string, value: string) => boolean,
 ): readonly string[] {
-  let variables: Readonly<Record<string, string | undefined>>;
+  let text: string;
   try {
     const found = statSync(file, { throwIfNoEntry: false });
     // Python's virtual environments are often folders of this name.
     if (found === undefined || found.isDirectory()) return [];
     if (!found.isFile()) return [`${file} is not read: it is not a regular file`];
-    variables = readVariables(file);
+    text = readText(file);
   } catch (error) {
     return [`${file} is not read: ${messageOf(error)}`];
   }
+  const variables = parseEnv(text);
   const names = Object.keys(variables).filter((name) => NAME.test(name));
   const settings = names.filter(
     (name) => SETTING.test(name) && takeSetting?.(name, variables[name] ?? "") !== true,
@@ -71,7 +72,7 @@ export function loadEnvFile(
     ...(settings.length > 0
       ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`]
       : []),
-    ...(names.length < Object.keys(variables).length
+    ...(names.length < Object.keys(variables).length || hasColonLine(text, variables)
       ? [`${file} has lines that are left out; write each as NAME=value`]
       : []),
   ];
@@ -84,7 +85,7 @@ export function loadNamedEnvFiles(
 ): void {
   for (const file of files.toReversed()) {
     try {
-      for (const [name, value] of Object.entries(readVariables(file))) {
+      for (const [name, value] of Object.entries(parseEnv(readText(file)))) {
         if (!NAME.test(name)) throw new Error("write each line as NAME=value");
         if (env[name] === undefined) addVariable(env, name, value);
       }
@@ -95,5 +96,11 @@ export function loadNamedEnvFiles(
   }
 }
 
-const readVariables = (file: string): Readonly<Record<string, string | undefined>> =>
-  parseEnv(new TextDecoder().decode(utf8Of(file, readFileSync(file))));
+/** dotenv also takes `NAME: value`, which Node skips. A quoted value may have such a line too. */
+function hasColonLine(text: string, variables: Environment): boolean {
+  const values = Object.values(variables).join("\n");
+  return (text.match(/^\w+:(?= )/gm) ?? []).some((start) => !values.includes(start));
+}
+
+const readText = (file: string): string =>
+  new TextDecoder().decode(utf8Of(file, readFileSync(file)));
