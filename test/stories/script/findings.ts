@@ -266,4 +266,23 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { setsFacts: true } },
     actions: [say(job(["pay1", "pay1", "pay1"]))],
   },
+  "an old note about a call never follows its correction": {
+    channel: "ownRoute",
+    tools: {
+      pay1: {},
+      pay2: { approval: "anybody" },
+      pay3: {},
+      pay4: {},
+      pay5: { approval: "anybody" },
+      pay6: { approval: "staff" },
+    },
+    actions: [
+      say(job([job(["pay1"], [job(["pay2"])]), "pay3"])),
+      say(job(["pay4"]), { at: 4 }),
+      say(job()),
+      { do: "edit", job: job(), at: 3, which: 1 },
+      { do: "regenerate", which: 1 },
+      { do: "edit", job: job(["pay5", "pay6"]), at: 4, which: 1 },
+    ],
+  },
 };

@@ -103,12 +103,18 @@ function alignItems(
     (least, item) => Math.min(least, "seq" in item ? item.seq : least),
     Number.POSITIVE_INFINITY,
   );
-  const notes = new Map(
-    events.notes.filter(({ seq }) => seq >= first - 1).map((note) => [note.seq, note]),
-  );
-  for (const { seq, copyOf = seq } of shown)
-    if ((rest.length === 0 || seq < lastKept) && notes.delete(copyOf)) kept.add(seq);
-  return { kept, rest: [...rest, ...notes.values()] };
+  const notes = events.notes.filter(({ seq }) => seq >= first - 1);
+
+  // A note may also correct an older one. So if that moves to the end, all newer ones follow it.
+  let notesKept = 0;
+  for (const { seq, copyOf = seq } of shown) {
+    const mayStay = rest.length === 0 || seq < lastKept;
+    if (mayStay && copyOf === notes[notesKept]?.seq) {
+      kept.add(seq);
+      notesKept++;
+    }
+  }
+  return { kept, rest: [...rest, ...notes.slice(notesKept)] };
 }
 
 /** A summary stays if all that it covers does. It also holds the message of its task. */
