@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, strike, type TaskView, TestCluster } from "@triad/testkit";
+import { eventually, Hopeless, strike, type TaskView, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   EffectLedger,
@@ -19,6 +19,13 @@ import { START_MS, teamFile } from "./support/orders-cluster.ts";
 import { scrape } from "./support/prometheus.ts";
 import type { Work } from "./teams/effects.ts";
 import { type Errand, trades } from "./teams/trades.ts";
+
+/** A question, a stop or an unclear call that a step waits for. */
+interface Waiting {
+  readonly n: number;
+  readonly name: string;
+  readonly question?: string;
+}
 
 let ledger: EffectLedger;
 let cluster: TestCluster;
@@ -45,7 +52,7 @@ const submit = async (skill: string, work: Work): Promise<string> =>
 
 const read = async (
   task: string,
-): Promise<TaskView & { readonly waitingFor?: readonly object[] }> =>
+): Promise<TaskView & { readonly waitingFor?: readonly Waiting[] }> =>
   (await cluster.ask("GET", `/v1/tasks/${task}`)).json as TaskView;
 
 const ordersOf = (task: TaskView): readonly number[] =>
@@ -231,13 +238,6 @@ describe("a question to a person", () => {
   });
 });
 
-/** A question or an unclear call that a step waits for. */
-interface Waiting {
-  readonly n: number;
-  readonly name: string;
-  readonly question?: string;
-}
-
 describe("steps with effects", () => {
   /** Reproduces a run: its failures, lost workers and edits depend on this seed. */
   const seed = Number(process.env["SEED"] ?? 1);
@@ -255,14 +255,25 @@ describe("steps with effects", () => {
    * Plays a person who says yes to questions. If it is unclear whether a call was made, the person
    * looks it up in the ledger.
    */
-  async function answer(task: string, { n, name, question }: Waiting): Promise<void> {
+  function decide(task: string, { name, question }: Waiting): object {
+    if (name === "ask") return { done: "yes" };
+    if (name === "code changed") {
+      // An edition is no new version, so a reworded approval stops its step. Nothing else may.
+      if (!question?.includes('the recorded "ask"')) throw new Hopeless(`${task}: ${question}`);
+      return { done: "redo" };
+    }
+
     const deed =
       question === undefined
         ? ledger.calls.findLast((call) => call.task === task)?.deed
         : /"what":"([^"]+)"/.exec(question)?.[1];
-    const isDone = name === "ask" || (ledger.standing(task).get(deed ?? "") ?? 0) > 0;
-    const body = isDone ? { done: name === "ask" ? "yes" : deed } : { repeat: true };
-    const said = await cluster.ask("POST", `/v1/tasks/${task}/effects/${n}`, { body });
+    const isDone = (ledger.standing(task).get(deed ?? "") ?? 0) > 0;
+    return isDone ? { done: deed } : { repeat: true };
+  }
+
+  async function answer(task: string, waiting: Waiting): Promise<void> {
+    const body = decide(task, waiting);
+    const said = await cluster.ask("POST", `/v1/tasks/${task}/effects/${waiting.n}`, { body });
     // 409: an earlier poll has already answered the same question.
     expect([200, 409], said.text).toContain(said.status);
   }
@@ -272,14 +283,43 @@ describe("steps with effects", () => {
     eventually(
       `task ${task} ends`,
       async () => {
-        const view = (await read(task)) as TaskView & { readonly waitingFor?: readonly Waiting[] };
+        const view = await read(task);
         for (const waiting of view.waitingFor ?? []) await answer(task, waiting);
-        return view.status === "completed" || view.status === "failed" ? view : undefined;
+        if (view.status === "completed" || view.status === "failed") return view;
+        throw new Error(`its last state was ${JSON.stringify(view)}`);
       },
       { withinMs: 180_000, everyMs: 100 },
     );
 
   let edition = 0;
+
+  function editCode(): void {
+    edition += 1;
+    writeFileSync(editionFile(), `${edition}`);
+  }
+
+  // The runs below meet this order only by chance.
+  it("stop if every worker rewords an approval that was given, and pay once after the staff's answer", async () => {
+    const errand: Errand = { trade: "a chain of approvals", label: "reworded" };
+    const input = JSON.stringify(errand);
+    const { task } = await cluster.submit({ input, requires: { trading: 1 } });
+    const asked = (n: number): Promise<Waiting> =>
+      eventually(`question ${n}`, async () =>
+        (await read(task)).waitingFor?.find((waiting) => waiting.n === n),
+      );
+    await answer(task, await asked(1));
+    const second = await asked(2);
+
+    const { workers } = await cluster.steady();
+    editCode();
+    for (const { pid } of workers) expect(strike(pid, "SIGKILL")).toBe(true);
+    await answer(task, second);
+
+    expect((await asked(3)).name).toBe("code changed");
+    expect((await ended(task)).status).toBe("completed");
+    expect(ledger.of(task).map(({ deed }) => deed)).toEqual(["reworded: pay"]);
+    await cluster.steady();
+  });
 
   // Each run kills three workers. A step that lost four at one point would fail as their cause.
   it.each([{ counts: [15, 45, 80] }, { counts: [30, 70, 110] }])(
@@ -303,8 +343,7 @@ describe("steps with effects", () => {
       const ends = Promise.all(tasks.map(ended));
       for (const hold of holds) {
         const call = await hold.reached;
-        edition += 1;
-        writeFileSync(editionFile(), `${edition}`);
+        editCode();
         expect(strike(call.pid, "SIGKILL")).toBe(true);
         hold.release();
       }
