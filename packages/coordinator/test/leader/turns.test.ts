@@ -2,6 +2,7 @@
 import type { Command, OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import {
+  fenceOf,
   finished,
   manifest,
   openTask,
@@ -93,6 +94,45 @@ describe("an agent's next free place", () => {
     await shop.batch(30, (i) => `row${i}@globex`);
     await shop.drain(12);
     expect(shop.running.filter((task) => task.endsWith("@globex"))).toHaveLength(2);
+  });
+
+  it("goes to a waiting task if the command that had reserved it comes too late", async () => {
+    const shop = await Shop.open();
+    await shop.batch(3, (i) => `row${i}`);
+    await shop.send(order("stopped", { to: "bob" }), order("retried"));
+    const { one } = shop;
+    await shop.send({
+      type: "StepFailed",
+      task: "retried",
+      step: 1,
+      member: 0,
+      fence: fenceOf(one.state, "retried"),
+      cause: "threw",
+      terminal: false,
+      error: { code: "TRIAD_STEP_FAILED", message: "once" },
+      retryAt: 0,
+      assign: [],
+    });
+
+    const error = { code: "TRIAD_CANCELLED", message: "stopped by its user" };
+    const commands: readonly Command[] = [
+      { type: "EndTask", task: "stopped", status: "cancelled", error, assign: [] },
+      finished(one.state, "stopped", { next: { kind: "handoff", to: "alice" } }),
+    ];
+    // Each gets its own entry. The hand-off reserves alice's last place.
+    const results = commands.map((command) => {
+      const result = one.replica.propose(command);
+      one.clock.turn();
+      return result;
+    });
+    // The retry is due, and finds alice full.
+    one.clock.advance(300);
+    await shop.settle();
+    one.clock.advance(300);
+    await shop.settle();
+
+    expect((await Promise.all(results)).map(({ outcome }) => outcome)).toEqual(["ok", "ended"]);
+    expect(shop.running).toEqual(["row0", "row1", "row2", "retried"]);
   });
 
   it("is not taken by a task that arrives just then", async () => {

@@ -78,6 +78,17 @@ const CAPACITY_EVENTS: ReadonlySet<StateEvent["kind"]> = new Set<StateEvent["kin
   "limits",
 ]);
 
+/**
+ * A pick (a proposed assignment) reserves capacity until its entry is applied. If its command comes
+ * too late, such as a hand-off after a cancellation, no event says that the capacity is free again.
+ */
+function hasUnusedPicks(commands: readonly Command[], events: readonly StateEvent[]): boolean {
+  let unused = 0;
+  for (const command of commands) if ("assign" in command) unused += command.assign?.length ?? 0;
+  for (const { kind } of events) if (kind === "routed") unused--;
+  return unused > 0;
+}
+
 export class LeaderDuties {
   private readonly ports: LeaderPorts;
   private readonly timers = new SpaceTimers();
@@ -199,9 +210,9 @@ export class LeaderDuties {
   }
 
   /** Call this after each entry applied while this coordinator leads. */
-  applied(writes: Writes, events: readonly StateEvent[]): void {
+  applied(commands: readonly Command[], writes: Writes, events: readonly StateEvent[]): void {
     if (!this.leading) return;
-    let mayHaveFreedCapacity = false;
+    let mayHaveFreedCapacity = hasUnusedPicks(commands, events);
     for (const event of events) {
       mayHaveFreedCapacity ||= CAPACITY_EVENTS.has(event.kind);
       this.handleEvent(event);
