@@ -106,6 +106,8 @@ export interface RunningWorker {
   readonly http: string;
   /** URLs of the files that the team was loaded from, without packages. */
   readonly files: readonly string[];
+  /** The text of these files as it was loaded, by their URLs. */
+  readonly sources?: ReadonlyMap<string, string>;
   /**
    * Drains: takes no new work, waits for running steps up to `drainMs`, then ends the rest. `done`
    * resolves with 0.
@@ -239,7 +241,8 @@ async function start(
     wiring.fatal.promise,
     options.drainMs ?? DRAIN_MS,
   );
-  return { http: http?.url ?? "", files: loaded.files, ...controls };
+  const { sources } = loaded;
+  return { http: http?.url ?? "", files: [...sources.keys()], sources, ...controls };
 }
 
 async function directoryOf(

@@ -266,3 +266,18 @@ it("triad dev takes a key that is saved while it starts", async () => {
   expect((await ask(url, "Ada")).output).toBe("Hello! Ada");
   expect(await end("SIGINT")).toBe(0);
 });
+
+it("triad dev does not reload for an import that the team generates", async () => {
+  const generate = `process.getBuiltinModule("fs").writeFileSync("made.ts", "export const at = " + Date.now());`;
+  writeFileSync(team, `${generate}\nawait import("./made.ts");\n${readFileSync(team, "utf8")}`);
+  const { url, text, end } = await dev();
+  const listReloads = (): readonly string[] => text().match(/reloaded .*/g) ?? [];
+
+  for (const [i, greeting] of ["Hi", "Hey"].entries()) {
+    write(greeting);
+    await expect.poll(() => listReloads().length).toBeGreaterThan(i);
+    expect((await ask(url, "Ada")).output).toContain(greeting);
+  }
+  expect(await end("SIGINT")).toBe(0);
+  expect(listReloads().join("\n")).not.toContain("made.ts");
+});

@@ -29,7 +29,7 @@ beforeEach(() => {
   sources = new SourceWatch({
     team: join(folder, "team.ts"),
     files: [join(folder, ".env")],
-    code: () => code,
+    code: () => new Map(code.map((url) => [url, ""])),
     changed: (files) => {
       for (const file of files) changed.add(relative(folder, file));
     },

@@ -13,6 +13,7 @@ import {
   existsSync,
   type FSWatcher,
   readdirSync,
+  readFileSync,
   realpathSync,
   statSync,
   watch,
@@ -33,8 +34,8 @@ export interface SourceWatchOptions {
   readonly team: string;
   /** Absolute paths of further files that count, such as `.env`. They need not exist. */
   readonly files?: readonly string[];
-  /** URLs of the code that the team has loaded. Empty if it can't be loaded. */
-  readonly code: () => readonly string[];
+  /** The code that the team has loaded, by its URLs. Empty if it can't be loaded. */
+  readonly code: () => ReadonlyMap<string, string>;
   readonly changed: (files: readonly string[]) => void;
   /** The file changes too often, and does not count any more. */
   readonly ignored: (file: string) => void;
@@ -54,7 +55,9 @@ export class SourceWatch implements Disposable {
   private readonly outside = new Set<string>();
   /** Each of `files`, by its own path and by the target of its symbolic link. */
   private readonly named = new Map<string, string>();
-  private code: ReadonlySet<string> = new Set();
+  /** The loaded text, by its path. */
+  private code: ReadonlyMap<string, string> = new Map();
+  private loadedAtMs = 0;
   private readonly changes = new Map<string, number[]>();
   private readonly pending = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
@@ -67,8 +70,9 @@ export class SourceWatch implements Disposable {
 
   /** Call this after each attempt to load the team. */
   refresh(): void {
-    this.code = new Set(this.options.code().map((url) => fileURLToPath(url)));
-    this.beside = new Set([this.options.team, ...this.code].map((file) => dirname(file)));
+    this.code = new Map([...this.options.code()].map(([url, text]) => [fileURLToPath(url), text]));
+    this.loadedAtMs = Date.now();
+    this.beside = new Set([this.options.team, ...this.code.keys()].map((file) => dirname(file)));
     const own = [...this.beside, ...[...this.beside].flatMap(foldersIn)];
     for (const file of this.options.files ?? []) {
       this.named.set(file, file);
@@ -83,8 +87,22 @@ export class SourceWatch implements Disposable {
 
   /** Reports the code and the named files that were saved while the team first loaded. */
   catchUp(sinceMs: number): void {
-    for (const file of [...this.code, ...(this.options.files ?? [])]) {
+    for (const file of [...this.code.keys(), ...(this.options.files ?? [])]) {
       if (isFile(file) && statSync(file).mtimeMs > sinceMs) this.note(file);
+    }
+  }
+
+  /**
+   * Whether the last load has read the file's latest write. A team that generates one of its imports
+   * would otherwise reload for ever. A later save counts, even with the same text.
+   */
+  isLoaded(file: string): boolean {
+    if (!this.code.has(file)) return false;
+    try {
+      const isEarlier = statSync(file).mtimeMs <= this.loadedAtMs;
+      return isEarlier && new TextDecoder().decode(readFileSync(file)) === this.code.get(file);
+    } catch {
+      return false; // The reload says why the file can't be read.
     }
   }
 
@@ -128,7 +146,7 @@ export class SourceWatch implements Disposable {
 
   /** A folder that is moved has no events for its files. */
   private noteCodeBelow(folder: string): void {
-    for (const file of this.code) {
+    for (const file of this.code.keys()) {
       if (file.startsWith(folder + sep) && !existsSync(file)) this.note(file);
     }
   }

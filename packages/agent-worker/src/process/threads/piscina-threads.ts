@@ -72,8 +72,8 @@ export interface LoadedTeam {
   /** The labels of its declared models. */
   readonly models: readonly string[];
   readonly warnings: readonly string[];
-  /** URLs of the files that it was loaded from, without packages. */
-  readonly files: readonly string[];
+  /** The text of each file that it was loaded from, by its URL. Packages are left out. */
+  readonly sources: ReadonlyMap<string, string>;
 }
 
 export class PiscinaThreads implements Threads {
@@ -307,7 +307,7 @@ export class PiscinaThreads implements Threads {
       checksMessages,
       models: frame.models,
       warnings,
-      files: code.files.map(({ url }) => url),
+      sources: new Map(code.files.map(({ url, source }) => [url, source])),
     });
     if (index === undefined) this.nextAlone();
     else this.options.events.ready(index);
