@@ -21,6 +21,7 @@ import type {
 import { BufferWatch } from "./buffer-watch.ts";
 import { errorAsData, type FromThread, type ThreadError, type ThreadStart } from "./frames.ts";
 import { computeStepBytes, countFittingSteps, heapMbByDefault } from "./memory-share.ts";
+import { PausedThreads } from "./paused-threads.ts";
 import type { TeamCode } from "./team-code.ts";
 import { threadFlags } from "./thread-flags.ts";
 import { ThreadSlot } from "./thread-slot.ts";
@@ -82,6 +83,7 @@ export class PiscinaThreads implements Threads {
   readonly team: Promise<LoadedTeam>;
   private readonly options: ThreadsOptions;
   private readonly pool: Piscina;
+  private readonly paused = new PausedThreads();
   private readonly alonePool: Piscina;
   private readonly busy = new BusyRatio();
   private readonly recentlyBusy = new BusyRatio(BUSY_WINDOW_MS);
@@ -195,7 +197,8 @@ export class PiscinaThreads implements Threads {
     clearInterval(this.watchdog);
     this.aloneQueue.length = 0;
     await Promise.all([...this.slots, this.aloneSlot].map((slot) => slot.close(this.closeGraceMs)));
-    await Promise.all([this.pool.destroy(), this.alonePool.destroy()]);
+    this.paused.track([...this.pool.threads, ...this.alonePool.threads]);
+    await Promise.all([this.pool.destroy(), this.alonePool.destroy(), this.paused.resume()]);
   }
 
   private slotOf(index: number | undefined, pool: Piscina): ThreadSlot {
@@ -217,7 +220,9 @@ export class PiscinaThreads implements Threads {
         };
         // Uses `move`, because the type of `transferList` is wrong with current Node types.
         const task = move(new MovableStart(start));
-        return pool.run(task, { signal }) as Promise<void>;
+        const ended = pool.run(task, { signal }) as Promise<void>;
+        this.paused.track(pool.threads);
+        return ended;
       },
       received: (frame) => {
         if (frame.kind === "enterModel") turns.enter(frame);

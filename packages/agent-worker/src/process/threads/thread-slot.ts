@@ -17,7 +17,6 @@ import { BLOCKED_TOO_LONG } from "../../effects/step-failure.ts";
 import type { MemoryUse } from "../../ports.ts";
 import { type CallDeadline, readCallDeadline, SHARED_BYTES } from "./call-deadlines.ts";
 import { FrameChannel, type FromThread, type ToThread } from "./frames.ts";
-import { isInspected, resumeThread } from "./paused-thread.ts";
 
 /** After this time without an answer, the thread's loop counts as blocked. */
 const PING_GRACE_MS = 500;
@@ -70,8 +69,6 @@ export class ThreadSlot {
   private readonly alone: boolean;
   private readonly owner: SlotOwner;
   private readonly held = new Map<number, Held>();
-  /** A pause outlasts the inspector. */
-  private readonly wasInspected = isInspected();
   private phase: Phase = { kind: "down" };
   private lastSeq = 0;
   private pings = 0;
@@ -236,12 +233,7 @@ export class ThreadSlot {
   kill(reason: string): void {
     if (!("controller" in this.phase)) return;
     this.killedBecause = reason;
-    this.terminate(this.phase);
-  }
-
-  private terminate({ controller, begun }: Extract<Phase, { begun: Int32Array }>): void {
-    controller.abort();
-    if (this.wasInspected || isInspected()) resumeThread(Atomics.load(begun, 1));
+    this.phase.controller.abort();
   }
 
   /**
@@ -256,7 +248,7 @@ export class ThreadSlot {
       phase.channel.send({ kind: "stop" });
       phase.channel.close();
       if (graceMs > 0) await Promise.race([this.gone, sleep(graceMs, undefined, { ref: false })]);
-      this.terminate(phase);
+      phase.controller.abort();
     }
     await this.gone;
   }

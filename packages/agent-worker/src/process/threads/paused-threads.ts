@@ -1,0 +1,68 @@
+/**
+ * A thread at a breakpoint can't end, even after its debugger has left. The worker would wait for
+ * it for ever. So a thread that was told to end is resumed. It then runs no more of its code.
+ *
+ * Node crashes if a thread ends while an inspector session lists the threads. So they are listed
+ * after those that can end are gone, and none is resumed before the list is complete.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Worker } from "node:worker_threads";
+
+/** A thread that is not paused ends in far less time. */
+const END_MS = 3_000;
+const POLL_MS = 20;
+
+export class PausedThreads {
+  private threads: readonly Worker[] = [];
+  /** A pause outlasts the inspector. */
+  private wasInspected = false;
+
+  /** Call this before threads may be told to end. Their pool then forgets them. */
+  track(threads: readonly Worker[]): void {
+    this.threads = [...new Set([...this.threads, ...threads])].filter(isAlive);
+    this.wasInspected ||= isInspected();
+  }
+
+  /** Call this once all threads were told to end. */
+  async resume(): Promise<void> {
+    if (!this.wasInspected) return;
+
+    for (let waitedMs = 0; waitedMs < END_MS; waitedMs += POLL_MS) {
+      if (!this.threads.some(isAlive)) return;
+      await sleep(POLL_MS);
+    }
+    resumeThreads(this.threads.filter(isAlive));
+  }
+}
+
+const isAlive = ({ threadId }: Worker): boolean => threadId !== -1;
+
+function isInspected(): boolean {
+  return (
+    process.features.inspector && process.getBuiltinModule("node:inspector").url() !== undefined
+  );
+}
+
+function resumeThreads(threads: readonly Worker[]): void {
+  const { Session } = process.getBuiltinModule("node:inspector");
+  const session = new Session();
+  session.connect();
+
+  const titles = threads.map(({ threadId }) => `[worker ${threadId}]`);
+  const sessionIds: string[] = [];
+  session.on("NodeWorker.attachedToWorker", ({ params: { sessionId, workerInfo } }) => {
+    // `workerId` only counts within this session.
+    if (titles.some((title) => workerInfo.title.startsWith(title))) sessionIds.push(sessionId);
+  });
+  // This lists all threads before it returns.
+  session.post("NodeWorker.enable", { waitForDebuggerOnStart: false });
+
+  for (const sessionId of sessionIds) {
+    for (const [id, method] of ["Debugger.enable", "Debugger.resume"].entries()) {
+      const message = JSON.stringify({ id, method });
+      session.post("NodeWorker.sendMessageToWorker", { sessionId, message });
+    }
+  }
+  // Each thread reads its messages before the session's end.
+  session.disconnect();
+}
