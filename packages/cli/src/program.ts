@@ -38,12 +38,15 @@ export async function runCli(args: readonly string[]): Promise<number> {
 }
 
 /**
- * People write `--inspect=9230`, as for Node. An optional value of commander would also take the
- * team in `--inspect team.ts`.
+ * People write `--inspect=9230` or `--inspect 9230`. An optional value of commander would also take
+ * the team in `--inspect team.ts`.
  */
 function expandInspect(args: readonly string[]): readonly string[] {
   if (args[0] !== "dev") return args;
-  return args.map((arg) => arg.replace(/^--inspect=/, "--inspect-port="));
+  return args.map((arg, i) => {
+    const isFollowedByPort = arg === "--inspect" && /^\d+$/.test(args[i + 1] ?? "");
+    return isFollowedByPort ? "--inspect-port" : arg.replace(/^--inspect=/, "--inspect-port=");
+  });
 }
 
 /**
@@ -202,8 +205,9 @@ function addEnvFileOptions(program: Command): void {
       )
       .hook("preAction", async () => {
         const { envFile } = command.opts<{ envFile?: readonly string[] }>();
-        if (envFile !== undefined)
-          (await import("./settings/env-file.ts")).loadNamedEnvFiles(envFile, process.env);
+        if (envFile === undefined) return;
+        const { loadNamedEnvFiles } = await import("./settings/env-file.ts");
+        for (const line of loadNamedEnvFiles(envFile, process.env)) note(line);
       });
 }
 

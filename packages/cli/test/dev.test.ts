@@ -89,7 +89,11 @@ async function dev(...flags: readonly string[]): Promise<{
     child.kill(signal);
     return ended;
   };
-  return { url, text: () => text, end };
+  const readText = (): string => {
+    if (child.signalCode !== null) throw new Error(`it has ended by ${child.signalCode}: ${text}`);
+    return text;
+  };
+  return { url, text: readText, end };
 }
 
 async function ask(
@@ -261,7 +265,8 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
 it("triad dev takes a key that is saved while it starts", async () => {
   const save = `if (process.env.COMMA !== "!") process.getBuiltinModule("fs").writeFileSync(".env", "COMMA=!");`;
   writeFileSync(team, `${save}\n${readFileSync(team, "utf8")}`);
-  const { url, text, end } = await dev();
+  const { url, text, end } = await dev("--inspect", "0");
+  await expect.poll(text).toContain("ws://127.0.0.1");
   await expect.poll(text).toContain(".env changed");
   expect((await ask(url, "Ada")).output).toBe("Hello! Ada");
   expect(await end("SIGINT")).toBe(0);

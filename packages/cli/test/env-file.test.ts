@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { unheldLevel } from "../src/commands/dev.ts";
-import { loadEnvFile, unreadEnvFile } from "../src/settings/env-file.ts";
+import { loadEnvFile, loadNamedEnvFiles, unreadEnvFile } from "../src/settings/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
 const file = join(folder, ".env");
@@ -53,6 +53,15 @@ it("says what it can't read, without the values", () => {
   });
   expect(load("B=2\nA: secret\n").said).toContain("left out");
   expect(load('B="Say:\nNote: hello"\n').said).toBe("read .env: B");
+});
+
+it("warns about a line that it leaves out of a named file", () => {
+  writeFileSync(file, "B=2\nA: secret\n");
+  const env = {};
+  expect(loadNamedEnvFiles([file], env)).toEqual([
+    `${file} has lines that are left out; write each as NAME=value`,
+  ]);
+  expect(env).toEqual({ B: "2" });
 });
 
 it("says nothing if there is no such file, or a folder of that name", () => {

@@ -73,19 +73,26 @@ export function loadEnvFile(
       ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`]
       : []),
     ...(names.length < Object.keys(variables).length || hasColonLine(text, variables)
-      ? [`${file} has lines that are left out; write each as NAME=value`]
+      ? [describeSkippedLines(file)]
       : []),
   ];
 }
 
-/** The environment wins, then the later file. @throws TriadError TRIAD_CONFIG_INVALID */
+/**
+ * The environment wins, then the later file. Returns what to tell the user.
+ * @throws TriadError TRIAD_CONFIG_INVALID
+ */
 export function loadNamedEnvFiles(
   files: readonly string[],
   env: Record<string, string | undefined>,
-): void {
+): readonly string[] {
+  const warnings: string[] = [];
   for (const file of files.toReversed()) {
     try {
-      for (const [name, value] of Object.entries(parseEnv(readText(file)))) {
+      const text = readText(file);
+      const variables = parseEnv(text);
+      if (hasColonLine(text, variables)) warnings.push(describeSkippedLines(file));
+      for (const [name, value] of Object.entries(variables)) {
         if (!NAME.test(name)) throw new Error("write each line as NAME=value");
         if (env[name] === undefined) addVariable(env, name, value);
       }
@@ -94,7 +101,11 @@ export function loadNamedEnvFiles(
       throw new TriadError("TRIAD_CONFIG_INVALID", message, undefined, { cause });
     }
   }
+  return warnings;
 }
+
+const describeSkippedLines = (file: string): string =>
+  `${file} has lines that are left out; write each as NAME=value`;
 
 /** dotenv also takes `NAME: value`, which Node skips. A quoted value may have such a line too. */
 function hasColonLine(text: string, variables: Environment): boolean {
