@@ -37,6 +37,11 @@ const END_TO_END = ["test/integration/path.test.ts"];
 
 const ELSEWHERE = [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED];
 
+const findTests = (pattern: RegExp): string[] =>
+  globSync(ALL, { cwd: import.meta.dirname }).filter((file) =>
+    pattern.test(readFileSync(join(import.meta.dirname, file), "utf8")),
+  );
+
 /** The names by which a test starts a process or a thread. Both start faster from bundles. */
 const STARTS_PROCESS =
   /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b|new PiscinaThreads\b/;
@@ -45,9 +50,13 @@ const STARTS_PROCESS =
  * Tests that start single processes, such as a command or a nats-server. They belong to
  * `scripts/test slow`.
  */
-const COMMANDS = globSync(ALL, { cwd: import.meta.dirname }).filter((file) =>
-  STARTS_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
-);
+const COMMANDS = findTests(STARTS_PROCESS);
+
+/**
+ * Each of these files gets its own process. In a shared one, a fake clock would also count and run
+ * the timers of work that earlier files have left behind.
+ */
+const FAKE_TIMERS = findTests(/\buseFakeTimers\b/);
 
 /**
  * The files that start first. Among those with clusters, long ones come first, or one of them might
@@ -155,6 +164,15 @@ export default defineConfig({
           ...withoutCluster,
           name: "cores",
           include: ALL,
+          exclude: [...ELSEWHERE, ...COMMANDS, ...FAKE_TIMERS],
+        },
+      },
+      {
+        test: {
+          ...withoutCluster,
+          name: "fake-timers",
+          isolate: true,
+          include: FAKE_TIMERS,
           exclude: [...ELSEWHERE, ...COMMANDS],
         },
       },
