@@ -285,4 +285,10 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
       { do: "edit", job: job(["pay5", "pay6"]), at: 4, which: 1 },
     ],
   },
+  "a note about a subagent does not stand for a payment that the route has dropped": {
+    shape: "withNotes",
+    channel: "ownRoute",
+    tools: { pay1: { kind: "mcp" }, pay2: { kind: "workflow", asks: "staff" } },
+    actions: [say(job([job(["pay1"]), "pay2"])), say(job())],
+  },
 };

@@ -70,7 +70,11 @@ async function listRemovedEvents(
   for (let seq = state.conversation(conversation)?.events ?? 0; seq >= from; seq--) {
     const event = state.eventRecord(conversation, seq);
     if (event === undefined) break;
-    const step = `${event.task} ${event.type} ${event.step}`;
+    // A step may have several notes, each about other calls. Only its own copy replaces a note.
+    const isNote = event.type === "observed" && event.by === CLUSTER_VOICE && event.step > 0;
+    const step = isNote
+      ? `note ${event.copyOf ?? seq}`
+      : `${event.task} ${event.type} ${event.step}`;
     if (hidden.shows(event)) shownSteps.add(step);
     else removedSteps.set(step, seq);
     if (pace.took()) await pace.rest();
