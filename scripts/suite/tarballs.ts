@@ -317,18 +317,25 @@ async function checkParts(
   });
 }
 
+/**
+ * The project has no lockfile, so this date pins its indirect dependencies. Without it, the install
+ * fails whenever a registry or a cache knows only a part of a new release, such as the AWS SDK's
+ * daily one. Raise it when Triad needs a newer package, but keep it a few days in the past.
+ */
+const PUBLISHED_BEFORE = "2026-12-27";
+
 /** Installs with the machine's own npm, which must not ask a registry for any of our names. */
 async function install(outside: OutsideProject, project: string): Promise<void> {
   await using registry = await LookoutRegistry.open();
-  const quiet = [
+  const flags = [
     "--no-audit",
     "--no-fund",
     "--loglevel=error",
-    "--prefer-offline",
+    `--before=${PUBLISHED_BEFORE}`,
     `--@triad:registry=${registry.url}`,
   ];
-  const ran = await outside.run("npm", ["install", ...quiet], project);
-  assert(ran.code === 0, "npm install", ran);
+  const ran = await outside.run("npm", ["install", ...flags], project);
+  assert(ran.code === 0, `npm install, with PUBLISHED_BEFORE = ${PUBLISHED_BEFORE}`, ran);
   assert(registry.asked.length === 0, `npm looked up ${registry.asked.join(", ")}`);
 }
 
