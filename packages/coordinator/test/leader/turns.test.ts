@@ -51,6 +51,21 @@ class Shop {
     );
   }
 
+  fail(task: string): Promise<void> {
+    return this.send({
+      type: "StepFailed",
+      task,
+      step: 1,
+      member: 0,
+      fence: fenceOf(this.one.state, task),
+      cause: "threw",
+      terminal: false,
+      error: { code: "TRIAD_STEP_FAILED", message: "once" },
+      retryAt: 0,
+      assign: [],
+    });
+  }
+
   get running(): readonly string[] {
     return [...this.one.replica.index.getAssignedSteps("w1").values()].map(({ task }) => task);
   }
@@ -101,18 +116,7 @@ describe("an agent's next free place", () => {
     await shop.batch(3, (i) => `row${i}`);
     await shop.send(order("stopped", { to: "bob" }), order("retried"));
     const { one } = shop;
-    await shop.send({
-      type: "StepFailed",
-      task: "retried",
-      step: 1,
-      member: 0,
-      fence: fenceOf(one.state, "retried"),
-      cause: "threw",
-      terminal: false,
-      error: { code: "TRIAD_STEP_FAILED", message: "once" },
-      retryAt: 0,
-      assign: [],
-    });
+    await shop.fail("retried");
 
     const error = { code: "TRIAD_CANCELLED", message: "stopped by its user" };
     const commands: readonly Command[] = [
@@ -133,6 +137,31 @@ describe("an agent's next free place", () => {
 
     expect((await Promise.all(results)).map(({ outcome }) => outcome)).toEqual(["ok", "ended"]);
     expect(shop.running).toEqual(["row0", "row1", "row2", "retried"]);
+  });
+
+  it.each([
+    ["before the leader picks a worker", 1],
+    ["before the pick reaches the log", 2],
+  ])("goes to a due retry if the clock steps back %s", async (_, callbacks) => {
+    const shop = await Shop.open();
+    await shop.send(order("retried"));
+    await shop.fail("retried");
+    const { clock } = shop.one;
+
+    const soon = clock.soon.bind(clock);
+    let scheduled = 0;
+    clock.soon = (run) => {
+      if (++scheduled === callbacks) clock.skewMs = -500;
+      soon(run);
+    };
+    // The retry's timer fires in the last pass of this time.
+    clock.advance(150);
+    await shop.settle();
+    expect(shop.running).toEqual([]);
+
+    clock.advance(300);
+    await shop.settle();
+    expect(shop.running).toEqual(["retried"]);
   });
 
   it("is not taken by a task that arrives just then", async () => {

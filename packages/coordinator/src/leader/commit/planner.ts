@@ -67,6 +67,8 @@ const PICK_BYTES = 1_280;
 export interface WaitingPlan {
   readonly plan: Plan | undefined;
   readonly placed: readonly string[];
+  /** Tasks that have left the queue without a pick, such as those whose retry is not due. */
+  readonly asleep: readonly string[];
 }
 
 /** The picks of one Assign command so far, and their estimated size. */
@@ -124,15 +126,21 @@ export class Planner {
     const at = Math.max(this.state.meta().at, nowMs);
     const batch: PickBatch = { picks: [], bytes: 0 };
     const { picks } = batch;
+    const asleep: string[] = [];
 
     const placed = waiting.tryTasks(
-      (id) => this.tryWaitingTask(id, outages, at, batch),
+      (id) => {
+        const tried = this.tryWaitingTask(id, outages, at, batch);
+        if (tried.kind === "asleep") asleep.push(id);
+        return tried;
+      },
       () => isBatchFull(batch),
       this.router.running(this.state, picks),
     );
 
-    if (picks.length === 0) return { placed, plan: undefined };
-    return { placed, plan: { kind: "append", command: { type: "Assign", assign: picks }, picks } };
+    if (picks.length === 0) return { placed, asleep, plan: undefined };
+    const command: Command = { type: "Assign", assign: picks };
+    return { placed, asleep, plan: { kind: "append", command, picks } };
   }
 
   private rehearse(

@@ -114,7 +114,7 @@ export class LeaderDuties {
     const leads = (): boolean => this.leading;
     const send = (command: Command): void => this.proposeOwnCommand(command);
     const noteAlive = (worker: string): void => this.noteWorkerAlive(worker);
-    this.assigner = new TaskAssigner({ ...ports, leads });
+    this.assigner = new TaskAssigner({ ...ports, leads, timers: this.timers });
     this.stops = new StopDuty(ports);
     this.ticks = new TickDuty({ ...ports, leads, send });
     this.teamWait = new TeamWait({ ...ports, send });

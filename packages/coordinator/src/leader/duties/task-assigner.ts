@@ -9,12 +9,14 @@ import type { WaitingPlan } from "../commit/planner.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 import type { NewTasks } from "../live/new-tasks.ts";
 import type { WaitingQueue } from "../live/waiting-queue.ts";
+import type { SpaceTimers } from "./timer-queue.ts";
 
 export interface TaskAssignerPorts {
   readonly index: LiveIndex;
   /** Empty while another coordinator leads. */
   readonly waiting: WaitingQueue;
   readonly newTasks: NewTasks;
+  readonly timers: SpaceTimers;
   readonly clock: Clock;
   readonly leads: () => boolean;
   readonly propose: (command: Command) => Promise<CommandResult>;
@@ -71,11 +73,21 @@ export class TaskAssigner {
     });
   }
 
+  /** The task's first timer may have fired already, if the clock has stepped back since then. */
+  private setRetryTimers(task: string, nowMs: number): void {
+    const { index, timers } = this.ports;
+    const members = index.workingTasks().get(task)?.step?.members ?? [];
+    for (const { state, retryAt } of members)
+      if (state === "waiting" && retryAt > nowMs) timers.add({ at: retryAt, task });
+  }
+
   private assign(): void {
     const { clock, leads, planWaiting, propose, waiting, warn } = this.ports;
     if (!leads() || this.isAssigning) return;
     this.isRefused = false;
-    const { plan, placed } = planWaiting(waiting, clock.wallMs());
+    const nowMs = clock.wallMs();
+    const { plan, placed, asleep } = planWaiting(waiting, nowMs);
+    for (const task of asleep) this.setRetryTimers(task, nowMs);
     if (plan?.kind !== "append") {
       if (waiting.hasUntried) this.schedule();
       return;
