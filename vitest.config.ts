@@ -56,7 +56,7 @@ const COMMANDS = findTests(STARTS_PROCESS);
  * Each of these files gets its own process. In a shared one, a fake clock would also count and run
  * the timers of work that earlier files have left behind.
  */
-const FAKE_TIMERS = findTests(/\buseFakeTimers\b/);
+const FAKE_TIMERS = findTests(/\b(?:useFakeTimers|virtualTime)\b/);
 
 /**
  * The files that start first. Among those with clusters, long ones come first, or one of them might
