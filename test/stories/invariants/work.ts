@@ -5,7 +5,7 @@
 import type { Play } from "../play.ts";
 import { findDisruption } from "../script/story.ts";
 import type { Try } from "../world/bank.ts";
-import type { ToolCall } from "../world/model.ts";
+import type { SimulatedModel, ToolCall } from "../world/model.ts";
 import { listResults, tellsOfSharedKey, tellsOfTimeout } from "./reading.ts";
 
 export function checkWork(play: Play): void {
@@ -40,6 +40,7 @@ function checkSecondOrders(
   for (const { call: first, tries, receipt, isConfirmedByHand } of world.bank.ledger) {
     if (isConfirmedByHand) continue;
     for (const { call } of tries.filter((one) => one.call.order !== first.order)) {
+      if (story.hasOwnLoop && isRegenerated(world.model, first, call)) continue;
       const result = results.get(call) ?? "";
       // A chat agent gets each result as it is, so the error of the first call must say it.
       const told = story.hasOwnLoop ? (results.get(first) ?? "") : result;
@@ -48,6 +49,15 @@ function checkSecondOrders(
       }
     }
   }
+}
+
+/** Another task has played the same round of the same message, which the user has sent once. */
+function isRegenerated({ requests }: SimulatedModel, first: ToolCall, later: ToolCall): boolean {
+  const [firstRound, laterRound] = [first, later].map(
+    (call) =>
+      requests.find(({ move }) => move.calls?.some(({ id }) => id === call.id))?.move.content,
+  );
+  return first.task !== later.task && first.input === later.input && firstRound === laterRound;
 }
 
 function checkQuestions(play: Play): void {
