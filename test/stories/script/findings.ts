@@ -291,4 +291,19 @@ export const FINDINGS: Readonly<Record<string, Story>> = {
     tools: { pay1: { kind: "mcp" }, pay2: { kind: "workflow", asks: "staff" } },
     actions: [say(job([job(["pay1"]), "pay2"])), say(job())],
   },
+  "a waiting task learns of a payment by a retried task that an edit had replaced": {
+    channel: "storedChat",
+    tools: { pay1: { undo: "works" }, pay2: { approval: "user" } },
+    actions: [
+      say(failing(job(["pay1"]))),
+      { do: "edit", job: job(["pay2"]) },
+      { do: "retry", startsOver: true },
+    ],
+  },
+  "Regenerate after Stop is no second order to a chat agent": {
+    channel: "ownRoute",
+    hasOwnLoop: true,
+    tools: { pay1: {} },
+    actions: [say(job(["pay1"])), { do: "cancel", at: 2 }, { do: "regenerate" }],
+  },
 };

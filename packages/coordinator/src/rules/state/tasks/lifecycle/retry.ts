@@ -12,6 +12,7 @@ import {
 } from "@triad/protocol";
 import { checkOverload } from "../../accounts/shares.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
+import { announceToOtherBranches } from "../../conversations/watched-tasks.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -58,6 +59,11 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   }
   const overload = checkOverload(tx, task.id, 0) ?? checkSpaceLimits(tx, task.id, app.at);
   if (overload !== undefined) return overload;
+
+  // If none of its calls stood at the time of an edit, the new branch does not watch the task yet.
+  const conversation = tx.conversation(task.conversation);
+  if (conversation !== undefined) announceToOtherBranches(app, conversation, task);
+
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return {
     ...ok,
