@@ -56,6 +56,17 @@ const finished = (fence: number, output: string): Command => ({
   assign: [],
 });
 
+const done = (fence: number): Command => ({
+  type: "EffectDone",
+  task: "t",
+  step: 1,
+  member: 0,
+  fence,
+  n: 1,
+  outcome: { kind: "returned", value: "1" },
+  serviceMs: 0,
+});
+
 interface Bench {
   readonly bus: MemoryBus;
   readonly clock: ManualClock;
@@ -122,6 +133,36 @@ describe("the link to the leader", () => {
       ),
       { numRuns: 30 },
     );
+  });
+
+  test("L4: sends a step's end in one message with its last result", async () => {
+    const { bus, link } = bench(found("c1", "c1"));
+    bus.answer(subjects.propose("c1"), accepting);
+    await Promise.all([link.propose(done(1), 10), link.propose(finished(1, "paid"), 10)]);
+    expect(batches(bus)).toEqual([2]);
+  });
+
+  test.each<Message>([
+    { kind: "notLeader", leader: "" },
+    { kind: "refused", code: "TRIAD_OVERLOADED", message: "not now" },
+    { kind: "proposed", results: [{ outcome: "refused", code: "TRIAD_OVERLOADED" }] },
+  ])("L4: a step's end waits for a result that is sent again after $kind", async (refusal) => {
+    const { bus, clock, link } = bench(found("c1", "c1"));
+    bus.answer(subjects.propose("c1"), () => refusal);
+    const result = link.propose(done(1), 10);
+    await settle();
+
+    const accepted: Command[] = [];
+    bus.answer(subjects.propose("c1"), (message) => {
+      if (message.kind === "propose") accepted.push(...message.commands);
+      return accepting(message);
+    });
+    const end = link.propose(finished(1, "paid"), 10);
+    await link.propose(finished(2, "another step"), 10);
+    await clock.advance(5_000);
+    await Promise.all([result, end]);
+
+    expect(accepted).toEqual([finished(2, "another step"), done(1), finished(1, "paid")]);
   });
 
   test("L3: immediately follows a hint to another leader", async () => {

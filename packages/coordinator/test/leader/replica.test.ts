@@ -1,6 +1,7 @@
 /** The propose path and the leader's duties, step by step. */
 
 import {
+  type Command,
   type DispatchItem,
   decodeDispatchBody,
   FEATURE_LEVEL,
@@ -13,6 +14,7 @@ import { ProposalError } from "../../src/leader/commit/proposal-queue.ts";
 import { SILENCE_MS_DEFAULT } from "../../src/leader/live/worker-watch.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
+  fenceOf,
   finished,
   manifest,
   openTask,
@@ -180,6 +182,37 @@ describe("the leader", () => {
     one.clock.advance(100);
     one.release();
     expect(one.replica.index.waiting().size).toBe(0);
+  });
+
+  it.each([
+    { where: "the other half of its batch", before: 0, length: 100_000 },
+    { where: "the next batch", before: 127, length: 1 },
+  ])("rejects a step's end in $where if the log refuses its result", async ({ before, length }) => {
+    const one = await led();
+    await propose(one, openTask("t"));
+    const call = { task: "t", step: 1, member: 0, fence: fenceOf(one.state, "t"), n: 1 };
+    const intent: Command = {
+      type: "EffectIntended",
+      ...call,
+      name: "pay",
+      inputDigest: "x",
+      onDoubt: "sameKey",
+    };
+    await propose(one, intent);
+    const text = "7".repeat(length);
+    const outcome = { kind: "returned", value: text } as const;
+    const commands: readonly Command[] = [
+      ...Array<Command>(before).fill(intent),
+      { type: "EffectDone", ...call, outcome },
+      finished(one.state, "t", { output: text }),
+    ];
+
+    one.refuseNext = true;
+    await expect(propose(one, ...commands)).rejects.toMatchObject({ reason: "busy" });
+    await propose(one, ...commands);
+
+    expect(one.state.tx.task("t")?.status).toBe("completed");
+    expect(one.state.tx.effect("t", 1, 0, 1)?.state).toBe("done");
   });
 
   it("counts the steps that wait for an agent as its load", async () => {

@@ -7,6 +7,8 @@
  * - L2: A command is repeated until it is answered. Repetition is harmless, because apply answers
  *   `duplicate`.
  * - L3: A late answer counts. The time that answers take sets the pace of repetitions.
+ * - L4: A step's end may share a batch with the results of its calls, but it waits for those in an
+ *   earlier batch. That batch may be lost, and a finished step accepts no more results.
  */
 import {
   type Attempt,
@@ -37,6 +39,7 @@ const BATCHES_MAX = 4;
 interface Waiting {
   readonly command: Command;
   readonly bytes: number;
+  readonly answer: Promise<CommandResult>;
   readonly resolve: (result: CommandResult) => void;
 }
 
@@ -52,6 +55,8 @@ export interface LeaderLinkOptions {
 export class LeaderLink implements Proposer {
   private readonly options: LeaderLinkOptions;
   private waiting: Waiting[] = [];
+  /** The answers that sent results of calls still wait for, by the fence of their step. */
+  private readonly unanswered = new Map<number, Set<Promise<CommandResult>>>();
   private scheduled = false;
   private batches = 0;
   /**
@@ -67,16 +72,21 @@ export class LeaderLink implements Proposer {
   }
 
   propose(command: Command, bytes: number): Promise<CommandResult> {
-    return new Promise((resolve) => {
-      this.waiting.push({ command, bytes, resolve });
-      this.schedule();
-    });
+    const { promise: answer, resolve } = Promise.withResolvers<CommandResult>();
+    this.enqueue({ command, bytes, answer, resolve });
+    return answer;
   }
 
   /** Stops sending. Unanswered commands stay pending. */
   close(): void {
     this.closed = true;
     this.waiting = [];
+  }
+
+  private enqueue(waiting: Waiting): void {
+    if (this.closed) return;
+    this.waiting.push(waiting);
+    this.schedule();
   }
 
   private schedule(): void {
@@ -90,7 +100,10 @@ export class LeaderLink implements Proposer {
 
   private flush(): void {
     while (this.waiting.length > 0 && this.batches < BATCHES_MAX && !this.closed) {
-      const batch = this.takeBatch();
+      const batch = this.takeBatch().filter((waiting) => !this.holdBack(waiting));
+      if (batch.length === 0) continue;
+      for (const waiting of batch) this.noteSent(waiting);
+
       this.batches++;
       void this.deliver(batch).finally(() => {
         this.batches--;
@@ -113,6 +126,27 @@ export class LeaderLink implements Proposer {
       count++;
     }
     return this.waiting.splice(0, count);
+  }
+
+  /** L4. Returns true if the command must wait. It then joins the queue again by itself. */
+  private holdBack(waiting: Waiting): boolean {
+    const { command } = waiting;
+    if (command.type !== "StepFinished") return false;
+    const answers = this.unanswered.get(command.fence);
+    if (answers === undefined) return false;
+
+    void Promise.all(answers).then(() => this.enqueue(waiting));
+    return true;
+  }
+
+  private noteSent({ command, answer }: Waiting): void {
+    if (command.type !== "EffectDone" && command.type !== "ToolEnded") return;
+    const answers = this.unanswered.get(command.fence) ?? new Set();
+    this.unanswered.set(command.fence, answers.add(answer));
+    void answer.then(() => {
+      answers.delete(answer);
+      if (answers.size === 0) this.unanswered.delete(command.fence);
+    });
   }
 
   /** L2, L3 */
@@ -191,11 +225,7 @@ export class LeaderLink implements Proposer {
   }
 
   private again(waiting: Waiting): void {
-    void pause(this.options.clock, AGAIN_MS).then(() => {
-      if (this.closed) return;
-      this.waiting.push(waiting);
-      this.schedule();
-    });
+    void pause(this.options.clock, AGAIN_MS).then(() => this.enqueue(waiting));
   }
 
   /**

@@ -14,6 +14,8 @@
  *   entries get smaller, and so each is applied in a short time too.
  * - Q5: Commands of running work go before new tasks. Those keep a share of each iteration, because
  *   accepting one costs little. If even they wait for too long, further ones are refused.
+ * - Q6: If the log refuses a call's result, the end of its step is rejected too. A finished step
+ *   would not accept the result when the worker sends it again.
  */
 import {
   type Assignment,
@@ -233,9 +235,12 @@ export class ProposalQueue {
     return { command, resolve, reject, planned: plan.command, picks: plan.picks, isPlain };
   }
 
-  /** Appends one entry, or splits the items in halves if it would be too large. */
-  private append(items: readonly PlannedProposal[], nowMs: number): void {
-    if (items.length === 0) return;
+  /**
+   * Appends one entry, or splits the items in halves if it would be too large. Stops at the first
+   * entry that the log refuses, and returns the reason.
+   */
+  private append(items: readonly PlannedProposal[], nowMs: number): ProposalFailure | undefined {
+    if (items.length === 0) return undefined;
     const at = this.logTime(nowMs);
     const commands = items.map((item) => item.planned);
     const data = encodeCommands(at, commands);
@@ -243,9 +248,10 @@ export class ProposalQueue {
     const needsSplit = data.length > limits.ENTRY_BYTES_MAX && items.length > 1;
     if (needsSplit) {
       const half = items.length >> 1;
-      this.append(items.slice(0, half), nowMs);
-      this.append(items.slice(half), nowMs);
-      return;
+      const failure = this.append(items.slice(0, half), nowMs);
+      if (failure === undefined) return this.append(items.slice(half), nowMs);
+      this.rejectPlanned(items.slice(half), failure);
+      return failure;
     }
 
     if (data.length > PROPOSAL_BYTES_MAX) {
@@ -259,19 +265,34 @@ export class ProposalQueue {
           index: this.ports.appliedIndex(),
         });
       }
-      return;
+      return undefined;
     }
 
     const outcome = this.ports.append(data);
     if (outcome.ok) {
       this.pending.set(outcome.index, { term: outcome.term, at, items });
       this.inFlight += items.length;
-      return;
+      return undefined;
     }
 
-    for (const item of items) {
-      this.ports.load.remove(item.picks);
-      item.reject(new ProposalError(outcome.reason));
+    this.rejectPlanned(items, outcome.reason);
+    return outcome.reason;
+  }
+
+  /** Also rejects the queued ends of their steps (Q6). */
+  private rejectPlanned(items: readonly PlannedProposal[], reason: ProposalFailure): void {
+    const fences = new Set<number>();
+    for (const { command, picks, reject } of items) {
+      this.ports.load.remove(picks);
+      reject(new ProposalError(reason));
+      if (command.type === "EffectDone" || command.type === "ToolEnded") fences.add(command.fence);
+    }
+
+    for (const queued of this.runningWork.splice(0)) {
+      const { command, reject } = queued;
+      const wouldOvertake = command.type === "StepFinished" && fences.has(command.fence);
+      if (wouldOvertake) reject(new ProposalError(reason));
+      else this.runningWork.push(queued);
     }
   }
 
