@@ -6,6 +6,7 @@
 import {
   type Assignment,
   type CommandResult,
+  getDefaults,
   limits,
   type RetryTask,
   type TaskStatus,
@@ -62,7 +63,8 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
 
   // If none of its calls stood at the time of an edit, the new branch does not watch the task yet.
   const conversation = tx.conversation(task.conversation);
-  if (conversation !== undefined) announceToOtherBranches(app, conversation, task);
+  if (conversation !== undefined && getDefaults(tx.team()).editReplacesTasks)
+    announceToOtherBranches(app, conversation, task);
 
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   return {
