@@ -55,7 +55,7 @@ export interface LeaderLinkOptions {
 export class LeaderLink implements Proposer {
   private readonly options: LeaderLinkOptions;
   private waiting: Waiting[] = [];
-  /** The answers that sent results of calls still wait for, by the fence of their step. */
+  /** By a step's fence: the results of its calls that are sent, but not yet acknowledged. */
   private readonly unanswered = new Map<number, Set<Promise<CommandResult>>>();
   private scheduled = false;
   private batches = 0;
