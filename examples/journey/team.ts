@@ -85,7 +85,7 @@ const planner = defineAgent({
 
 const team: TeamDefinition = defineTeam({
   name: "journey",
-  defaults: "0.9",
+  defaults: "1.0",
   agents: [planner, seller("flights"), seller("hotels")],
 });
 export default team;

@@ -27,7 +27,7 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "desk",
-  defaults: "0.9",
+  defaults: "1.0",
   model: MODEL,
   agents: [
     defineAgent({

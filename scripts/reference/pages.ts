@@ -40,9 +40,10 @@ export async function referencePages(): Promise<readonly Page[]> {
   const blocks = {
     commands: commandReference(),
     settings: settingsReference(),
-    "newest-defaults": table(['with `"0.9"`', "before"], describeDefaults("0.9")),
-    "previous-defaults": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
-    "earlier-defaults": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
+    "defaults-1-0": table(['with `"1.0"`', "before"], describeDefaults("1.0")),
+    "defaults-0-9": table(['with `"0.9"`', "before"], describeDefaults("0.9")),
+    "defaults-0-8": table(['with `"0.8"`', "before"], describeDefaults("0.8")),
+    "defaults-0-7": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
     defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(
       ["`aggregate`", "result"],

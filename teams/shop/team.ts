@@ -68,7 +68,7 @@ const simulated = wrapLanguageModel({
 
 export default defineTeam({
   name: "shop",
-  defaults: "0.9",
+  defaults: "1.0",
   model: process.env["TRIAD_SHOP_MODEL"] || simulated,
   agents: [
     defineAgent({

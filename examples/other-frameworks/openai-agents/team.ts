@@ -15,4 +15,4 @@ const seats = defineAgent({
   },
 });
 
-export default defineTeam({ name: "airline", defaults: "0.9", agents: [seats] });
+export default defineTeam({ name: "airline", defaults: "1.0", agents: [seats] });

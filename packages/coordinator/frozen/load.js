@@ -13,4 +13,5 @@ export const LOADERS = [
   () => require("./level-5.js").LEVEL_5,
   () => require("./level-6.js").LEVEL_6,
   () => require("./level-7.js").LEVEL_7,
+  () => require("./level-8.js").LEVEL_8,
 ];

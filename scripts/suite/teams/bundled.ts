@@ -17,7 +17,7 @@ const reader = new MockLanguageModelV4({
 
 export default defineTeam({
   name: "bundled",
-  defaults: "0.9",
+  defaults: "1.0",
   agents: [
     defineAgent({ name: "reader", model: reader, instructions: "Read the file." }),
     defineAgent({

@@ -40,7 +40,7 @@ const lender = defineAgent({
 
 export default defineTeam({
   name: "library",
-  defaults: "0.9",
+  defaults: "1.0",
   skills: ["find", "lend"],
   agents: [finder, lender],
 });

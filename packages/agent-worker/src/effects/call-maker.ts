@@ -110,16 +110,15 @@ export class CallMaker {
     record: RecordedEffect | undefined,
     mayAsk: boolean,
   ): CallProgress {
-    const isLevel8 = (this.start.dispatch.level ?? 0) >= 8;
     const mayHaveHappened = record !== undefined && (record.doubt ?? record.outcome === undefined);
     return {
       place: record,
-      earlier: repeats !== undefined && isLevel8 ? { repeats } : undefined,
+      earlier: repeats === undefined ? undefined : { repeats },
       mayAsk,
       failedTries: record?.failedTries ?? 0,
       isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
       isDuplicate: false,
-      keyNotes: call.onKeyNotes !== undefined && isLevel8 ? new Set() : undefined,
+      keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
     };
   }
 
@@ -200,9 +199,9 @@ export class CallMaker {
   }
 
   private endWithoutRetry(n: number, call: EffectCall, failure: Threw): Threw {
-    const { dispatch, ports } = this.start;
+    const { ports } = this.start;
     // The step may throw an error of its own in its place.
-    if (isNonRetryable(failure.error)) return { ...failure, isSpent: (dispatch.level ?? 0) >= 8 };
+    if (isNonRetryable(failure.error)) return { ...failure, isSpent: true };
 
     const reason = this.retries.explainMissingTries(call, failure);
     if (reason !== undefined) {

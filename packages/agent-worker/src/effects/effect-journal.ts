@@ -110,7 +110,6 @@ export class EffectJournal implements StepJournal {
     const { dispatch, ports, phase, matcher, activity, queue, edits } = this.start;
     this.noteMove();
     checkCall(this, call);
-    if (call.retry !== undefined) this.checkRetryLevel(call);
     if (getCallKind(call).operation === "chat") this.countModelCall();
     if (call.order === undefined) this.otherEffects++;
     const read = readInput(call, ports.begin);
@@ -184,13 +183,6 @@ export class EffectJournal implements StepJournal {
       case "askPerson":
         return this.askWhetherDone(pending, decision.candidates);
     }
-  }
-
-  /** Level 7 can't record a second try in one start. */
-  private checkRetryLevel({ name }: EffectCall): void {
-    if ((this.start.dispatch.level ?? 0) >= 8) return;
-    const message = `"${name}" can have \`retry\` once every coordinator of the cluster runs this version (see \`triad level\`).`;
-    throw new TriadError("TRIAD_NOT_AVAILABLE", message);
   }
 
   /** The journal breaks, so that a loop which catches each error ends too. */

@@ -1038,14 +1038,3 @@ test("a call that ends after its step has returned is reported in the log", asyn
   expect(done).toEqual(["charged", "charged"]);
   expect(starts.logged.join()).toContain('\\"charge\\" ended after the step had returned');
 });
-
-test("`retry` is refused at level 7, before anything is called", async () => {
-  const { done, does } = ledger();
-  const starts = new StepStarts(async (turn) =>
-    turn.finish({ output: await turn.effect("pay", {}, does("paid", 1), { retry: {} }) }),
-  );
-  expect(await starts.start({ level: 7 })).toMatchObject({
-    error: { code: "TRIAD_NOT_AVAILABLE" },
-  });
-  expect(done).toEqual([]);
-});

@@ -10,7 +10,6 @@ import type { PartPorts } from "./parts/task-parts.ts";
 
 export interface AdapterPorts extends PartPorts {
   readonly files: Pick<FileKeeper, "add" | "read" | "garbage">;
-  readonly level: () => number;
   readonly reads: Pick<Reads, "current" | "found">;
   readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel" | "forget">;
   readonly loopLag: Pick<LoopLag, "recentMs">;

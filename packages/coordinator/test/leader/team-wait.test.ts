@@ -5,21 +5,17 @@ import type { StateReader } from "../../src/rules/state/store/state-reader.ts";
 
 const HOUR_MS = 3_600_000;
 
-test.each([
-  [7, []],
-  [8, [{ type: "Tick", awaitsTeamUntil: HOUR_MS }]],
-])("without a worker, level %i waits for one hour", (level, commands) => {
+test("without a worker, the wait lasts for one hour", () => {
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs } as Clock;
   const state = {
-    level: () => level,
     meta: () => ({ nextExpiry: 0 }),
     first: () => new Map([["due", { at: 0, id: "user ada" }]]),
   } as unknown as StateReader;
   const send = vi.fn();
   const wait = new TeamWait({ state, clock, send, warn: vi.fn() });
   wait.pass();
-  expect(send.mock.calls.flat()).toEqual(commands);
+  expect(send.mock.calls.flat()).toEqual([{ type: "Tick", awaitsTeamUntil: HOUR_MS }]);
   nowMs = HOUR_MS - 1;
   expect(wait.holdsLogTime()).toBe(true);
   nowMs = HOUR_MS;

@@ -9,11 +9,12 @@ export const DEFAULTS_VERSIONS: readonly ["0.6", ...DefaultsVersion[]] = [
   "0.7",
   "0.8",
   "0.9",
+  "1.0",
 ];
-export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9";
+export type DefaultsVersion = "0.6" | "0.7" | "0.8" | "0.9" | "1.0";
 
 /** What the manual describes, and what our own tests, examples and benchmarks use. */
-export const NEWEST_DEFAULTS = "0.9" satisfies DefaultsVersion;
+export const NEWEST_DEFAULTS = "1.0" satisfies DefaultsVersion;
 
 type Cell<Value> = readonly [value: Value, description: string];
 
@@ -454,6 +455,7 @@ const SETTINGS = {
   "0.7": readSettings("0.7"),
   "0.8": readSettings("0.8"),
   "0.9": readSettings("0.9"),
+  "1.0": readSettings("1.0"),
 };
 
 /** @param source a team's manifest, or the definition of a team or of one of its agents */

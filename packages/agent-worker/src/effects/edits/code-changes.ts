@@ -46,12 +46,10 @@ export class CodeChanges {
     const records = all.filter((record) => !isStop(record));
     this.stops = all.filter(isStop);
 
-    // Level 7 can record neither a stop nor random values. In a step that began on its release, a
-    // changed value must not outlast a rollback.
-    const hasLevel = (dispatch.level ?? 0) >= 8;
-    this.mayStop = hasLevel && ports.stops !== undefined;
-    this.recordsDraws =
-      hasLevel && records.every(({ like }) => compareVersion(like, version) !== "unknown");
+    this.mayStop = ports.stops !== undefined;
+    // Release 0.8.0 recorded no random values. In a step that began on it, a changed value must not
+    // outlast a rollback.
+    this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
 
     const findings = findingsByStart.get(dispatch) ?? {
       owned: new Set(),

@@ -91,7 +91,7 @@ export function buildUndoFields(
   effects: readonly JournalEntry[],
   openEffects: readonly Pick<JournalEntry, "n" | "call">[],
 ): Pick<DispatchBody, "undoes" | "callsWithoutUndo" | "asksLater"> {
-  const asksLater = tx.level() >= 8 && isInFirstPass(task);
+  const asksLater = isInFirstPass(task);
   const finished = effects.filter(({ call }) => call !== undefined && hasNothingToUndo(tx, call));
   const waiting = [...effects, ...openEffects].filter(
     ({ call }) => asksLater && call !== undefined && isUndoWaiting(tx, tx.task(call)),

@@ -3,16 +3,14 @@
  * nothing expires by the team's settings until a worker has registered, or for an hour.
  *
  * Each command first removes what is due at its time. So log time stands still until a tick has
- * told the state of the wait. Level 7 has no such tick, and its log time stands for the whole wait.
+ * told the state of the wait.
  */
 import type { Command } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { findOverdueKinds } from "../../rules/state/retention/overdue.ts";
+import { hasOverdueRecords } from "../../rules/state/retention/overdue.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 const WAIT_MS_MAX = 3_600_000;
-/** Only level 8 gives an absent user a longer retention. The level may rise after a worker came. */
-const LEVEL_WAIT_MS = 10_000;
 const PROPOSE_AGAIN_MS = 1_000;
 
 interface TeamWaitPorts {
@@ -25,7 +23,7 @@ interface TeamWaitPorts {
 export class TeamWait {
   private readonly ports: TeamWaitPorts;
   private beganMs: number | undefined;
-  private workerSeenMs: number | undefined;
+  private hasTeam = false;
   private proposedMs = Number.NEGATIVE_INFINITY;
   private hasHeld = false;
 
@@ -35,15 +33,13 @@ export class TeamWait {
 
   /** A registered worker is alive, so the state has today's team. */
   noteWorker(): void {
-    this.workerSeenMs ??= this.ports.clock.monotonicMs();
+    this.hasTeam = true;
   }
 
   /** Whether an entry with the current time would remove something too early. */
   holdsLogTime(): boolean {
     const { state, clock } = this.ports;
-    const hasTeam = this.workerSeenMs !== undefined;
-    const sinceWorkerMs = clock.monotonicMs() - (this.workerSeenMs ?? 0);
-    if (hasTeam && (sinceWorkerMs > LEVEL_WAIT_MS || state.level() >= 8)) {
+    if (this.hasTeam) {
       return false;
     }
     const at = clock.wallMs();
@@ -51,8 +47,7 @@ export class TeamWait {
       return false;
     }
 
-    const overdue = findOverdueKinds(state, at);
-    const holds = hasTeam ? overdue.has("memory") : overdue.size > 0;
+    const holds = hasOverdueRecords(state, at);
     if (holds && !this.hasHeld) {
       this.hasHeld = true;
       this.ports.warn(
@@ -76,14 +71,14 @@ export class TeamWait {
       this.proposedMs = Number.NEGATIVE_INFINITY;
       send({ type: "Tick" });
     }
-    if (this.workerSeenMs !== undefined && state.meta().awaitsTeamUntil !== undefined) {
+    if (this.hasTeam && state.meta().awaitsTeamUntil !== undefined) {
       this.proposeWait(0);
     }
   }
 
   private proposeWait(awaitsTeamUntil: number): void {
-    const { state, clock, send } = this.ports;
-    if (state.level() >= 8 && clock.monotonicMs() - this.proposedMs >= PROPOSE_AGAIN_MS) {
+    const { clock, send } = this.ports;
+    if (clock.monotonicMs() - this.proposedMs >= PROPOSE_AGAIN_MS) {
       this.proposedMs = clock.monotonicMs();
       send({ type: "Tick", awaitsTeamUntil });
     }

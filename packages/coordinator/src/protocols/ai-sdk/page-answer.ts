@@ -11,7 +11,6 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listQuestions } from "../chats/asked-before.ts";
-import { hasActed } from "../chats/regenerated.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
 import { createPortableId, readMark, removeMark } from "./page-ids.ts";
@@ -115,12 +114,8 @@ export class PageAnswers {
    * @returns whether a task has ended
    */
   async endDroppedWaits(): Promise<boolean> {
-    const { state, commands, level } = this.session.ports;
-    // Level 7 undoes the work of each cancelled task.
-    const canKeepWork = level() >= 8;
-    const dropped = this.tasks.filter(
-      (task) => this.isDropped(task) && (canKeepWork || !hasActed(state, task)),
-    );
+    const { commands } = this.session.ports;
+    const dropped = this.tasks.filter((task) => this.isDropped(task));
     for (const { id } of dropped) {
       await commands.write({
         type: "EndTask",
@@ -130,7 +125,7 @@ export class PageAnswers {
           code: "TRIAD_INTERRUPTED",
           message: "the page no longer has the call that it was to run",
         },
-        ...(canKeepWork && { keepsWork: true }),
+        keepsWork: true,
         assign: [],
       });
     }

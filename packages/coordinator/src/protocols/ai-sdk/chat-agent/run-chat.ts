@@ -8,7 +8,6 @@ import { checkSpeakers } from "../../../api/access/chat-rules.ts";
 import { validateBounded } from "../../../api/http/body-bounds.ts";
 import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
 import { buildChatAgentOrder } from "../../../api/requests/chat-agent-order.ts";
-import { needsLevel } from "../../../rules/released/older-levels.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { readChatHeaders } from "../../chats/chat-request.ts";
 import { findTasksByDigest } from "../../chats/earlier-task.ts";
@@ -49,7 +48,6 @@ export async function runChat(ports: AdapterPorts, call: AdapterCall): Promise<v
   const tried = RequestTry.read(ports, call.request, sent.id);
   await tried?.refuseIfAbandoned(call);
   await ports.reads.current();
-  needsLevel(8, ports.level(), "A chat agent can answer");
 
   const session = new Session(ports, caller);
   const chat = new StoredChat(ports, caller, readChatHeaders(headers).user, sent.id);

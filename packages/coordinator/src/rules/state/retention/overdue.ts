@@ -7,29 +7,18 @@ import type { StateReader } from "../store/state-reader.ts";
 
 const PAGE = 1_000;
 
-type OverdueKind = "chats" | "memory";
-
-/** If too much is due to read it all, both kinds count. */
-export function findOverdueKinds(tx: StateReader, at: number): ReadonlySet<OverdueKind> {
-  const kinds = new Set<OverdueKind>();
-  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) {
-    return kinds;
-  }
+/** Whether a chat or a user's memory would be removed. If too much is due to read it all, it counts. */
+export function hasOverdueRecords(tx: StateReader, at: number): boolean {
+  if ((tx.meta().nextExpiry ?? Number.POSITIVE_INFINITY) > at) return false;
   const due = [...tx.first(keys.dues("own"), PAGE).values()].filter((one) => one.at <= at);
-  if (due.length === PAGE) {
-    return kinds.add("chats").add("memory");
-  }
+  if (due.length === PAGE) return true;
 
-  for (const { id } of due) {
+  return due.some(({ id }) => {
     const [kind, key = ""] = id.split(" ");
     const chat = kind === "chat" ? readChat(tx, key) : undefined;
-    if (kind === "user") {
-      kinds.add("memory");
-    } else if (kind === "oldChats" || (chat !== undefined && isPastRetention(tx, chat, at))) {
-      kinds.add("chats");
-    }
-  }
-  return kinds;
+    const isOldChat = chat !== undefined && isPastRetention(tx, chat, at);
+    return kind === "user" || kind === "oldChats" || isOldChat;
+  });
 }
 
 const isPastRetention = (tx: StateReader, { updatedAt, open }: ChatRecord, at: number): boolean =>
