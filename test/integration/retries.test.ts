@@ -72,6 +72,61 @@ it("`triad tasks retry` lists the calls that stay done after an undo", PATIENCE,
   }
 });
 
+const runTasks = (...words: string[]) =>
+  cluster.cli(["tasks", ...words, "--data-dir", cluster.dataDir]);
+const countQuestions = async (agent: string): Promise<number> =>
+  (await client.questions({ agent })).total;
+
+it("an operator sees several unknown outcomes, and answers them at once", PATIENCE, async () => {
+  const [first, second, other] = await Promise.all(
+    ["reset", "reset", "full"].map((input) => client.submit({ to: "mailer", input })),
+  );
+  await expect.poll(() => countQuestions("mailer"), PATIENCE).toBe(6);
+  expect((await runTasks("show", first!.id)).stdout).toMatch(/it threw: reset.*--failed/s);
+
+  const words = ["resolve", "--all", "--agent", "mailer", "--match", "RESET"];
+  expect((await runTasks(...words, "--done", "1", "--yes")).stderr).toContain("only one call");
+  const unconfirmed = await runTasks(...words, "--failed");
+  expect(unconfirmed.stderr).toMatch(/Call: mail \{"to":"bo"\}\n {2}Error: reset.*4 calls.*--yes/s);
+  expect(await countQuestions("mailer")).toBe(6);
+
+  expect((await runTasks(...words, "--failed", "--yes")).stdout).toBe("4 calls answered\n");
+  for (const task of [first!, second!])
+    expect((await cluster.outcome(task.id)).output).toBe('["Error: reset","Error: reset"]');
+  expect(await countQuestions("mailer")).toBe(2);
+  expect(service.requests.filter((path) => path.startsWith("/mail/"))).toHaveLength(6);
+  await client.cancel(other!.id);
+});
+
+it("failed undos run again, for one task and for all", PATIENCE, async () => {
+  const hotels = ["hotel1", "hotel2", "hotel3"];
+  for (const hotel of hotels) service.rejected.add(`/${hotel}/undo`);
+  const tasks = await Promise.all(hotels.map((input) => client.submit({ to: "booker", input })));
+  await expect.poll(() => countQuestions("booker"), PATIENCE).toBe(3);
+  service.rejected.clear();
+
+  expect((await runTasks("answer", tasks[0]!.id, "retry")).code).toBe(0);
+  const rest = await runTasks("resolve", "--all", "--undos", "--match", "422", "--repeat", "--yes");
+  expect(rest.stdout).toBe("2 failed undos answered\n");
+  expect(rest.stderr).toContain('Call: hotel {"city":"Rome"}');
+  for (const { id } of tasks) expect((await cluster.outcome(id)).status).toBe("failed");
+  const undone = service.acts.filter((path) => path.startsWith("/hotel"));
+  expect(undone.sort()).toEqual(hotels.map((hotel) => `/${hotel}/undo`));
+});
+
+it(
+  "a suspended step wakes for its retries, and takes an answer between them",
+  PATIENCE,
+  async () => {
+    const { id } = await client.submit({ to: "seller", input: "Sell." });
+    const countReads = (): number =>
+      service.requests.filter((path) => path === "/down/price").length;
+    await expect.poll(countReads, PATIENCE).toBeGreaterThanOrEqual(3);
+    await client.answer(id, "yes");
+    expect((await cluster.outcome(id)).output).toBe("yes");
+  },
+);
+
 it(`random jobs end as without faults and crashes, with seed ${SEED}`, PATIENCE, async () => {
   const random = new SeededRandom(SEED);
   const drawPart = (): JobPlan["parts"][number] => ({

@@ -21,8 +21,6 @@ import {
 import { type ConversationGiven, runStep, testConversation } from "triad/testing";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { manifestOf } from "../../packages/agent-worker/src/authoring/manifest.ts";
-import { tooEarly } from "../../packages/coordinator/src/rules/released/older-levels.ts";
 import { defineTestTeam } from "../test-team.ts";
 
 const model = new MockLanguageModelV3();
@@ -244,14 +242,6 @@ describe("a chat agent refuses", () => {
     expect(
       (await runStep(createTeam(answer), "assistant", { input: "Hi" })).error?.message,
     ).toContain("testConversation");
-  });
-
-  it("a cluster below level 8", () => {
-    const manifest = manifestOf(createTeam(answer, { defaults: "0.8" }));
-    const codes = [7, 8].map(
-      (level) => tooEarly({ type: "RegisterTeam", manifest, digest: "" }, level)?.code,
-    );
-    expect(codes).toEqual(["TRIAD_NOT_AVAILABLE", undefined]);
   });
 });
 

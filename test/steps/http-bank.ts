@@ -6,9 +6,9 @@ import { onTestFinished } from "vitest";
 
 /**
  * The first four take the money, and lose the answer. 402 and 500 take none, and are stored. The
- * last three only turn the request away.
+ * last four only turn the request away.
  */
-export type BankFault = "silence" | "reset" | "cut" | 504 | 402 | 500 | 409 | 429 | 503;
+export type BankFault = "silence" | "reset" | "cut" | 504 | 402 | 500 | 409 | 429 | 503 | 529;
 
 export class HttpBank {
   /** The path of each request that has moved money. */
@@ -52,7 +52,7 @@ export class HttpBank {
     const fault = this.next.length > 0 ? this.next.shift() : this.fault;
     const key = String(headers["idempotency-key"]);
     this.keys.push(key);
-    if (fault === 409 || fault === 429 || fault === 503) {
+    if (fault === 409 || fault === 429 || fault === 503 || fault === 529) {
       if (this.retryAfter !== undefined) response.setHeader("retry-after", this.retryAfter);
       response.writeHead(fault).end(JSON.stringify({ error: { message: "busy" } }));
       return;

@@ -49,7 +49,7 @@ export function randomOf(seed: number): Random {
   };
 }
 
-const below = (random: Random, n: number): number => Math.floor(random() * n);
+export const below = (random: Random, n: number): number => Math.floor(random() * n);
 export const oneOf = <T>(random: Random, list: readonly T[]): T =>
   list[below(random, list.length)] as T;
 

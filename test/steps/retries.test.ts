@@ -1,74 +1,21 @@
 /** A call is tried again before its step or its model gets the error. The services are simulated. */
 import { freePorts } from "@triad/testkit";
-import { defineAgent, defineTool, type EffectOptions, NonRetryableError, type Turn } from "triad";
-import { testConversation } from "triad/testing";
+import { type EffectOptions, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
-import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { readRunTree } from "../../packages/coordinator/src/api/views/run-tree/run-tree.ts";
-import { defineTestTeam } from "../test-team.ts";
+import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
 import { HttpBank } from "./http-bank.ts";
 import { CLIENTS } from "./http-clients.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 const OLDER = { defaults: "0.8" };
 
-async function runJob(work: (turn: Turn) => unknown, agent: object = {}, team: object = {}) {
-  const job = defineAgent({
-    name: "job",
-    step: async (turn) => turn.finish({ output: JSON.stringify((await work(turn)) ?? null) }),
-    ...agent,
-  });
-  const chat = testConversation(
-    defineTestTeam({ name: "jobs", model: "openai:simulated", agents: [job], ...team }),
-    { model: () => "no" },
-  );
-  const reply = await chat.say("Go.");
-  const { state } = clusterOf(chat).leader;
-  const { rows } = await readRunTree(state, state.task(reply.task)!, async () => "", 0);
-  return { ...reply, chat, rows, tries: state.effect(reply.task, 1, 0, 1)?.tries ?? [] };
-}
-
-const runEffect = (
-  call: (key: string) => unknown,
-  options?: EffectOptions,
-  agent?: object,
-  team?: object,
-) => runJob((turn) => turn.effect("pay", {}, call, options), agent, team);
-
-/** Its model calls the tool once, and a person approves that if they are asked. */
-async function runTool(call: (key: string) => unknown, options: object) {
-  const pay = defineTool({
-    description: "Pays.",
-    inputSchema: z.object({}),
-    execute: (_input, { key }) => call(key),
-    ...options,
-  });
-  const agents = [defineAgent({ name: "desk", instructions: "Pay.", tools: { pay } })];
-  const chat = testConversation(
-    defineTestTeam({ name: "shop", model: "openai:simulated", agents }),
-    {
-      model: [{ calls: [{ name: "pay", input: {} }] }, "Done."],
-    },
-  );
-  const first = await chat.say("Pay.");
-  const { status } = "needsApproval" in options ? await chat.answer("yes") : first;
-  return { status, read: JSON.stringify(chat.modelRequests.at(-1)?.messages?.at(-1)) };
-}
-
-/** A call that throws at its first tries. */
-function failAtFirst(error: unknown, times = Number.POSITIVE_INFINITY) {
-  const keys: string[] = [];
-  const call = (key: string): string => {
-    if (keys.push(key) <= times) throw error;
-    return "paid";
-  };
-  return { call, keys };
-}
-
 const BUSY = Object.assign(new Error("busy"), { status: 503 });
 const DEADLOCK = new Error("deadlock");
 const TIMEOUT = new DOMException("too slow", "TimeoutError");
+
+const sumBackoffs = (tries: readonly { retryAt: number; endedAt: number }[]): number =>
+  tries.reduce((sum, { retryAt, endedAt }) => sum + retryAt - endedAt, 0);
 
 describe.each(Object.entries(CLIENTS))(
   "%s, with its own retries and wrapped errors,",
@@ -119,11 +66,23 @@ describe.each(Object.entries(CLIENTS))(
       },
     );
 
-    test('is tried again with "ask" only until an answer is lost', async () => {
+    test.each([
+      [{}, 1],
+      [{ retry: {} }, 2],
+    ])('with "ask" and %j, sends %i requests before it asks', async (options, count) => {
       const bank = await HttpBank.start(504);
       bank.next.push(429);
-      const { status, tries } = await runEffect((key) => pay(bank, key, 0), { onDoubt: "ask" });
-      expect([status, tries.length, bank.keys.length]).toEqual(["waiting", 1, 2]);
+      const { status } = await runEffect((key) => pay(bank, key, 0), {
+        onDoubt: "ask",
+        ...options,
+      });
+      expect([status, bank.keys.length]).toEqual(["waiting", count]);
+    });
+
+    test('with "ask", asks nobody about a declined card', async () => {
+      const bank = await HttpBank.start(402);
+      const { status } = await runEffect(() => pay(bank), { onDoubt: "ask" });
+      expect([status, bank.keys.length]).toEqual(["failed", 1]);
     });
   },
 );
@@ -133,8 +92,7 @@ describe("default tries", () => {
     const { call, keys } = failAtFirst(BUSY);
     const { status, rows, tries } = await runEffect(call);
     expect([status, keys.length, new Set(keys).size]).toEqual(["failed", 9, 1]);
-    const pausedMs = tries.reduce((sum, { retryAt, endedAt }) => sum + retryAt - endedAt, 0);
-    expect(pausedMs).toSatisfy((ms: number) => ms >= 61_750 && ms < 77_200);
+    expect(sumBackoffs(tries)).toSatisfy((ms: number) => ms >= 61_750 && ms < 77_200);
     expect(rows.slice(2, 4)).toMatchObject([
       { depth: 2, name: "pay", failures: 9 },
       { depth: 3, name: "try 1", text: "busy", note: expect.stringMatching(/^next try at \d/) },
@@ -143,20 +101,31 @@ describe("default tries", () => {
 
   test.each([
     ["a bug", new TypeError("a bug"), {}, {}, 3],
-    ["an unknown host", Object.assign(new Error("no host"), { code: "ENOTFOUND" }), {}, {}, 3],
     ["an older team", BUSY, {}, OLDER, 3],
-    [
-      "an agent that sets the usual numbers",
-      BUSY,
-      { retry: { attempts: 3, backoffMs: 200 } },
-      {},
-      3,
-    ],
+    ["an agent with two attempts", BUSY, { retry: { attempts: 2 } }, {}, 2],
     ["an agent with one attempt", BUSY, { retry: { attempts: 1 } }, {}, 1],
   ])("add nothing for %s", async (_what, error, agent, team, count) => {
     const { call, keys } = failAtFirst(error);
     await runEffect(call, {}, agent, team);
     expect(keys).toHaveLength(count);
+  });
+
+  test.each([
+    [{ attempts: 3, backoffMs: 200 }, 9],
+    [{ attempts: 5, backoffMs: 0 }, 9],
+    [{ attempts: 12 }, 12],
+  ])("last at least a minute if the agent has the `retry` %j", async (retry, count) => {
+    const { call, keys } = failAtFirst(BUSY);
+    const { tries } = await runEffect(call, {}, { retry }, { defaults: "0.9" });
+    expect(keys).toHaveLength(count);
+    expect(sumBackoffs(tries)).toBeGreaterThanOrEqual(61_750);
+  });
+
+  test("hold for the 529 of an overloaded provider, without a key", async () => {
+    const bank = await HttpBank.start();
+    bank.next.push(529, 529, 529, 529);
+    const { status } = await runEffect(() => bank.pay("none"), {}, {}, { defaults: "0.9" });
+    expect([status, bank.payments.length]).toEqual(["completed", 1]);
   });
 
   test("are none for a model's tool, or for a declined card", async () => {
@@ -171,16 +140,16 @@ describe("default tries", () => {
     const { error } = await runEffect((key) =>
       when === "before" ? post().then(() => bank.pay(key)) : bank.pay(key).finally(post),
     );
-    expect(error?.message).toMatch(/503.*no default tries.*POST \S+\/other.*`retry`/);
+    expect(error?.message).toMatch(/503.*no default retries.*POST \S+\/other.*`retry`/);
     expect(bank.keys).toHaveLength(3);
   });
 
-  test("wait for a dead service only once, until it is back", async () => {
-    const rows = [99, 99, 0, 4].map((times) => failAtFirst(BUSY, times));
+  test("hold for each row, whatever has happened to the one before", async () => {
+    const rows = [99, 99, 1, 4].map((times) => failAtFirst(BUSY, times));
     await runJob(async (turn) => {
       for (const [i, { call }] of rows.entries()) await turn.effect("row", i, call).catch(String);
     });
-    expect(rows.map(({ keys }) => keys.length)).toEqual([9, 1, 1, 5]);
+    expect(rows.map(({ keys }) => keys.length)).toEqual([9, 9, 2, 5]);
   });
 
   test.each([
@@ -244,13 +213,13 @@ describe("`retry`", () => {
         else await turn.effect("book", {}, () => "room", { undo: (_room, key) => call(key) });
         throw new NonRetryableError("no flight");
       };
-      const cluster = new SmallCluster(teamOf(["job"], step, { retry: { attempts: 5 } }));
+      const cluster = new SmallCluster(teamOf(["job"], step, { retry: { attempts: 9 } }));
       let commands = 0;
       cluster.onCommand = () => ++commands === crashAt && cluster.lose();
       cluster.open("task", "Go.");
       await cluster.settle("task");
       // A try whose outcome the crash has taken is made again.
-      expect(keys.length, `crash ${crashAt}`).toBeOneOf([5, 6]);
+      expect(keys.length, `crash ${crashAt}`).toBeOneOf([9, 10]);
       expect(new Set(keys).size).toBe(1);
     }
   });
@@ -303,7 +272,7 @@ describe("a step's attempts", () => {
       await turn.effect("pay", {}, String, { id: `${turn.attempt}` });
       await turn.effect("mail", {}, call, { id: `${turn.attempt}` });
     });
-    expect(keys).toHaveLength(3);
+    expect(keys).toHaveLength(9);
   });
 
   test.each([

@@ -1,5 +1,5 @@
 /** Who is asked when an undo fails, or when a call's outcome is unknown. */
-import { defineAgent } from "triad";
+import { defineAgent, NonRetryableError } from "triad";
 import { expect, test } from "vitest";
 import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -70,4 +70,43 @@ test("a call that a person has undone is not undone again by mended code", async
   cluster.answer(question!, "null");
   await cluster.rest();
   expect([cluster.task(task).status, undos]).toEqual(["failed", 0]);
+});
+
+test("a failed undo runs again with its key, and its question names the call and the latest error", async () => {
+  const keys: string[] = [];
+  let problem: string | undefined = "the key has expired";
+  let others = 0;
+  const release = (_room: unknown, key: string): void => {
+    keys.push(key);
+    if (problem !== undefined) throw new Error(problem);
+  };
+  const booker = defineAgent({
+    name: "booker",
+    async step(turn) {
+      await turn.effect("car", {}, () => "car 3", { undo: () => others++ });
+      await turn.effect("hotel", { city: "Rome" }, () => ({ room: 12 }), { undo: release });
+      throw new NonRetryableError("no flight");
+    },
+  });
+  const cluster = new SmallCluster(defineTestTeam({ name: "travel", agents: [booker] }));
+  const task = cluster.say("chat", "A trip, please.");
+  const retry = async (): Promise<void> => {
+    cluster.decide(cluster.questions()[0]!, { kind: "repeat" });
+    await cluster.rest();
+  };
+  await cluster.rest();
+  expect(cluster.questions()[0]?.text).toMatch(
+    /has expired.*"retry".*\nCall: hotel \{"city":"Rome"\}\nResult: \{"room":12\}$/,
+  );
+
+  problem = "the hotel is closed";
+  await retry();
+  expect(cluster.questions().map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^[^\n]*is closed[^\n]*\nCall: [^\n]*\nResult: [^\n]*$/),
+  ]);
+
+  problem = undefined;
+  await retry();
+  expect([cluster.task(task).status, cluster.questions()]).toEqual(["failed", []]);
+  expect([keys.length, new Set(keys).size, others]).toEqual([7, 1, 1]);
 });

@@ -249,6 +249,7 @@ export type StepOutcome =
       /** See StepFailed. */
       readonly again?: readonly number[];
       readonly stack?: string;
+      readonly mayBeTransient?: true;
     }
   /** Start again without using an attempt: a person must be asked whether a call was made. */
   | { readonly kind: "again"; readonly isReplay?: true; readonly serviceMs: number }
@@ -262,6 +263,7 @@ export type StepOutcome =
       readonly asks?: readonly number[];
       readonly outage?: Outage;
       readonly isKept?: true;
+      readonly wakeInMs?: number;
     }
   /** The leader ended the step, or it waits for a person. There is nothing to commit. */
   | { readonly kind: "aborted"; readonly serviceMs: number };

@@ -107,13 +107,15 @@ export type StrategyRequest =
       Partial<Omit<Extract<Strategy, { kind: "ensemble" }>, "kind">>);
 
 /**
- * A person's answer: `answer` in words, `done` with the value itself, or `repeat` if a call in
- * doubt must be made again.
+ * A person's answer: `answer` in words, or `done` with the value itself. For a call whose outcome
+ * is unknown, `repeat` makes it again, and `failed` gives the code its error. `repeat` also runs a
+ * failed undo again.
  */
 export type EffectWord = (
   | { readonly answer: string }
   | { readonly done: unknown }
   | { readonly repeat: true }
+  | { readonly failed: true }
 ) & {
   /** Number of the ensemble member, if several wait with the same `n`. */
   readonly member?: number;

@@ -16,6 +16,10 @@ const YES_AND_NO = [
   { name: "Yes", value: true },
   { name: "No", value: false },
 ] as const;
+const UNDO_ANSWERS = [
+  { name: "Run the undo again", value: "retry" },
+  { name: "I have undone it", value: "done" },
+] as const;
 /** With more values, the person types the answer. */
 const BUTTONS_MAX = 32;
 
@@ -23,7 +27,9 @@ export function answerKind({
   question,
   choices,
   schema,
-}: Pick<WaitingView, "question" | "choices" | "schema">): AnswerKind {
+  undo,
+}: Pick<WaitingView, "question" | "choices" | "schema" | "undo">): AnswerKind {
+  if (undo === true) return { kind: "buttons", choices: UNDO_ANSWERS };
   if (question === undefined) return { kind: "doubt" };
   if (choices !== undefined)
     return { kind: "buttons", choices: choices.map((name) => ({ name, value: name })) };

@@ -17,6 +17,8 @@ export class FlakyService {
   readonly acts: string[] = [];
   /** Each response waits for this. */
   beforeResponse: () => unknown = () => undefined;
+  /** These paths get a 422. */
+  readonly rejected: Set<string> = new Set();
   private readonly seed: number;
   private readonly keys = new Set<string>();
   private readonly faults = new Map<string, Fault[]>();
@@ -43,7 +45,7 @@ export class FlakyService {
     const key = String(keyInQuery ?? request.headers["idempotency-key"]);
     this.requests.push(path);
     const fault = path.startsWith("/down") ? 503 : this.takeFault(path);
-    const isRefused = path.includes("refused");
+    const isRefused = path.includes("refused") || this.rejected.has(path);
     const arrives = fault === undefined || fault === 504 || fault === "reset";
     if (request.method === "POST" && arrives && !isRefused && !this.keys.has(key)) {
       this.keys.add(key);

@@ -33,7 +33,6 @@ function createPorts(turn: Turn): JobPorts {
 
 const job = defineAgent({
   name: "job",
-  retry: { backoffMs: 40 },
   concurrency: 256,
   step: async (turn) =>
     turn.finish({ output: await runJob(JSON.parse(turn.input), createPorts(turn)) }),
@@ -70,4 +69,41 @@ const converter = defineAgent({
   },
 });
 
-export default defineTestTeam({ name: "retries", agents: [job, holder, patient, converter] });
+/** Its input is the error of its mails. */
+const mailer = defineAgent({
+  name: "mailer",
+  async step(turn) {
+    const mail = async (to: string): Promise<never> => {
+      await send(`/mail/${turn.task}/${to}`);
+      throw new Error(turn.input);
+    };
+    const mails = ["ada", "bo"].map((to) =>
+      turn.effect("mail", { to }, () => mail(to), { onDoubt: "ask" }).catch(String),
+    );
+    return turn.finish({ output: await Promise.all(mails) });
+  },
+});
+
+const booker = defineAgent({
+  name: "booker",
+  async step(turn) {
+    const undo = (_room: string, key: string): Promise<string> => post(`/${turn.input}/undo`, key);
+    await turn.effect("hotel", { city: "Rome" }, () => "room 12", { undo });
+    throw new NonRetryableError("there is no flight");
+  },
+});
+
+/** Its read is retried while its question is open. */
+const seller = defineAgent({
+  name: "seller",
+  async step(turn) {
+    const retry = { attempts: 100, backoffMs: 500 };
+    const price = turn.effect("price", {}, () => send("/down/price"), { retry });
+    return turn.finish({ output: await Promise.race([price, turn.ask("Sell?")]) });
+  },
+});
+
+export default defineTestTeam({
+  name: "retries",
+  agents: [job, holder, patient, converter, mailer, booker, seller],
+});

@@ -51,7 +51,8 @@ function checkPayment(play: Play, payment: Payment): void {
 function wasHeldBack(play: Play, payment: Payment, chain: readonly TaskRow[]): boolean {
   // The key of an undo by hand is its task, a space and its question.
   const [first] = payment.undos;
-  const needsStaff = payment.isConfirmedByHand || payment.traits.onDoubt === "ask";
+  const needsStaff =
+    payment.isConfirmedByHand || payment.isUndoFixed || payment.traits.onDoubt === "ask";
   if (first === undefined || first.key.includes(" ") || needsStaff) return false;
   if (chain.some(({ task }) => play.wasRetried(task))) return false;
   return play.world.bank.ledger

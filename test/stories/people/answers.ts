@@ -51,6 +51,11 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
   const payment =
     play.world.bank.ledger.find((one) => !isAboutLostTry && hasReceipt(effect, one)) ??
     findUnrecorded(play, question, effect, effects);
+  if (payment && !payment.isUndoFixed && n % 2 === 1 && question.question?.includes('"retry"')) {
+    payment.isUndoFixed = true;
+    await send(play, question, { answer: "retry" });
+    return;
+  }
   const at = play.trace.note(`staff: undoes ${payment?.receipt ?? "nothing"} by hand`);
   payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at });
   await send(play, question, { done: null });
@@ -59,11 +64,8 @@ async function undoByHand(play: Play, question: Question, n: number): Promise<vo
 async function resolveDoubt(play: Play, question: Question): Promise<void> {
   play.doubts.push(question);
   const payment = findUnrecorded(play, question, question, await listEffects(play, question));
-  const isTaken = await send(
-    play,
-    question,
-    payment ? { done: payment.receipt } : { repeat: true },
-  );
+  const withoutPayment: EffectWord = question.step % 2 === 0 ? { failed: true } : { repeat: true };
+  const isTaken = await send(play, question, payment ? { done: payment.receipt } : withoutPayment);
   if (payment && isTaken) payment.isConfirmedByHand = true;
 }
 

@@ -38,6 +38,7 @@ const FEATURES = {
   onDoubt: [0.4, 0.5],
   bankFault: [0.5, 0.5],
   slowTool: [0.15, 0.5],
+  unknownError: [0.5, 0.6],
   wrappedError: [0.5, 0.7],
   report: [0.4, 0.8],
   retry: [0.3, 0.6],
@@ -250,13 +251,15 @@ class Generator {
       dropsTwice: 2,
       hangs: isWorkflow ? 0 : 1,
     };
+    const onDoubt = this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 });
     return {
       ...(isWorkflow
         ? { kind: "workflow", sleeps: this.uses("sleep") }
         : { once: this.uses("once"), isSlow: this.uses("slowTool") }),
       ...common,
       undo: this.uses("undo") && (this.uses("failingUndo") ? "fails" : "works"),
-      onDoubt: this.uses("onDoubt") && this.pickByWeight({ sameKey: 1, ask: 2, repeat: 1 }),
+      onDoubt,
+      breaksAfterPaying: onDoubt === "ask" ? this.uses("unknownError") : undefined,
       bank: this.uses("bankFault") && this.pickByWeight(faultWeights),
       wrapsErrors: this.uses("wrappedError"),
       isEdited: approval === "staff" ? this.uses("edit") : undefined,

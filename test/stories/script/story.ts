@@ -24,6 +24,8 @@ export type Traits = Options<{
   bank: "refuses" | "declines" | "drops" | "dropsTwice" | "hangs" | "gatewayFails";
   /** Its first run pays, and then works on beyond its time limit. */
   isSlow: true;
+  /** With `ask`: its first run pays, and then throws an error that Triad does not recognize. */
+  breaksAfterPaying: true;
   /** Its errors don't show their cause. */
   wrapsErrors: true;
   /** It sends a report of each error, and does not wait for that. */

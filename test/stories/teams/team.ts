@@ -80,6 +80,15 @@ function reportError(space: string, traits: Traits, error: unknown): never {
   throw traits.wrapsErrors ? new Error("The bank is in trouble.") : error;
 }
 
+const brokenTools = new Set<string>();
+
+/** Before `"1.0"`, a model reads such an error, and must take the payment for failed. */
+function breakOnce(tool: string, { breaksAfterPaying }: Traits, receipt: string): string {
+  if (!breaksAfterPaying || !defaults.handlesUnknownErrors || brokenTools.has(tool)) return receipt;
+  brokenTools.add(tool);
+  throw Object.assign(new Error("The database is starting up."), { code: "57P03" });
+}
+
 const overrunTools = new Set<string>();
 /** The keys of the calls that still run after their limit. */
 const overdueKeys = new Set<string>();
@@ -139,8 +148,9 @@ function createPayingTool(space: string, name: string, traits: Traits, isLarge: 
     async execute(input, { key, turn, facts, user, toolCallId, abortSignal }) {
       const signal = traits.ignoresSignal ? null : abortSignal;
       const pay = (key: string) =>
-        post(space, "pay", { call: toolCallId, key, user }, signal).catch((error: unknown) =>
-          reportError(space, traits, error),
+        post(space, "pay", { call: toolCallId, key, user }, signal).then(
+          (paid) => breakOnce(`${space} ${name}`, traits, paid),
+          (error: unknown) => reportError(space, traits, error),
         );
       let receipt = isWorkflow
         ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)

@@ -29,6 +29,8 @@ export interface Payment extends Try {
   readonly undos: { readonly key: string; readonly at: Moment }[];
   /** The staff has told Triad the receipt, so the tool's code has not ended. */
   isConfirmedByHand?: true;
+  /** An operator has fixed the cause of its failed undo, and has that run again. */
+  isUndoFixed?: true;
 }
 
 /** Whether it was made before this moment, and not undone before it. */
@@ -90,7 +92,7 @@ export class Bank {
 
   async undo({ result, key }: UndoOrder, response: ServerResponse): Promise<void> {
     const payment = this.ledger.find(({ receipt }) => String(result).startsWith(receipt));
-    const fails = payment?.traits.undo === "fails";
+    const fails = payment?.traits.undo === "fails" && !payment.isUndoFixed;
     const at = this.trace.note(`bank: undo of ${payment?.receipt}${fails ? " fails" : ""}`);
     if (payment === undefined) this.trace.fail("undo/of-nothing", JSON.stringify(result));
     else if (!fails) payment.undos.push({ key, at });

@@ -73,7 +73,8 @@ export interface CommonAgentOptions {
    */
   readonly show?: Show;
   /**
-   * How often a step that throws is tried in all, and the first pause between the attempts.
+   * How often a step that throws is tried in all, and the first backoff between the attempts. The
+   * default retries of its effects get these numbers if they are higher, or if `attempts` is 1 or 2.
    * Default: `{ attempts: 3, backoffMs: 200 }`.
    */
   readonly retry?: { readonly attempts?: number; readonly backoffMs?: number };

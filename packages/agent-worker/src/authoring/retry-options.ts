@@ -4,7 +4,7 @@ import { limits } from "@triad/protocol";
 export interface RetryOptions {
   /** The number of tries, with the first one. From 1 to 100. Default: 9. */
   readonly attempts?: number | undefined;
-  /** The first pause. Each further one is twice as long, up to 30 seconds. Default: 250. */
+  /** The first backoff. Each further one is twice as long, up to 30 seconds. Default: 250. */
   readonly backoffMs?: number | undefined;
 }
 
@@ -12,7 +12,14 @@ const isWithin = (value: unknown, min: number, max: number): boolean =>
   value === undefined || (Number.isInteger(value) && Number(value) >= min && Number(value) <= max);
 
 /** Returns what is wrong, as the end of a sentence that begins with "the tool has". */
-export function findRetryProblem(retry: unknown): string | undefined {
+export function findRetryProblem(options: {
+  readonly retry?: unknown;
+  readonly retryForMs?: unknown;
+}): string | undefined {
+  const { retry, retryForMs } = options;
+  if (!isWithin(retryForMs, 0, limits.CALL_TIMEOUT_MS_MAX)) {
+    return `a \`retryForMs\` that is no whole number from 0 to ${limits.CALL_TIMEOUT_MS_MAX}`;
+  }
   if (retry === undefined) return undefined;
   if (typeof retry !== "object" || retry === null || Array.isArray(retry)) {
     return "a `retry` that is no object such as { attempts: 5, backoffMs: 500 }";

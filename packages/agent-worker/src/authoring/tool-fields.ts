@@ -26,6 +26,7 @@ const USED = [
   "id",
   "certain",
   "retry",
+  "retryForMs",
   "limits",
   "effect",
   "undo",
@@ -101,8 +102,10 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
     if (tool[flag] !== undefined && typeof tool[flag] !== "boolean")
       return `${has} a \`${flag}\` that is neither true nor false`;
   if (!isTimeLimit(timeoutMs)) return `${has} ${BAD_TIME_LIMIT}`;
-  const retryProblem = findRetryProblem(tool.retry);
+  const retryProblem = findRetryProblem(tool);
   if (retryProblem !== undefined) return `${has} ${retryProblem}`;
+  if (tool.retryForMs !== undefined && tool.retry === undefined)
+    return `${has} \`retryForMs\`, but no \`retry\`; a tool has no default retries`;
   if (effect === false && tool.retry !== undefined)
     return `${has} \`retry\`, but with \`effect: false\` its calls are not recorded; give \`retry\` to the effects inside it`;
   if (effect === false && (once === true || timeoutMs !== undefined))

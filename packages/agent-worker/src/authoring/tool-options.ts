@@ -97,14 +97,17 @@ export interface ToolOptions<Input = unknown, Result = unknown> {
    */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
   /**
-   * Tries the call again after any error but a `NonRetryableError`, with the same key. The model
-   * reads only the last error. `onDoubt` and approvals hold. Default: it reads the first one.
+   * Retries the call after any error but a `NonRetryableError`, with the same key. The model reads
+   * only the last error. With `onDoubt: "ask"` or an approval, it repeats only a call that has
+   * provably done nothing. Default: the model reads the first error.
    */
   readonly retry?: RetryOptions | undefined;
+  /** With `retry`: no retry begins later than this after the first try. Default: no limit. */
+  readonly retryForMs?: number | undefined;
   /**
    * What happens if nobody knows whether a call has acted. `"sameKey"` calls again with the same
-   * key, `"repeat"` with a new one, and `"ask"` asks the staff. Default: after a crash, a call
-   * without an approval is made again with its key. Otherwise the model reads that the outcome is
+   * key, `"repeat"` with a new one, and `"ask"` asks an operator after any error that does not
+   * prove a failure. Default: after a crash, a call without an approval is made again with its key. Otherwise the model reads that the outcome is
    * unknown.
    */
   readonly onDoubt?: OnDoubt;

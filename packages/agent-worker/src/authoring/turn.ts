@@ -121,8 +121,10 @@ export interface Tool {
   readonly id?: string | ((input: never) => string) | undefined;
   /** See {@link EffectOptions.certain}. */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
-  /** See {@link EffectOptions.retry}. A tool has no default tries. */
+  /** See {@link EffectOptions.retry}. A tool has no default retries. */
   readonly retry?: RetryOptions | undefined;
+  /** See {@link EffectOptions.retryForMs}. */
+  readonly retryForMs?: number | undefined;
   /** See {@link EffectOptions.undo}. */
   readonly undo?: ((result: never, key: string) => unknown) | undefined;
   /** See {@link EffectOptions.readOnly}. */
@@ -308,7 +310,8 @@ export interface EffectOptions {
   /**
    * What to do when nobody knows whether the call happened, because its worker was lost or no
    * answer came in time. `sameKey` calls again with the same key, `repeat` calls again with a new
-   * key, `ask` makes the task wait until a person has said what happened. Default: `sameKey`.
+   * key. `ask` means at most once: after a crash, and after any error that does not prove a failure,
+   * the task waits until an operator has said what happened. Default: `sameKey`.
    */
   readonly onDoubt?: OnDoubt;
   /**
@@ -319,15 +322,22 @@ export interface EffectOptions {
   /**
    * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it
    * may have. By default, it may have happened after a time-out, an abort or a lost connection, and
-   * if a writing HTTP request got no whole answer or a 5xx.
+   * if a writing HTTP request got no whole answer or a 5xx. With `onDoubt: "ask"`, it may have
+   * happened after any error but a rejection (most HTTP 4xx) or a `NonRetryableError`.
    */
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
-   * Tries the call again after any error but a `NonRetryableError`, with the same key. The step gets
-   * only the last error, and no further attempt for it. `onDoubt` holds. Default, with
-   * `defaults: "0.9"`: nine tries in about a minute, if the error may pass and a repeat is safe.
+   * Retries the call after any error but a `NonRetryableError`, with the same key. The step gets
+   * only the last error, and no further attempt for it. With `onDoubt: "ask"`, it repeats only a
+   * call that has provably done nothing. Default: a minute of retries for a known transient error,
+   * and for an unrecognized one that the step does not catch.
    */
   readonly retry?: RetryOptions | undefined;
+  /**
+   * No retry begins later than this after the first try, also not in another attempt of the step.
+   * It does not change which errors are retried, and does not end a running try. Default: no limit.
+   */
+  readonly retryForMs?: number | undefined;
   /**
    * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
    * result and an idempotency key. Calls are undone newest first, those of subagents too.

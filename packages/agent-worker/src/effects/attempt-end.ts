@@ -129,6 +129,14 @@ export class AttemptEnd {
       .map(([failure, { label }]) => [failure, label]);
   }
 
+  /** The failures that the step has thrown, or else those that an attempt without progress has met. */
+  listUnrepeatedFailures(thrown: unknown): readonly number[] {
+    const thrownFailures = this.findFailuresIn(thrown);
+    if (thrownFailures.length > 0 || this.hasCalled || isNonRetryable(thrown))
+      return thrownFailures;
+    return [...this.failures.values()].slice(-1);
+  }
+
   /**
    * Text for the error message of an attempt that repeated the previous one: it called nothing new
    * and threw an error of its own.

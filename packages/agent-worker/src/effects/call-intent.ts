@@ -11,7 +11,7 @@ export interface Intent {
   readonly place: Place;
   readonly call: EffectCall;
   readonly input: ReadInput;
-  /** For a question or a sleep: the step's other branches go on, so it is not parked. */
+  /** For a wait, and for a call that may become one: the other branches go on, so nothing is parked. */
   readonly keepsRunning?: boolean;
   /** What ties it to an earlier try or call. */
   readonly earlier?: Pick<EffectIntended, "failedTries" | "repeats"> | undefined;

@@ -44,6 +44,10 @@ interface CallProgress {
   /** The cluster may answer its intent with a question to a person. */
   mayAsk: boolean;
   failedTries: number;
+  /** An earlier attempt of the step has made the call too. */
+  readonly isLaterAttempt: boolean;
+  /** The end of its `retryForMs`, once its first try has begun. */
+  retryUntil: number | undefined;
   /** One of those may have happened. */
   isInDoubt: boolean;
   /** `once` has prevented it. */
@@ -61,18 +65,19 @@ export class CallMaker {
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly journal: StepJournal;
+  private timeToAsk: Promise<void> | undefined;
 
   constructor(start: StepStart, results: CallResults, journal: StepJournal) {
     this.start = start;
     this.results = results;
     this.journal = journal;
-    this.retries = new CallRetries(start.ports.defaultRetry);
+    this.retries = new CallRetries(start.ports);
   }
 
   /** @param record what an earlier start has recorded about the call */
   async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
     const { start, results } = this;
-    const { phase, activity, queue, ports } = start;
+    const { phase, queue, ports } = start;
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
@@ -81,7 +86,7 @@ export class CallMaker {
     const mayAsk = isInDoubt === true && call.onDoubt === "ask";
     if (mayAsk) {
       orderedCall.getStore()?.stepAside();
-      await activity.untilIdle("doubt");
+      await this.untilTimeToAsk();
     } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
     if (phase.isOver) return never();
 
@@ -105,6 +110,17 @@ export class CallMaker {
     return result;
   }
 
+  /** J3: all calls that wait here are asked about together. */
+  private untilTimeToAsk(): Promise<void> {
+    const { activity, asksWhileRunning } = this.start;
+    if (!asksWhileRunning) return activity.untilIdle("doubt");
+    activity.ignoreBackoffs();
+    this.timeToAsk ??= activity.untilIdle("doubt").then(() => {
+      this.timeToAsk = undefined;
+    });
+    return this.timeToAsk;
+  }
+
   private createProgress(
     { call, repeats }: PendingCall,
     record: RecordedEffect | undefined,
@@ -116,6 +132,8 @@ export class CallMaker {
       earlier: repeats === undefined ? undefined : { repeats },
       mayAsk,
       failedTries: record?.failedTries ?? 0,
+      isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
+      retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
       isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
       isDuplicate: false,
       keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
@@ -134,23 +152,26 @@ export class CallMaker {
     const { call } = pending;
     let pauseMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
     for (;;) {
-      if (pauseMs !== undefined && !(await this.pause(pauseMs))) return undefined;
+      if (pauseMs !== undefined && !(await this.pause(pauseMs, progress))) return undefined;
       const ended = await this.makeTry(pending, progress);
       if (ended === undefined) return undefined;
       if (!("error" in ended)) {
         this.retries.noteSuccess(call);
         return ended;
       }
-      if (progress.isDuplicate || this.results.findOutage(call, ended) !== undefined) return ended;
+      // A call that `once` has prevented has not begun.
+      if (progress.isDuplicate) return { ...ended, proof: undefined };
+      if (this.results.findOutage(call, ended) !== undefined) return ended;
 
       const { n } = progress.place as Place;
       const failedTries = ++progress.failedTries;
-      const decision = this.retries.decide(call, ended, failedTries);
-      if (decision === "spent") return { ...ended, isSpent: true };
-      if (decision === "none") return this.endWithoutRetry(n, call, ended);
+      const { retryUntil } = progress;
+      const decision = this.retries.decide(call, ended, failedTries, retryUntil);
+      if (typeof decision !== "number")
+        return { ...this.endTries(n, call, ended, decision), retryUntil };
 
       pauseMs = decision;
-      this.results.recordTry(n, ended, { failedTries, pauseMs });
+      this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs });
       call.ordered?.notePause();
       progress.isInDoubt ||= ended.isInDoubt;
       progress.earlier = { ...progress.earlier, failedTries };
@@ -174,10 +195,16 @@ export class CallMaker {
     progress.place ??= start.createPlace(input.sought);
     const { place, earlier, mayAsk } = progress;
     log.noteRecord({ n: place.n }, call);
+    if (call.retryForMs !== undefined) progress.retryUntil ??= Date.now() + call.retryForMs;
     activity.beginCall();
     try {
-      const intent = { place, call, input, earlier };
-      const reply = await (mayAsk ? recordIntentAlone(start, intent) : recordIntent(start, intent));
+      const keepsRunning = mayAsk && start.asksWhileRunning;
+      const record = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
+      const reply = await record(start, { place, call, input, earlier, keepsRunning });
+      if (reply?.isAsked === true) {
+        void start.waits.awaitQuestion(place.n);
+        return undefined;
+      }
       if (isRepeat) call.onRepeat?.();
       return reply && (await this.runCode(pending, place.n, reply, progress));
     } finally {
@@ -187,7 +214,7 @@ export class CallMaker {
   }
 
   /** Returns false if the start has ended. The next one then goes on with the call. */
-  private async pause(ms: number): Promise<boolean> {
+  private async pause(ms: number, progress: CallProgress): Promise<boolean> {
     const { phase, activity, log, ports } = this.start;
     if (phase.isOver) return false;
     const wait = async (over: AbortSignal): Promise<() => void> => {
@@ -195,17 +222,28 @@ export class CallMaker {
       await Promise.all([pauseStep(ms, { ...ports.pauses, signal }), log.allRecorded]);
       return () => undefined;
     };
-    return (await activity.during(phase.waitForLimit(wait))) !== undefined;
+    const endsAt = Date.now() + ms;
+    const hasWaited = await activity.duringBackoff(endsAt, phase.waitForLimit(wait));
+    // The test kit skips a backoff, and the skipped time counts too.
+    if (progress.retryUntil !== undefined) progress.retryUntil -= Math.max(0, endsAt - Date.now());
+    return hasWaited !== undefined;
   }
 
-  private endWithoutRetry(n: number, call: EffectCall, failure: Threw): Threw {
-    const { ports } = this.start;
-    // The step may throw an error of its own in its place.
-    if (isNonRetryable(failure.error)) return { ...failure, isSpent: true };
+  /** Notes what follows if the step does not handle the error. */
+  private endTries(n: number, call: EffectCall, failure: Threw, why: "spent" | "none"): Threw {
+    const { error, proof } = failure;
+    const isUnproven = proof?.isCertain === false && !(why === "spent" && proof.isRepeatable);
+    // A person decides about the next try, so the step needs another attempt in which to ask.
+    if (isUnproven) return { ...failure, needsPerson: true };
+    if (proof !== undefined) return { ...failure, isSpent: true, errorKind: "final" };
+    // The step may throw an error of its own in place of a NonRetryableError.
+    if (why === "spent" || isNonRetryable(error)) return { ...failure, isSpent: true };
+    if (this.retries.isUnrecognized(call, failure))
+      return { ...failure, errorKind: "unrecognized" };
 
     const reason = this.retries.explainMissingTries(call, failure);
     if (reason !== undefined) {
-      if (this.missingTries.size === 0) ports.warn(reason);
+      if (this.missingTries.size === 0) this.start.ports.warn(reason);
       this.missingTries.set(n, reason);
     }
     return failure;
@@ -259,7 +297,10 @@ export class CallMaker {
         hasEarlierDoubt: hasOwnDoubt || (judgesRequests && equalCall?.isInDoubt === true),
         sharesKey: equalCall?.sharesKey === true,
         keyNotes: progress.keyNotes,
-        isRetriedLater: (failure) => this.retries.replacesRepeat(call, failure),
+        isRetriedLater: (failure) =>
+          this.retries.replacesRepeat(call, failure) ||
+          (progress.isLaterAttempt && this.retries.isUnrecognized(call, failure)) ||
+          Date.now() >= (progress.retryUntil ?? Number.POSITIVE_INFINITY),
         pauseClock: ports.pauses.pause,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
@@ -288,7 +329,9 @@ export class CallMaker {
       }
     }
 
-    if (!isAgentCall && call.kind !== "sleep") return waits.awaitQuestion(place.n);
+    const isQuestion = !isAgentCall && call.kind !== "sleep";
+    if (start.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
+    if (isQuestion) return waits.awaitQuestion(place.n);
     const answer = await (isAgentCall
       ? waits.awaitAnswer(place.n)
       : waits.awaitSleep(place.n, awaitEndOfSleep(call, record?.until)));

@@ -14,10 +14,13 @@ import {
   type StoredBody,
   TriadError,
 } from "@triad/protocol";
+import type { ErrorKind } from "@triad/protocol/internal";
+import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { AttachedFiles } from "./attached-files.ts";
 import { markPrivate, pickedModelErrors } from "./call-marks.ts";
+import { lacksRetry } from "./call-retries.ts";
 import { canWaitForService, decideFailure } from "./decide-call.ts";
 import type { Delivery } from "./delivered-results.ts";
 import { type EffectCall, getCallKind, never } from "./effect-call.ts";
@@ -36,6 +39,10 @@ export class CallResults {
   readonly repeats: RepeatedEffects = new RepeatedEffects();
   /** Numbers of the calls that have had their own tries, like the failed tasks of agents. */
   readonly spentCalls: Set<number> = new Set();
+  /** By the numbers of failed calls. */
+  readonly errorKinds: Map<number, ErrorKind> = new Map();
+  /** The names of failed effects that `retry` would have retried, by their numbers. */
+  readonly unretried: Map<number, string> = new Map();
   /** Numbers of the recorded failures that the code has not got yet. */
   readonly undeliveredFailures: Set<number> = new Set();
   private readonly start: StepStart;
@@ -52,6 +59,7 @@ export class CallResults {
     call.ordered?.noteReplay(outcome.kind === "returned" && outcome.overwritten !== undefined);
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undeliveredFailures.add(n);
+    if (record.errorKind !== undefined) this.errorKinds.set(n, record.errorKind);
     const loading =
       outcome.kind === "returned" && listOutcomeBodies(outcome).length > 0
         ? loadOutcome(outcome, (body) => this.loadBody(body), call.order !== undefined)
@@ -69,6 +77,7 @@ export class CallResults {
       if (isFailure) this.repeats.noteFailure(n, call);
       const hasAgentFailed = call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED";
       if (hasAgentFailed || record.isSpent) this.spentCalls.add(n);
+      else if (isFailure) this.noteUnretried(n, call, error);
       if (outcome.keyNotes !== undefined) call.onKeyNotes?.(outcome.keyNotes);
       return this.deliverError(error);
     }
@@ -116,14 +125,19 @@ export class CallResults {
 
   /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
   recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
-    const { log, phase, delivered, heldFailures } = this.start;
-    const { error, serviceMs, keyReport, keyNotes, isSpent } = failure;
+    const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.start;
+    const { error, serviceMs, keyReport, keyNotes, isSpent, errorKind } = failure;
     const outage = this.findOutage(call, failure);
     if (outage !== undefined) return this.waitForService(n, failure, call, outage);
 
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
-    switch (decideFailure(call, failure, phase.isOver)) {
+    if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
+    switch (decideFailure(call, failure, phase.isOver, ports.handlesUnknownErrors === true)) {
       case "askPerson":
+        if (hasLevel9) {
+          const own = errorToRecord(failure.ownError ?? error);
+          log.record(n, { kind: "threw", error: own }, serviceMs, { staysOpen: true });
+        }
         return this.start.restart();
       case "approveAgain":
         log.record(n, outcome, serviceMs, {
@@ -142,7 +156,7 @@ export class CallResults {
         const fields = {
           ...this.numberDelivery(n, call),
           ...pickedModelErrors.get(error as object),
-          ...describeDoubt(failure),
+          ...this.describeFailure(failure),
           ...readFrames(error),
           ...(isSpent && { isSpent }),
         };
@@ -157,8 +171,26 @@ export class CallResults {
   recordTry(n: number, failure: Threw, retry: NonNullable<EffectDone["retry"]>): void {
     const { log, delivered } = this.start;
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
-    const fields = { ...describeDoubt(failure), seq: delivered.newestSeq, retry };
+    const fields = { ...this.describeFailure(failure), seq: delivered.newestSeq, retry };
     log.record(n, outcome, failure.serviceMs, { ...fields, again: true });
+  }
+
+  private describeFailure(failure: Threw): Partial<EffectDone> {
+    const { isInDoubt, isWatchDoubt, needsPerson, keyReport, errorKind, retryUntil } = failure;
+    const { hasLevel9 } = this.start;
+    // With a doubt of the error itself, the record says already that the call may have happened.
+    const asksFirst = isWatchDoubt || (needsPerson === true && !isInDoubt);
+    return {
+      ...(isInDoubt && { doubt: true }),
+      ...(asksFirst && { isWatchDoubt: true }),
+      ...keyReport,
+      ...(hasLevel9 && errorKind && { errorKind }),
+      ...(hasLevel9 && retryUntil !== undefined && { retryUntil }),
+    };
+  }
+
+  private noteUnretried(n: number, call: EffectCall, error: unknown): void {
+    if (lacksRetry(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
   }
 
   /** Set if the step is to wait for the call's service (J6). */
@@ -231,6 +263,7 @@ export class CallResults {
     }
     if (isInDoubt || followsDoubt) noteDoubtInTool(call);
     if (isSpent) this.spentCalls.add(n);
+    else this.noteUnretried(n, call, error);
     if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
     this.repeats.noteFailure(n, call);
     const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
@@ -261,8 +294,4 @@ export class CallResults {
       );
     }
   }
-}
-
-function describeDoubt({ isInDoubt, isWatchDoubt, keyReport }: Threw): Partial<EffectDone> {
-  return { ...(isInDoubt && { doubt: true }), ...(isWatchDoubt && { isWatchDoubt }), ...keyReport };
 }

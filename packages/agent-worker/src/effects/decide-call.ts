@@ -4,7 +4,7 @@
  */
 import type { EffectOutcome } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../core/index.ts";
-import { type EffectCall, getCallKind } from "./effect-call.ts";
+import { type EffectCall, getCallKind, needsApprovalAfterCrash } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
 import type { Threw } from "./invocation.ts";
 
@@ -72,18 +72,19 @@ function hasEndedAttempt(record: RecordedEffect, attempt: number): boolean {
 /** What a call needs before it is made again (J7). `failAsUnknown`: it is not made. */
 export function decideRepeat(
   call: EffectCall,
-  { outcome, doubt, question, isUndoneElsewhere }: RecordedEffect,
+  { outcome, doubt, isWatchDoubt, question, isUndoneElsewhere }: RecordedEffect,
 ): "call" | "approveAgain" | "failAsUnknown" {
   // If there was a question, a person has said that the call must be made.
   if (call.approveAgain === undefined || question !== undefined) return "call";
+  if (outcome === undefined && call.repeatsAfterCrash === true) return "call";
   // A call that `once` had prevented has not begun.
   const wasPrevented = isUndoneElsewhere === true && doubt !== true;
   if (outcome === undefined && !wasPrevented) return "failAsUnknown";
-  return doubt ? "approveAgain" : "call";
+  return doubt || isWatchDoubt ? "approveAgain" : "call";
 }
 
 /**
- * - `askPerson`: nothing is recorded. The next start asks whether the call has happened.
+ * - `askPerson`: the call gets no outcome. The next start asks whether it has happened.
  * - `approveAgain`: the next start asks for another try. This is J7 for an effect inside a tool. If
  *   the model repeated the tool, its earlier effects would run twice.
  * - `hold`: the code gets the error, which is recorded later (held-failures.ts).
@@ -91,15 +92,19 @@ export function decideRepeat(
  */
 export function decideFailure(
   call: EffectCall,
-  { isInDoubt, isWatchDoubt }: Threw,
+  { isInDoubt, isWatchDoubt, proof }: Threw,
   hasCodeEnded: boolean,
+  asksBeforeCatch: boolean,
 ): "askPerson" | "approveAgain" | "hold" | "record" {
+  // An MCP tool has `ask` by default, and the server's error is its result.
+  const isUnproven = proof?.isCertain === false && call.isServerCall !== true;
+  if (asksBeforeCatch && isUnproven && call.onDoubt === "ask") return "askPerson";
   if (!isInDoubt) return "record";
-  // A step gets the error of its own effect. With `ask`, a person is asked before the next try.
+  // For an older team, a step gets the error, and a person is asked before the next attempt.
   const isOfTool = call.kind === "tool" || call.equality !== undefined;
   if (call.onDoubt === "ask" && (isOfTool || !isWatchDoubt)) return "askPerson";
   if (isWatchDoubt) return "record";
-  const isInApprovedTool = call.approveAgain !== undefined && call.kind === "effect";
+  const isInApprovedTool = needsApprovalAfterCrash(call) && call.kind === "effect";
   if (isInApprovedTool && !hasCodeEnded) return "approveAgain";
   return call.onDoubt === "repeat" ? "hold" : "record";
 }

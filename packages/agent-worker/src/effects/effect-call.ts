@@ -110,6 +110,7 @@ export interface EffectCall {
   readonly endsAtTimeout?: boolean;
   /** See EffectOptions. */
   readonly retry?: RetryOptions | undefined;
+  readonly retryForMs?: number | undefined;
   readonly defaultTries?: DefaultTries | undefined;
   /** Set if a person has approved it. The yes covers repeats only if the author has said so. */
   readonly approval?: "oneTry" | "allTries" | undefined;
@@ -123,6 +124,8 @@ export interface EffectCall {
    * @param id identifies that question within the step
    */
   readonly approveAgain?: ((id: string) => Promise<void>) | undefined;
+  /** Before `defaults: "0.7"`, an approved call that a crash has cut off needs no other approval. */
+  readonly repeatsAfterCrash?: boolean | undefined;
   readonly approves?: EffectIntended["approves"];
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
@@ -176,7 +179,7 @@ export interface EffectCall {
 
 /**
  * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a
- * person. `again`: it starts anew, because a person must be asked first. `waits`: it starts anew
+ * person. `again`: it starts anew, and counts as a lost start. `waits`: it starts anew
  * when a called task has ended, a person has answered, a time has come or a service may be back.
  * `rerun`: its code runs again at once, within this start (edits/past-fit.ts). `replay`: the same
  * in a new start, which does not count as a lost one.
@@ -219,6 +222,7 @@ export interface JournalPorts {
   readonly allowsLargeValues?: boolean;
   readonly keepsRejectedAnswer?: boolean;
   readonly overtakesWaitingCalls?: boolean;
+  readonly handlesUnknownErrors?: boolean;
   /** The numbers of the default tries. Undefined if the team has none. */
   readonly defaultRetry?: RetryOptions | undefined;
   readonly pauses: PausePorts;
@@ -227,8 +231,8 @@ export interface JournalPorts {
   onResult?(): void;
   /** Absent if the step waits for no service. */
   readonly outages?: OutageWaits;
-  /** @param asks see StepWaits, like `outage` */
-  halt(how: Halt, asks?: readonly number[], outage?: Outage): void;
+  /** @param asks see StepWaits, like the next two */
+  halt(how: Halt, asks?: readonly number[], outage?: Outage, wakeInMs?: number): void;
   /** Writes to the worker's log. */
   warn(message: string): void;
 }
@@ -236,6 +240,9 @@ export interface JournalPorts {
 export function getCallKind({ kind, name, question, order }: EffectCall): EffectKind {
   return effectKind({ kind, name, question, call: order });
 }
+
+export const needsApprovalAfterCrash = ({ approveAgain, repeatsAfterCrash }: EffectCall): boolean =>
+  approveAgain !== undefined && repeatsAfterCrash !== true;
 
 const POLICIES: ReadonlySet<string> = new Set<OnDoubt>(["sameKey", "repeat", "ask"]);
 

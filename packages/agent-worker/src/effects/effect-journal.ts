@@ -9,7 +9,7 @@
  *   the next intent are sent together.
  * - J2: A call that was cut off by the end of the step may have happened. It stays in doubt.
  * - J3: A person is asked whether a call was made only when nothing else of the step is running.
- *   From then on, none of the agent's code runs.
+ *   The call then waits like a question (J4). During an undo, none of the agent's code runs on.
  * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their
  *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes,
  *   or the same code does if its thread has kept it (steps/kept-steps.ts).
@@ -32,6 +32,7 @@ import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
 import { orderedCall } from "./call-order.ts";
 import { CallResults } from "./call-results.ts";
+import { RETRY_ADVICE } from "./call-retries.ts";
 import { type CallDecision, decideCall } from "./decide-call.ts";
 import type { DeliveredResults } from "./delivered-results.ts";
 import type { DrawSource } from "./derived-randomness.ts";
@@ -391,13 +392,35 @@ export class EffectJournal implements StepJournal {
    * repeats what the failed one had done. A call that was tried again in place had its own too.
    */
   includesSpentCall(effects: readonly number[]): boolean {
-    return effects.some((n) => this.results.spentCalls.has(n));
+    const repeated = this.listRepeated(effects);
+    return (repeated.length > 0 ? repeated : effects).some((n) => this.results.spentCalls.has(n));
   }
 
-  /** Explains why one of these failed effects got no default tries, if a request was the reason. */
+  /** Each further attempt repeats all of these calls, so all of their errors must allow that. */
+  mayBeTransient(effects: readonly number[]): boolean {
+    const repeated = this.listRepeated(effects);
+    const { errorKinds } = this.results;
+    return repeated.length > 0 && repeated.every((n) => errorKinds.get(n) === "unrecognized");
+  }
+
+  /** The next attempt gets a final error from its record. */
+  private listRepeated(effects: readonly number[]): readonly number[] {
+    return effects.filter((n) => this.results.errorKinds.get(n) !== "final");
+  }
+
+  /** Explains why one of these failed effects got no default retries, if a request was the reason. */
   explainMissingTries(effects: readonly number[]): string | undefined {
     const [reason] = effects.flatMap((n) => this.maker.missingTries.get(n) ?? []);
     return reason && ` (${reason})`;
+  }
+
+  /** Names the option `retry`, if it would have retried an error that the step has failed with. */
+  suggestRetry(thrown: unknown, again: readonly number[]): string | undefined {
+    const { attemptEnd, ports } = this.start;
+    if (ports.handlesUnknownErrors !== true || this.mayBeTransient(again)) return undefined;
+    const causes = [...again, ...attemptEnd.listUnrepeatedFailures(thrown)];
+    const [name] = causes.flatMap((n) => this.results.unretried.get(n) ?? []);
+    return name && ` ("${name}" was not retried with backoff; ${RETRY_ADVICE})`;
   }
 
   /** Explains why another attempt could only repeat this one, if that is so. */

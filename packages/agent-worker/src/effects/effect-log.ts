@@ -145,7 +145,7 @@ export class EffectLog {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
     const { kept, bytes, isApart } =
-      more.retry === undefined
+      more.retry === undefined && more.staysOpen !== true
         ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
         : this.room.borrow(outcome);
     const sent = prepareRequestRecord(this.dispatch, this.recorder, call?.request?.());

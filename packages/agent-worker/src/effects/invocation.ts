@@ -1,6 +1,7 @@
 /** Runs the code of one call for a step, and judges what its error means. */
 import {
   addTry,
+  type ErrorKind,
   type FailedTry,
   hasUnclearRequest,
   judgeTry,
@@ -8,11 +9,13 @@ import {
   type KeyUse,
 } from "@triad/protocol/internal";
 import { isNonRetryable } from "../authoring/non-retryable-error.ts";
+import { findProof, isAtMostOnce, type Proof } from "./at-most-once.ts";
 import { CallTimeout } from "./call-clocks.ts";
 import { type CallMarks, callMarks, createMarks } from "./call-marks.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "./effect-call.ts";
 import { nextMoment } from "./http-exchanges.ts";
 import { judgeOutlook, type RetryOutlook } from "./passing-errors.ts";
+import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
 import { within } from "./within.ts";
@@ -51,6 +54,15 @@ export interface Threw {
   readonly outlook?: RetryOutlook | undefined;
   /** It has had all those tries. */
   readonly isSpent?: boolean;
+  /** Set for a call that is made at most once. */
+  readonly proof?: Proof | undefined;
+  /** It has no proof of its failure, so a person must agree before it is made again. */
+  readonly needsPerson?: boolean;
+  /** What the call's own code has thrown, without Triad's words about an unknown outcome. */
+  readonly ownError?: unknown;
+  /** See EffectDone, like the next field. */
+  readonly errorKind?: ErrorKind | undefined;
+  readonly retryUntil?: number | undefined;
 }
 
 interface InvocationPorts {
@@ -116,15 +128,17 @@ async function tryOnce(
       }
       if (call.onDoubt === "ask") watch.adoptStrays();
     }
+    const strays = watch?.listStrays() ?? [];
     const seen = watch?.close();
     if (isAborted()) throw error;
 
     addKeyNotes(ports, seen, marks);
-    const failure = judgeFailure(call, error, judgesRequests ? seen : undefined, followsDoubt);
+    const ended = { error, exchanges: seen?.exchanges ?? [], strays, threwAt };
+    const failure = judgeFailure(call, ended, judgesRequests ? seen : undefined, followsDoubt);
     if (!ports.hasRetries) return { ...failure, serviceMs };
     const isReadOnly = call.readOnly === true || call.kind === "poll";
-    const exchanges = seen?.exchanges ?? [];
-    const outlook = judgeOutlook({ error, exchanges, threwAt, isReadOnly, followsDoubt });
+    const keepsKey = call.onDoubt === "sameKey";
+    const outlook = judgeOutlook({ ...ended, isReadOnly, keepsKey, followsDoubt });
     return { ...failure, serviceMs, outlook };
   }
 }
@@ -151,10 +165,11 @@ function addKeyNotes(
 
 function judgeFailure(
   call: EffectCall,
-  error: unknown,
+  ended: EndedTry,
   seen: SeenRequests | undefined,
   followsDoubt: boolean,
 ): Omit<Threw, "serviceMs"> {
+  const { error } = ended;
   const failed: FailedTry = {
     requests: seen?.requests ?? [],
     error: classifyError(error),
@@ -167,10 +182,17 @@ function judgeFailure(
   const isWatchDoubt = !isErrorInDoubt && (call.wasInDoubt?.() ?? hasUnclearRequest(failed));
   // A 409 for a key that is in use says nothing about the try before it.
   const hidesDoubt = isWatchDoubt || (followsDoubt && !isErrorInDoubt);
+  const isInDoubt = isErrorInDoubt || isWatchDoubt;
+  // Triad itself makes the single request to an MCP server, so it knows whether that has left.
+  const isUnsent = call.isServerCall === true && neverArrived(error);
+  const isDeclared = failed.certain === true;
+  const needsProof = isAtMostOnce(call) && !isUnsent;
   return {
     followsDoubt,
+    proof: needsProof ? findProof(ended, { isInDoubt, isDeclared }) : undefined,
+    ownError: error instanceof OutcomeUnknown && error.cause instanceof Error ? error.cause : error,
     error: hidesDoubt && call.addDoubt !== undefined ? call.addDoubt(error) : error,
-    isInDoubt: isErrorInDoubt || isWatchDoubt,
+    isInDoubt,
     isWatchDoubt,
     keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
   };
@@ -181,7 +203,7 @@ const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =
 
 /** With `sameKey`, a call that has ended without an answer is made once more. */
 function isRepeatedAtOnce(call: EffectCall, { error, isInDoubt, isWatchDoubt }: Threw): boolean {
-  if (isNonRetryable(error)) return false;
+  if (isNonRetryable(error) || isAtMostOnce(call)) return false;
   if (call.endsAtTimeout && error instanceof OutcomeUnknown) return false;
   const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
   return isInDoubt && !isWatchDoubt && mayRepeat && getCallKind(call).work !== "model";

@@ -2,6 +2,7 @@
 
 import { CallTimeout } from "./call-clocks.ts";
 import type { Exchange } from "./http-exchanges.ts";
+import { type EndedTry, findLastRequest, followsRejectedRead, isRejection } from "./rejections.ts";
 import { readRetryAfter } from "./retry-after.ts";
 import { toStepFailure } from "./step-failure.ts";
 import { classifyError } from "./uncertain-outcome.ts";
@@ -12,14 +13,14 @@ export interface RetryOutlook {
   readonly unsafeWrite: string | undefined;
   /** The pause that a service has asked for, or 0. */
   readonly retryAfterMs: number;
+  /** Nothing shows that the error is permanent, or that a repeat would write twice. */
+  readonly deservesPatience: boolean;
 }
 
-interface EndedTry {
-  readonly error: unknown;
-  readonly exchanges: readonly Exchange[];
-  /** The moment of the error. Reports may have been answered since. */
-  readonly threwAt: number;
+interface RetriedTry extends EndedTry {
   readonly isReadOnly: boolean;
+  /** Its repeat has the same idempotency key. */
+  readonly keepsKey: boolean;
   /** An earlier try with its key may have happened. */
   readonly followsDoubt: boolean;
 }
@@ -30,12 +31,20 @@ const UNREACHABLE = /ECONNREFUSED|EAI_AGAIN|UNREACH|E(?:HOST|NET)DOWN|ETIMEDOUT|
 const isUnreachable = (error: unknown): boolean =>
   UNREACHABLE.test(`${Object(error).code} ${toStepFailure(error).error.message}`);
 
-const isTurnedAway = (status: unknown): boolean => status === 429 || status === 503;
+/** The service has not begun the work. 529 is the status of an overloaded model provider. */
+const isTurnedAway = (status: unknown): boolean =>
+  status === 429 || status === 503 || status === 529;
 
-const isSafeToRepeat = ({ answer, isWrite, hasKey, status }: Exchange): boolean =>
-  !isWrite || hasKey || answer === "unsent" || isTurnedAway(status);
+/** `fetch` throws a TypeError too, but with a cause. */
+const isBug = (error: unknown): boolean =>
+  [TypeError, ReferenceError, RangeError, SyntaxError].some(
+    (bug) => error instanceof bug && error.cause === undefined,
+  );
 
-export function judgeOutlook(ended: EndedTry): RetryOutlook {
+const isSafeToRepeat = ({ answer, isWrite, hasKey, status }: Exchange, keepsKey = true): boolean =>
+  !isWrite || (hasKey && keepsKey) || answer === "unsent" || isTurnedAway(status);
+
+export function judgeOutlook(ended: RetriedTry): RetryOutlook {
   const { exchanges, isReadOnly, followsDoubt } = ended;
   const failures = exchanges.filter((exchange) => hasPassingFault(exchange, followsDoubt));
   const mayPass = isPassingError(ended, failures);
@@ -43,7 +52,17 @@ export function judgeOutlook(ended: EndedTry): RetryOutlook {
   const unsafe = checksWrites ? exchanges.find((one) => !isSafeToRepeat(one)) : undefined;
   const { retryAfter = "0" } = failures.findLast((one) => one.retryAfter !== undefined) ?? {};
   const retryAfterMs = readRetryAfter({ "retry-after": retryAfter }, Date.now()) ?? 0;
-  return { mayPass, unsafeWrite: unsafe?.label, retryAfterMs };
+  const deservesPatience =
+    !isPermanent(ended) &&
+    (isReadOnly || exchanges.every((one) => isSafeToRepeat(one, ended.keepsKey)));
+  return { mayPass, unsafeWrite: unsafe?.label, retryAfterMs, deservesPatience };
+}
+
+/** The effect's own timeout counts, because each further try would take as long. */
+function isPermanent(ended: EndedTry): boolean {
+  const { error } = ended;
+  const isOwnFault = error instanceof CallTimeout || isBug(error);
+  return isOwnFault || isRejection(ended) || followsRejectedRead(ended);
 }
 
 function hasPassingFault({ answer, status = 0, error }: Exchange, followsDoubt: boolean): boolean {
@@ -53,7 +72,7 @@ function hasPassingFault({ answer, status = 0, error }: Exchange, followsDoubt: 
   return status === 408 || status === 429 || status >= 500 || (status === 409 && followsDoubt);
 }
 
-function isPassingError(ended: EndedTry, failures: readonly Exchange[]): boolean {
+function isPassingError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
   const { error, exchanges, isReadOnly } = ended;
   const { status, code } = Object(error);
   // The time limit of the call itself, or of an undo.
@@ -68,22 +87,4 @@ function isPassingError(ended: EndedTry, failures: readonly Exchange[]): boolean
   if (status !== undefined && failures.some((one) => one.status === status)) return true;
   const last = findLastRequest(ended, errorKind === "unanswered");
   return last !== undefined && failures.includes(last);
-}
-
-/**
- * The request that the code has heard of last, or has given up waiting for. An open one without the
- * key may be a report that nobody waits for, and one with a status has only an unread body.
- */
-function findLastRequest(
-  { exchanges, threwAt }: EndedTry,
-  lacksAnswer: boolean,
-): Exchange | undefined {
-  const readMoment = ({ answeredAt = threwAt, begunAt, hasKey, isWrite }: Exchange): number => {
-    if (answeredAt < threwAt) return answeredAt;
-    return hasKey || !isWrite || lacksAnswer ? begunAt : 0;
-  };
-  const last = exchanges.toSorted((a, b) => readMoment(a) - readMoment(b)).at(-1);
-  if (last === undefined || readMoment(last) === 0) return undefined;
-  const isOnlyUnread = last.isOpen && last.status !== undefined && !lacksAnswer;
-  return isOnlyUnread ? undefined : last;
 }

@@ -105,9 +105,12 @@ export class RequestWatch {
   /** W3: unless a refusal explains the call's error, the strays with an unclear end count for it. */
   adoptStrays(): void {
     if (this.writes.some(isRefusal)) return;
-    const mayBeOwn = (stray: Exchange): boolean =>
-      stray.begunAt > this.begunAt && !this.writes.includes(stray);
-    this.writes.push(...strays.filter((one) => mayBeOwn(one) && !one.isOpen && isUnclear(one)));
+    this.writes.push(...this.listStrays().filter((one) => !one.isOpen && isUnclear(one)));
+  }
+
+  /** W3: the stray writes that have begun during the call. Call this before `close`. */
+  listStrays(): readonly Exchange[] {
+    return strays.filter((stray) => stray.begunAt > this.begunAt && !this.writes.includes(stray));
   }
 
   close(): SeenRequests {

@@ -2,6 +2,9 @@
  * Detects when a step is idle: no call is running, and every branch of its code has come as far as
  * it can. Whatever waits for that moment is released one at a time, because each release may set
  * other branches going.
+ *
+ * A call in its backoff counts as running, so the step keeps its worker. But only a new start gets a
+ * person's answer. So once a question is open, the step is suspended during a backoff too.
  */
 
 /**
@@ -25,6 +28,8 @@ export class StepActivity {
   /** Whether the step's code is about to get a result. */
   private readonly isDelivering: () => boolean;
   private runningCalls = 0;
+  private readonly backoffs = new Set<{ readonly endsAt: number }>();
+  private ignoresBackoffs = false;
   private moves = 0;
   private isWatched = false;
   private readonly waiting: { readonly rank: Rank; readonly release: () => void }[] = [];
@@ -41,9 +46,41 @@ export class StepActivity {
   }
 
   endCall(): void {
-    this.moves++;
     this.runningCalls--;
-    if (this.runningCalls === 0) for (const release of this.awaitingNoCalls.splice(0)) release();
+    this.noteEnd();
+  }
+
+  private get isBusy(): boolean {
+    return this.runningCalls > 0 || (this.backoffs.size > 0 && !this.ignoresBackoffs);
+  }
+
+  private noteEnd(): void {
+    this.moves++;
+    if (!this.isBusy) for (const release of this.awaitingNoCalls.splice(0)) release();
+  }
+
+  /** A call waits for its retry until the promise is settled, at about `endsAt`. */
+  duringBackoff<T>(endsAt: number, promise: Promise<T>): Promise<T> {
+    const backoff = { endsAt };
+    this.moves++;
+    this.backoffs.add(backoff);
+    return promise.finally(() => {
+      this.backoffs.delete(backoff);
+      this.noteEnd();
+    });
+  }
+
+  /** From now on, the step can be idle during a backoff. */
+  ignoreBackoffs(): void {
+    this.ignoresBackoffs = true;
+    this.noteEnd();
+  }
+
+  /** The time until the first backoff ends. Undefined if there is none. */
+  getBackoffLeftMs(): number | undefined {
+    if (this.backoffs.size === 0) return undefined;
+    const first = [...this.backoffs].reduce((at, { endsAt }) => Math.min(at, endsAt), Infinity);
+    return Math.max(0, Math.ceil(first - Date.now()));
   }
 
   /** The step is not idle until the promise is settled. */
@@ -59,8 +96,7 @@ export class StepActivity {
 
   /** Resolves when no call is running. */
   async untilNoCalls(): Promise<void> {
-    while (this.runningCalls > 0)
-      await new Promise<void>((release) => this.awaitingNoCalls.push(release));
+    while (this.isBusy) await new Promise<void>((release) => this.awaitingNoCalls.push(release));
   }
 
   /**
@@ -85,7 +121,7 @@ export class StepActivity {
       if ((next?.rank === "doubt" || next?.rank === "question") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
       // The branch that was released last may have begun a call before `moves` was read.
-      if (this.moves !== moves || this.runningCalls > 0 || next === undefined) continue;
+      if (this.moves !== moves || this.isBusy || next === undefined) continue;
       if (next.rank !== "match" && this.isDelivering()) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
       this.moves++;

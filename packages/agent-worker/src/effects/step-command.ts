@@ -35,6 +35,7 @@ export function createOutcomeCommand(
           ...(outcome.asks === undefined ? {} : { asks: outcome.asks }),
           ...(outcome.outage && { outage: outcome.outage }),
           ...(outcome.isKept && { isKept: true }),
+          ...(outcome.wakeInMs !== undefined && { wakeInMs: outcome.wakeInMs }),
           assign: [],
         },
         bytes: outcome.outage === undefined ? COMMAND_BYTES : FAILED_BYTES,
@@ -51,10 +52,11 @@ export function createOutcomeCommand(
         bytes: COMMAND_BYTES,
       };
     case "failed": {
-      const { cause, terminal, error, again, stack } = outcome;
+      const { cause, terminal, error, again, stack, mayBeTransient } = outcome;
       const more = {
         ...(again === undefined ? {} : { again }),
         ...(stack === undefined ? {} : { stack }),
+        ...(mayBeTransient && { mayBeTransient }),
       };
       return {
         command: {

@@ -67,6 +67,19 @@ export class StepStart {
     this.waits = new OpenWaits(this.activity, () => void this.suspend());
   }
 
+  /** A cluster at level 8 can't store the kind of an error, or wake a step after a backoff. */
+  get hasLevel9(): boolean {
+    return (this.dispatch.level ?? 0) >= 9;
+  }
+
+  /**
+   * Whether the step keeps its worker while it asks whether a call has happened, so that it can ask
+   * about several calls. An undo must not begin before the answer, so it gives its worker up.
+   */
+  get asksWhileRunning(): boolean {
+    return this.hasLevel9 && this.undoing === undefined;
+  }
+
   /** Gives a new call the next number. */
   createPlace({ name, inputDigest }: SoughtEffect): Place {
     return { n: ++this.lastNumber, name, inputDigest };
@@ -78,11 +91,12 @@ export class StepStart {
     if (outage === undefined) this.edits.check();
     if (this.hasMisfit) return this.leaveMisfit();
 
+    const wakeInMs = this.activity.getBackoffLeftMs();
     this.phase.end("suspended");
-    this.isAtRest = outage === undefined;
+    this.isAtRest = outage === undefined && wakeInMs === undefined;
     this.heldFailures.record();
     await this.log.allRecorded;
-    this.ports.halt("waits", this.waits.asks, outage);
+    this.ports.halt("waits", this.waits.asks, outage, wakeInMs);
     return never();
   }
 
@@ -138,13 +152,13 @@ export class StepStart {
     await this.queue.end();
   }
 
-  /** Starts the step anew when its running calls have ended. */
+  /** Starts the step anew when its running calls have ended, so that it can ask a person. */
   async restart(): Promise<never> {
     this.phase.end("suspended");
     this.heldFailures.record();
     await this.endCalls();
     await this.log.allRecorded;
-    this.ports.halt("again");
+    this.ports.halt("replay");
     return never();
   }
 }

@@ -2,6 +2,9 @@
  * Decides whether a call that threw may have happened. An error of the network only says that no
  * answer came. So it is in doubt, unless it is known to come before the request was sent. For any other
  * error, the call's HTTP requests decide (request-watch.ts).
+ *
+ * Don't extend the lists in this file. They can never be complete, so an error that they don't know
+ * gets the safe treatment elsewhere (at-most-once.ts, and R4 of call-retries.ts).
  */
 import type { JournalEntry } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
@@ -64,11 +67,12 @@ export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unk
 
 /** Marks a record whose failure proves that the call did not happen. */
 export function classifyRecord(entry: JournalEntry): RecordedEffect {
-  const { again, outcome, doubt } = entry;
+  const { again, outcome, doubt, isWatchDoubt } = entry;
   // Records before level 3 don't store their doubt.
   const isVoid =
     again === true &&
     doubt !== true &&
+    isWatchDoubt !== true &&
     outcome.kind === "threw" &&
     !mayHaveHappened(recordToError(outcome.error));
   return isVoid ? { ...entry, isVoid } : entry;

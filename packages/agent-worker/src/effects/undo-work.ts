@@ -11,9 +11,11 @@
  * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
  * - U4: With `asksLater`, nobody is asked. The step starts again for its questions when the task
  *   has undone all else (undo-passes.ts of the coordinator).
+ * - U5: If an operator answers "retry", the coordinator reopens the record of the failed undo, so
+ *   the next start runs it again with the same key (failed-undos.ts there).
  */
 import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
-import { isQuestionOutcome } from "@triad/protocol/internal";
+import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
 import { isNonRetryable } from "../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../core/index.ts";
 import { UNDO_PAUSE_MS, UNDO_TRIES } from "./call-retries.ts";
@@ -21,6 +23,7 @@ import {
   createEffectKey,
   type EffectCall,
   type JournalPorts,
+  needsApprovalAfterCrash,
   type StepJournal,
 } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
@@ -41,7 +44,6 @@ interface Reached {
  * without a record.
  */
 const STOPPED_MS = 1_000;
-const BY_HAND = "undo by hand";
 const AGENT_CALL = "call";
 
 export class UndoWork {
@@ -49,6 +51,8 @@ export class UndoWork {
   hasQuestions = false;
   /** The calls of which a person must first say whether they were made. */
   private readonly unasked = new Set<number>();
+  /** The calls whose undo has failed, and may work another time. */
+  private readonly retryable = new Set<number>();
   private readonly dispatch: Dispatch;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
@@ -120,7 +124,7 @@ export class UndoWork {
     this.hasBegun = true;
     const questions: EffectCall[] = [];
     const answered = this.records.filter(
-      ({ name, outcome }) => name === BY_HAND && outcome?.kind === "returned",
+      ({ name, outcome }) => name === UNDO_BY_HAND && outcome?.kind === "returned",
     );
     const confirmed = new Set(answered.map(({ inputDigest }) => inputDigest));
     const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
@@ -135,10 +139,13 @@ export class UndoWork {
 
       const problem = await this.undo(record, run, timeoutMs);
       if (problem === undefined) continue;
-      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. Undo it yourself, and then say so.`;
+      const remedy = this.retryable.has(n)
+        ? 'Fix the cause and answer "retry" to run its undo again, or undo it yourself and answer "done".'
+        : "Undo it yourself, and then say so.";
+      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. ${remedy}`;
       questions.push({
         kind: "question",
-        name: BY_HAND,
+        name: UNDO_BY_HAND,
         input: n,
         id,
         question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
@@ -183,7 +190,7 @@ export class UndoWork {
       return "an earlier try may have happened, and has no result";
     // Follows U2.
     const isUnanswered =
-      call.approveAgain !== undefined ||
+      needsApprovalAfterCrash(call) ||
       record.isWatchDoubt === true ||
       (call.isSingleTry === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
@@ -201,6 +208,7 @@ export class UndoWork {
     const defaultTries = { of: "undo", callKey } as const;
     const undone = run({ ...effect, place: call.place, defaultTries }, undoOnce);
     const problem = await awaitProblem(undone, false);
+    if (problem !== undefined) this.retryable.add(record.n);
     if (delivered === undefined)
       return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";

@@ -73,6 +73,7 @@ export class ReplayJournal extends EffectJournal {
     const doubt = {
       // With `ask`, the record has what a person has said since.
       wasInDoubt: () => found?.doubt === true && call.onDoubt !== "ask",
+      ...(call.onDoubt === "ask" && { certain: () => true }),
       // The recorded error says it already.
       addDoubt: (error: unknown) => error,
       readKeyNotes: () => found?.keyNotes ?? [],

@@ -136,7 +136,7 @@ export class StepRunner {
       agent,
       getTriple(agent, dispatch),
       this.surroundings,
-      (how, asks, outage) => this.halt(dispatch.fence, how, asks, outage),
+      (...how) => this.halt(dispatch.fence, ...how),
     );
     this.begin(dispatch, agent, turn);
     const outage = turn.findKeyOutage();
@@ -243,7 +243,13 @@ export class StepRunner {
   }
 
   /** The journal can't continue. The step ends, and none of its code runs on. */
-  private halt(fence: number, how: Halt, asks?: readonly number[], outage?: Outage): void {
+  private halt(
+    fence: number,
+    how: Halt,
+    asks?: readonly number[],
+    outage?: Outage,
+    wakeInMs?: number,
+  ): void {
     const held = this.running.get(fence);
     if (held === undefined || held.ending !== undefined) return;
     if (how === "rerun") {
@@ -260,6 +266,7 @@ export class StepRunner {
         serviceMs,
         ...(asks === undefined ? {} : { asks }),
         ...(outage && { outage }),
+        ...(wakeInMs !== undefined && { wakeInMs }),
         ...(this.kept?.keep(held.dispatch, held.turn) && { isKept: true }),
       });
     else if (how === "replay") this.close(fence, { kind: "again", isReplay: true, serviceMs });
@@ -304,16 +311,15 @@ export class StepRunner {
     const journal = held.turn.effectsSoFar;
     const again = journal?.endAttempt(thrown) ?? [];
     const terminal = failure.terminal || journal?.includesSpentCall(again) === true;
+    const lacksProgress = again.length === 0 && !terminal;
     const hint =
-      again.length > 0 || terminal
-        ? journal?.explainMissingTries(again)
-        : journal?.explainLackOfProgress(thrown);
+      ((lacksProgress && journal?.explainLackOfProgress(thrown)) || "") +
+      (journal?.explainMissingTries(again) ?? journal?.suggestRetry(thrown, again) ?? "");
     return {
       ...outcome,
       terminal,
-      ...(hint === undefined
-        ? {}
-        : { error: { ...outcome.error, message: outcome.error.message + hint } }),
+      error: { ...outcome.error, message: outcome.error.message + hint },
+      ...(journal?.mayBeTransient(again) && { mayBeTransient: true }),
       ...(again.length === 0 ? {} : { again }),
       ...(stack === undefined ? {} : { stack: stack.slice(0, limits.STACK_LENGTH_MAX) }),
     };
@@ -416,7 +422,7 @@ function isOverForGood({ dispatch, turn, ending }: Running, outcome: StepOutcome
     case "finished":
       return dispatch.undoes === true || releasesEndedStarts;
     case "waits":
-      if (outcome.outage !== undefined) return releasesEndedStarts;
+      if ((outcome.outage ?? outcome.wakeInMs) !== undefined) return releasesEndedStarts;
       return dispatch.undoes === true && outcome.isKept !== true;
     case "again":
       return false;

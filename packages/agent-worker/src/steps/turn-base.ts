@@ -295,6 +295,7 @@ export abstract class TurnBase {
       allowsLargeValues: defaults.allowsLargeValues,
       keepsRejectedAnswer: defaults.keepsRejectedAnswer,
       overtakesWaitingCalls: defaults.overtakesWaitingCalls,
+      handlesUnknownErrors: defaults.handlesUnknownErrors,
       defaultRetry: defaults.retriesInPlace ? (this.definition.retryAsked ?? {}) : undefined,
       pauses: {
         signal: () => this.stepSignal,
@@ -350,7 +351,7 @@ export abstract class TurnBase {
   ): Promise<T> {
     this.randomness.beginBranch(name);
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs, retry } = options;
-    const problem = isTimeLimit(timeoutMs) ? findRetryProblem(retry) : BAD_TIME_LIMIT;
+    const problem = isTimeLimit(timeoutMs) ? findRetryProblem(options) : BAD_TIME_LIMIT;
     if (problem !== undefined)
       throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${problem}`);
     const place =
@@ -366,6 +367,7 @@ export abstract class TurnBase {
       readOnly,
       timeoutMs,
       retry,
+      retryForMs: options.retryForMs,
       // A model reads the error of its tool at once.
       defaultTries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
       ...(id === undefined ? {} : { id }),

@@ -15,6 +15,7 @@ import {
   type Dispatch,
   getDefaults,
   isSleep,
+  type OpenEffect,
   parsedJson,
   type StepReply,
   type StepRequest,
@@ -214,10 +215,21 @@ export class MemoryCluster {
   private receive(dispatch: Dispatch): Dispatch {
     // The worker ends sleeps by its own clock, which has skipped nothing.
     const { aheadMs } = this;
-    const openEffects = (dispatch.openEffects ?? []).map((open) =>
-      open.until === undefined ? open : { ...open, until: open.until - aheadMs },
-    );
-    return { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } };
+    const toWorkerTime = <Entry extends OpenEffect>(entry: Entry): Entry => ({
+      ...entry,
+      ...(entry.retryAt !== undefined && { retryAt: entry.retryAt - aheadMs }),
+      ...(entry.retryUntil !== undefined && { retryUntil: entry.retryUntil - aheadMs }),
+    });
+    const openEffects = (dispatch.openEffects ?? [])
+      .map(toWorkerTime)
+      .map((open) => (open.until === undefined ? open : { ...open, until: open.until - aheadMs }));
+    const effects = dispatch.effects?.map(toWorkerTime);
+    return {
+      ...dispatch,
+      ...(effects && { effects }),
+      openEffects,
+      facts: { ...dispatch.facts, ...dispatch.userFacts },
+    };
   }
 
   private resumeOrStart({ dispatch, changes }: Running): StepStart {
@@ -266,8 +278,10 @@ export class MemoryCluster {
     return new Promise<never>(() => undefined);
   }
 
-  /** The worker has computed the length of a sleep until a date by its own clock. */
+  /** The worker has computed the length of a sleep until a date, and `retryUntil`, by its own clock. */
   private inLogTime(command: Command): Command {
+    if (command.type === "EffectDone" && command.retryUntil !== undefined)
+      return { ...command, retryUntil: command.retryUntil + this.aheadMs };
     if (
       command.type !== "EffectIntended" ||
       !isSleep(command) ||

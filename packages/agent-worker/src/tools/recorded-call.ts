@@ -100,11 +100,12 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
       tool.onError === "fail" || endsStep(error, ports) ? error : addDoubt(error),
     isSingleTry,
     retry: tool.retry,
+    retryForMs: tool.retryForMs,
     approval: describeApproval(use),
     onKeyNotes: use.onKeyNotes,
     endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,
     timeoutMs: tool.timeoutMs,
-    approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,
+    ...createSecondApproval(use, ports),
     equality: describeEquality(use),
     edit: use.edit,
     // For the question whether a call in doubt has happened.

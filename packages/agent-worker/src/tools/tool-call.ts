@@ -168,7 +168,7 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   try {
     const result = await runUnrecorded(use, () => call(""), {
       reportsDoubt: !ports.retriesUnansweredTool && tool.readOnly !== true,
-      approveAgain: createSecondApproval(use, ports),
+      secondApproval: createSecondApproval(use, ports),
       endsStep: (error) => endsStep(error, ports),
     });
     facts.publish();

@@ -53,10 +53,15 @@ export interface ToolUse extends WantedCall {
 export const addToOrder = (order: CallOrder, { readOnly, effect }: Tool): OrderedCall =>
   order.add({ isReadOnly: readOnly === true, isRecorded: effect !== false });
 
+export type SecondApproval = Pick<EffectCall, "approveAgain" | "repeatsAfterCrash">;
+
 /** One yes allows one try, unless the author has said that a repeat is safe. */
-export function createSecondApproval(use: ToolUse, ports: ToolPorts): EffectCall["approveAgain"] {
-  const asksAgain = describeApproval(use) === "oneTry" && !ports.repeatsApprovedCall;
-  return asksAgain ? (id) => requestAnotherTry(use, id, ports) : undefined;
+export function createSecondApproval(use: ToolUse, ports: ToolPorts): SecondApproval | undefined {
+  if (describeApproval(use) !== "oneTry") return undefined;
+  return {
+    approveAgain: (id) => requestAnotherTry(use, id, ports),
+    repeatsAfterCrash: ports.repeatsApprovedCall,
+  };
 }
 
 /** @param hasPolicy an effect inside the tool has its own `onDoubt` */

@@ -12,9 +12,10 @@ import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
 import { ToolRefused } from "./approval.ts";
 import { digestCall } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
-import { describeApproval, type ToolUse } from "./tool-use.ts";
+import { describeApproval, type SecondApproval, type ToolUse } from "./tool-use.ts";
 
-interface InnerRules extends Pick<EffectCall, "approveAgain"> {
+interface InnerRules {
+  readonly secondApproval: SecondApproval | undefined;
   /** A call without an answer is told as unknown. */
   readonly reportsDoubt: boolean;
   endsStep(error: unknown): boolean;
@@ -26,7 +27,7 @@ const RESULT_LENGTH_MAX = 16_000;
 export async function runUnrecorded(
   use: ToolUse,
   execute: () => Promise<unknown>,
-  { reportsDoubt, approveAgain, endsStep }: InnerRules,
+  { reportsDoubt, secondApproval, endsStep }: InnerRules,
 ): Promise<unknown> {
   const { name, tool, input, known = input, toolCallId, edit, onKeyNotes } = use;
   // The effects of a nested tool count for the outermost one.
@@ -46,7 +47,10 @@ export async function runUnrecorded(
       const call = { ...own, approval, onKeyNotes };
       if (tool.readOnly === true || call.readOnly === true || call.onDoubt === "repeat")
         return { ...call, edit, isUnwatched: tool.readOnly === true };
-      const consent = approveAgain && !hasPolicy ? { approveAgain, isSingleTry: true } : {};
+      const consent =
+        secondApproval && !hasPolicy
+          ? { ...secondApproval, isSingleTry: !secondApproval.repeatsAfterCrash }
+          : {};
       return {
         ...call,
         ...consent,

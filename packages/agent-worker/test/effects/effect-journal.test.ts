@@ -458,7 +458,7 @@ describe("a failed call", () => {
     for (let i = 0; i < 2; i++)
       expect(await starts.start()).toMatchObject({
         kind: "failed",
-        error: { message: "declined" },
+        error: { message: expect.stringMatching(/^declined \("pay" was not retried.*`retry`\)$/) },
       });
     expect(done).toEqual(["held", "released"]);
     expect(starts.logged.join()).toContain('after the failure, the step called \\"release\\"');
@@ -592,7 +592,7 @@ describe("a call with an uncertain outcome", () => {
       }
     });
     expect(await starts.start()).toMatchObject({ kind: "again" });
-    expect(await starts.start()).toMatchObject({ kind: "aborted" });
+    expect(await starts.start()).toMatchObject({ kind: "waits" });
     expect(done).toEqual(["charged"]);
     starts.journal.resolve({ value: '"receipt"' });
     expect(await starts.start()).toMatchObject({ output: "receipt" });
@@ -679,8 +679,8 @@ describe("a call with an uncertain outcome", () => {
         output: await turn.effect("charge", {}, charge, { onDoubt: "ask", certain }),
       });
     });
-    expect(await starts.start()).toMatchObject({ kind: "failed", again: [1] });
-    expect(await starts.start()).toMatchObject({ output: "paid" });
+    expect(await starts.start()).toMatchObject({ kind: "failed", again: [1], terminal: true });
+    expect([starts.journal.asked, calls]).toEqual([undefined, 1]);
   });
 });
 
@@ -718,7 +718,7 @@ describe("a step that waits for a person", () => {
   });
 
   test.each(["the leader aborts it first", "its time is over first", "the answer is lost"])(
-    "does not notice in its code that it was interrupted: %s",
+    "does not notice that level 8 has suspended it with its intent: %s",
     async (what) => {
       using _time = virtualTime();
       const heard: string[] = [];
@@ -750,7 +750,7 @@ describe("a step that waits for a person", () => {
           return isLost ? { outcome: "fenced" } : result;
         },
       };
-      const start = starts.begin();
+      const start = starts.begin({ level: 8 });
       await asked.promise;
       if (isLost) answered.resolve();
       await pause(5);
@@ -1004,7 +1004,7 @@ test("an attempt that could only repeat the previous failure says why", async ()
   });
   expect(await starts.start()).toMatchObject({ error: { message: "1 row failed" } });
   const message = expect.stringMatching(
-    /^1 row failed \(the call that failed with "no address" is not repeated, .*`cause`\)$/,
+    /^1 row failed \(the call that failed with "no address" is not repeated, .*`cause`\) \("mail" was not retried.*`retry`\)$/,
   );
   expect(await starts.start()).toMatchObject({ error: { message } });
 });
@@ -1016,7 +1016,7 @@ test("an effect that times out is named, with the setting for more time", async 
   );
   starts.timeoutMs = 50;
   const message =
-    'the effect "report" did not end within 50 ms; to allow more time, raise its `timeoutMs`';
+    'the effect "report" did not end within 50 ms; to allow more time, raise its `timeoutMs` ("report" was not retried with backoff; if a repeat is safe, give the effect `retry`)';
   expect(await starts.start()).toMatchObject({
     kind: "failed",
     error: { code: "TRIAD_STEP_FAILED", message },

@@ -168,7 +168,8 @@ async function runToEnd(
       return { outside, last, noted };
     }
     const { asked } = starts.journal;
-    if (ended.kind !== "aborted" || asked === undefined) continue;
+    const isWaiting = ended.kind === "waits" || ended.kind === "aborted";
+    if (!isWaiting || asked === undefined) continue;
     const label = labelOf(inputs.get(asked.n));
     starts.journal.resolve(outside.done.has(label) ? { value: JSON.stringify(label) } : "repeat");
   }

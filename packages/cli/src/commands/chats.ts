@@ -1,9 +1,9 @@
 /** `triad chats export` and `triad chats remove`: the stored chats of all users. */
 import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { plural, TriadError, toJsonLine } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { parseLongAge } from "../settings/values.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note } from "../terminal/output.ts";
 import { throttleProgress } from "../terminal/progress.ts";
@@ -69,7 +69,7 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
     return EXIT.done;
   }
   note(summary);
-  if (flags.yes !== true && !(await askToRemove()))
+  if (flags.yes !== true && !(await confirm("Remove them for good?")))
     throw new TriadError(
       "TRIAD_USAGE",
       "nothing was removed; answer yes in a terminal, or add --yes",
@@ -85,16 +85,4 @@ export async function runChatsRemove(flags: RemoveFlags): Promise<number> {
     `the removed chats were ${unused}; ${plural(countStaying(removed), "chat stays", "chats stay")}`,
   );
   return EXIT.done;
-}
-
-async function askToRemove(): Promise<boolean> {
-  if (!process.stdin.isTTY) return false;
-  using lines = createInterface({
-    input: process.stdin,
-    output: process.stderr,
-    prompt: "Remove them for good? [y/N] ",
-  });
-  lines.prompt();
-  for await (const line of lines) return /^y(?:es)?$/i.test(line.trim());
-  return false;
 }

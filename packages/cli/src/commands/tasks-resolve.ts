@@ -3,18 +3,19 @@
  * step continues.
  */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
-import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
+import { connectCluster } from "../connection/connect.ts";
 import { parseWhole } from "../settings/values.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json } from "../terminal/output.ts";
+import { type ResolveAllFlags, resolveAll } from "./tasks-resolve-all.ts";
 
-export interface ResolveFlags extends ClusterFlags {
-  readonly json?: boolean;
+interface ResolveFlags extends ResolveAllFlags {
   readonly done?: string;
   readonly repeat?: boolean;
+  readonly failed?: boolean;
   readonly member?: string;
   readonly question?: string;
-  readonly by?: string;
+  readonly all?: boolean;
 }
 
 /**
@@ -24,20 +25,29 @@ export interface ResolveFlags extends ClusterFlags {
 const NUMBER_MAX = 999_999;
 
 export async function runTasksResolve(
-  id: string,
-  place: string,
+  id: string | undefined,
+  place: string | undefined,
   flags: ResolveFlags,
 ): Promise<number> {
-  const n = wholeOf("N", place, 1);
-  const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
-  if ((flags.done === undefined) === (flags.repeat !== true)) {
-    throw new TriadError(
-      "TRIAD_USAGE",
-      "tasks resolve: give either --done VALUE (the result of the effect) or --repeat (to call it again)",
+  const { done, repeat, failed } = flags;
+  if ([done, repeat, failed].filter((one) => one !== undefined).length !== 1) {
+    throw createUsageError(
+      "give either --done VALUE (the result of the effect), --repeat (to call it again) or --failed (to give the code its error)",
     );
   }
-  const word =
-    flags.done === undefined ? ({ repeat: true } as const) : { done: saidValue(flags.done) };
+  const decision = failed === true ? ({ failed } as const) : ({ repeat: true } as const);
+  if (flags.all === true) {
+    checkAll(place, flags);
+    return resolveAll(id, decision, flags);
+  }
+
+  const filter = (["undos", "agent", "match", "yes"] as const).find((name) => name in flags);
+  if (filter !== undefined) throw createUsageError(`--${filter} goes only with --all`);
+  if (id === undefined || place === undefined)
+    throw createUsageError("give a task id and the number of its effect, or --all");
+  const n = wholeOf("N", place, 1);
+  const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
+  const word = done === undefined ? decision : { done: saidValue(done) };
   const client = await connectCluster(flags);
   const about = {
     ...(flags.question === undefined ? {} : { questionId: flags.question }),
@@ -50,9 +60,21 @@ export async function runTasksResolve(
   return EXIT.done;
 }
 
+const createUsageError = (problem: string): TriadError =>
+  new TriadError("TRIAD_USAGE", `tasks resolve: ${problem}`);
+
+function checkAll(place: string | undefined, flags: ResolveFlags): void {
+  if (flags.done !== undefined)
+    throw createUsageError("--done answers only one call, because each call has its own result");
+  if ((place ?? flags.question ?? flags.member) !== undefined)
+    throw createUsageError("--all takes no effect number, --question or --member");
+  if (flags.undos === true && flags.failed === true)
+    throw createUsageError("--undos goes only with --repeat");
+}
+
 function wholeOf(what: string, word: string, min: number): number {
   const parsed = parseWhole(word, min, NUMBER_MAX);
-  if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `tasks resolve: ${what} ${parsed.problem}`);
+  if (!parsed.ok) throw createUsageError(`${what} ${parsed.problem}`);
   return parsed.value;
 }
 
@@ -64,7 +86,6 @@ function saidValue(word: string): unknown {
   const value = parsedJson(word);
   if (value === undefined) return word;
   const long = longNumberIn(word);
-  if (long !== undefined)
-    throw new TriadError("TRIAD_USAGE", `tasks resolve: ${longNumberProblem(long)}`);
+  if (long !== undefined) throw createUsageError(longNumberProblem(long));
   return value;
 }

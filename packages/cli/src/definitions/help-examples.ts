@@ -101,6 +101,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "tasks resolve": [
     "triad tasks resolve t-1 3 --done '{\"paid\": true}'",
     "triad tasks resolve t-1 3 --repeat",
+    "triad tasks resolve --all --match ECONNREFUSED --failed",
+    "triad tasks resolve --all --undos --repeat",
   ],
   keys: ["triad keys create web --can submit,read --space acme", "triad keys list"],
   "keys create": [

@@ -237,19 +237,31 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
   client(
     tasks
       .command("resolve")
-      .description("decide about a call whose outcome is unknown: give its result, or repeat it")
-      .argument("<id>", "task id")
-      .argument("<n>", "number of the effect, as `tasks show` lists it"),
+      .description("decide about calls whose outcome is unknown, or run failed undos again")
+      .argument("[id]", "task id; with --all, only this task and its subagents")
+      .argument("[n]", "number of the effect, as `tasks show` lists it"),
   )
     .option("--done <value>", "the call happened and returned this value: JSON, or else text")
-    .option("--repeat", "make the call again, with a new idempotency key")
+    .option(
+      "--repeat",
+      "make the call again, with a new idempotency key; or run the failed undo again, with its key",
+    )
+    .option("--failed", "the call failed; the code gets its error")
+    .option(
+      "--all",
+      "list all calls whose outcome is unknown, ask for confirmation, and answer them",
+    )
+    .option("--undos", "with --all: the failed undos instead")
+    .option("--agent <name>", "with --all: only those of this agent")
+    .option("--match <text>", "with --all: only those with this text in the call's name or error")
+    .option("--yes", "with --all: don't ask for confirmation")
     .option(
       "--question <id>",
       "the `questionId` that `tasks show` prints; refuses the answer if that question is over",
     )
     .option("--member <m>", "the number of the ensemble's member, if several wait")
     .option("--by <name>", "who decides; stored with the decision")
-    .action(async (id: string, n: string, options) =>
+    .action(async (id: string | undefined, n: string | undefined, options) =>
       done(await (await import("../commands/tasks-resolve.ts")).runTasksResolve(id, n, options)),
     );
 }

@@ -92,7 +92,7 @@ export function questionLines(
   waiting: WaitingView,
   isOnly: boolean,
 ): readonly string[] {
-  const { n, name, agent, question, choices = [], until, input, schema } = waiting;
+  const { n, name, agent, question, choices = [], until, input, schema, error } = waiting;
   const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
   const named = waiting.questionId === undefined ? "" : ` --question ${waiting.questionId}`;
   const effect = (isOnly ? "" : ` --effect ${n}`) + named;
@@ -102,15 +102,20 @@ export function questionLines(
     question === undefined
       ? [
           ...(input === undefined ? [] : [`it was called with ${input}`]),
+          ...(error === undefined ? [] : [`it threw: ${error}`]),
           `to give its result: ${hint(`tasks answer ${task} VALUE${effect}`)}`,
           `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${named}`)}`,
+          `to say that it failed: ${hint(`tasks resolve ${task} ${n} --failed${named}`)}`,
         ]
       : [
           ...(shape === undefined ? [] : [`the answer must be: ${shape}`]),
           ...(waiting.answeredBy === "user"
             ? ["only the task's user may answer; name them with --by"]
             : []),
-          `answer with: ${hint(`tasks answer ${task} ${answer}${effect}`)}`,
+          `answer with: ${hint(`tasks answer ${task} ${waiting.undo ? "done" : answer}${effect}`)}`,
+          ...(waiting.undo
+            ? [`to run the undo again: ${hint(`tasks answer ${task} retry${effect}`)}`]
+            : []),
         ];
   return [
     `${agent === "" ? name : agent} asks: ${questionWords(waiting)}`,

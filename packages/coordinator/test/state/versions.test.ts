@@ -114,6 +114,26 @@ describe("a new version", () => {
     expect(takes("t")).toEqual(["w2", "(w1)"]);
   });
 
+  it.each([
+    [false, 1],
+    [true, 0],
+  ])("with an outage that the previous one meets too (%s), has %i failures", (isOutage, count) => {
+    join("w2", "two");
+    state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "w2")] }), at);
+    fails("t");
+    state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }, at);
+    const step = { task: "t", step: 1, member: 0, fence: fenceOf(state, "t") };
+    const error = { code: "TRIAD_STEP_FAILED", message: "the database is starting up" };
+    const failure = { cause: "threw", terminal: false, error, retryAt: at, assign: [] } as const;
+    state.one(
+      { type: "StepFailed", ...step, ...failure, ...(isOutage && { mayBeTransient: true }) },
+      at,
+    );
+    repeatOnOldVersion("t");
+    expect(state.tx.task("t")?.status).toBe("completed");
+    expect(state.tx.rollout()?.trial?.failures).toBe(count);
+  });
+
   it("gets its share of the conversations, and keeps them when the share grows", () => {
     join("w2", "two", manifest(), { share: 0.1 });
     const tasks = Array.from({ length: 2_000 }, (_, i) => `t-${i}`);

@@ -2070,6 +2070,10 @@ export interface WaitingView {
   readonly until?: string;
   /** For a call whose outcome is unknown: the beginning of its input, as JSON text. */
   readonly input?: string;
+  /** For such a call: the message of its error. Absent if a crash has interrupted the call. */
+  readonly error?: string;
+  /** The question is about work that could not be undone. `repeat` runs the undo again. */
+  readonly undo?: true;
 }
 
 export interface WorkerView {

@@ -39,6 +39,8 @@ export const resultSchema = z.object({
   ),
   /** For an intent: a time limit has ended the attempt during this call. From feature level 7. */
   hasTimedOut: optional(z.literal(true)),
+  /** For an intent with `more`: the call must not be made, because a person decides about it. */
+  isAsked: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });

@@ -24,6 +24,7 @@ import {
   effectName,
   enclosingToolSchema,
   equalitySchema,
+  errorKindSchema,
   onDoubtSchema,
   outcomeSchema,
   place,
@@ -256,6 +257,11 @@ const stepFailed = z.object({
   again: optional(list(place, limits.EFFECTS_SENT_MAX)),
   /** Stack of the error. From feature level 1. */
   stack: optional(text(limits.STACK_LENGTH_MAX)),
+  /**
+   * Only unrecognized errors of effects have ended the attempt. The step gets enough attempts to
+   * outlast an outage of a minute.
+   */
+  mayBeTransient: optional(z.literal(true)),
   assign,
 });
 export interface StepFailed extends Shape<typeof stepFailed> {}
@@ -272,6 +278,8 @@ const stepWaits = z.object({
   outage: optional(outageSchema),
   /** Its thread keeps it in memory, so its next start needs no replay. From level 6. */
   isKept: optional(z.literal(true)),
+  /** The backoff of one of its calls ends after this time. The step then starts again. */
+  wakeInMs: optional(whole),
   assign,
 });
 /**
@@ -407,7 +415,11 @@ const effectDone = z.object({
   isCustomersFault: optional(z.literal(true)),
   /** The call has failed, but may have happened. From feature level 3. */
   doubt: optional(z.literal(true)),
-  /** Only its HTTP requests show that. From feature level 7, like the next two fields. */
+  /**
+   * Only its HTTP requests show that, so Triad does not repeat the call to get its result. Without
+   * `doubt`: a call that is made at most once has no proof of its failure. In both cases, a person
+   * decides before such a call is repeated. From feature level 7, like the next two fields.
+   */
   isWatchDoubt: optional(z.literal(true)),
   /** What this try has done with its idempotency key. */
   keyUse: optional(keyUseSchema),
@@ -444,6 +456,12 @@ const effectDone = z.object({
   retry: optional(z.object({ failedTries: whole.min(1), pauseMs: whole })),
   /** The call has had all its tries, so its error gets no further attempt. From feature level 8. */
   isSpent: optional(z.literal(true)),
+  /** From feature level 9, like the next two fields. */
+  errorKind: optional(errorKindSchema),
+  /** For a call with `retryForMs`: no retry begins after this time. */
+  retryUntil: optional(whole),
+  /** The call gets no outcome. Its error is kept for the person who must say what has happened. */
+  staysOpen: optional(z.literal(true)),
 });
 /** The outcome of a call. It is not made again. */
 export interface EffectDone extends Shape<typeof effectDone> {}
@@ -509,7 +527,7 @@ const retryTask = z.object({
 export interface RetryTask extends Shape<typeof retryTask> {}
 
 const startTask = z.object({ type: z.literal("StartTask"), task: id, assign });
-/** The start time of a task has come. Proposed by the leader. From feature level 1. */
+/** The start time of a task has come, or the `wakeAt` of its step. Proposed by the leader. */
 export interface StartTask extends Shape<typeof startTask> {}
 
 const addSchedule = z.object({

@@ -131,6 +131,18 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
 /** The recorded result of a call. */
 export type EffectOutcome = Shape<typeof outcomeSchema>;
 
+export const errorKindSchema = z.enum([
+  /** Nothing shows whether the error is transient. If the step throws it, it gets more attempts. */
+  "unrecognized",
+  /** A call that is made at most once has failed for certain. Only a retry of the task repeats it. */
+  "final",
+]);
+/** Says what follows if a step does not handle the error of a call. */
+export type ErrorKind = Shape<typeof errorKindSchema>;
+
+/** The name of the question about a call that could not be undone. */
+export const UNDO_BY_HAND = "undo by hand";
+
 const found = {
   n: place,
   name: effectName,
@@ -158,6 +170,8 @@ const found = {
   retryAt: optional(whole),
   /** See EffectDone. */
   isSpent: optional(z.literal(true)),
+  errorKind: optional(errorKindSchema),
+  retryUntil: optional(whole),
   /** How often the call has got a new key. Absent if never. */
   round: optional(whole),
   /** The idempotency key, if it is that of an earlier call. From feature level 5. */
@@ -248,6 +262,8 @@ export const verdictSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("done"), ...answerValue }),
   /** It must be called again. */
   z.object({ kind: z.literal("repeat") }),
+  /** It has failed, and the step gets its error. From feature level 9. */
+  z.object({ kind: z.literal("failed") }),
   /** Nobody answered in time. Set by the leader. From feature level 1. */
   z.object({ kind: z.literal("late") }),
 ]);

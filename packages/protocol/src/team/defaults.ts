@@ -405,6 +405,16 @@ const ROWS = {
     ],
     without: [false, "the step gets the first error, and an undo has three tries"],
   }),
+  handlesUnknownErrors: defineRow({
+    "1.0": [
+      true,
+      'an [error that Triad does not recognize](../agents/retries.md) gets a minute of retries if the step does not catch it. With `onDoubt: "ask"`, an operator is asked before `catch` or the model gets it',
+    ],
+    without: [
+      false,
+      'the step gets three quick attempts. With `"ask"`, `catch` or the model gets the error first, and an operator is asked only before the next attempt',
+    ],
+  }),
   keepsRejectedAnswer: defineRow({
     "0.9": [true, "a step's plain `Error` leaves a model's answer recorded"],
     without: [false, "the next attempt asks the model again"],

@@ -27,7 +27,10 @@ import { rules as newestRules, type Rehearsal, type Rules } from "../../rules/st
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
-import { listCountedAttempts } from "../../rules/state/tasks/failures/counted-attempts.ts";
+import {
+  getRetryPolicy,
+  listCountedAttempts,
+} from "../../rules/state/tasks/failures/counted-attempts.ts";
 import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
 import { getParty } from "../live/fair-queue.ts";
@@ -331,10 +334,9 @@ export class Planner {
   private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
     const tx = this.state;
     const member = tx.task(command.task)?.step?.members[command.member];
-    const retry = member?.agent == null ? undefined : tx.agent(member.agent)?.manifest.retry;
     const counted = member === undefined ? [] : listCountedAttempts(tx, command, member);
     const backoffMs =
-      (retry?.backoffMs ?? limits.RETRY_BACKOFF_MS_DEFAULT) * 2 ** Math.min(30, counted.length);
+      getRetryPolicy(tx, member, command).backoffMs * 2 ** Math.min(30, counted.length);
     const waitMs = Math.max(
       Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs),
       readRetryAfterMs(command.error.details),

@@ -1,18 +1,21 @@
 /**
  * The state has no clock, so nothing happens to a task unless a command says so. The leader sets
  * timers for the times listed here. When one fires, it proposes the commands that are due: they
- * start a delayed task, expire one at its deadline, or end a sleep or an unanswered question.
+ * start a delayed task, expire one at its deadline, or end a sleep, a backoff or an unanswered
+ * question.
  */
 import type { Command } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listOpenWaits } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { isBackoffOver } from "../../rules/state/tasks/waits/park-step.ts";
 
 /** The log times at which something of the task is due, except for its deadline. */
 export function listDueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
   const times = task.startAt === undefined ? [] : [task.startAt];
   if (task.step === null) return times;
-  for (const { state, retryAt, outage } of task.step.members) {
+  for (const { state, retryAt, outage, wakeAt } of task.step.members) {
+    if (state === "parked" && wakeAt !== undefined) times.push(wakeAt);
     if (state === "waiting" && retryAt > 0) times.push(retryAt);
     if (state === "waiting" && outage !== undefined) times.push(outage.until);
   }
@@ -36,7 +39,7 @@ export function listDueCommands(
   }
   if (startAt !== undefined && startAt <= at) return [{ type: "StartTask", task, assign: [] }];
   if (step === null) return [];
-  return listOpenWaits(tx, task, step).flatMap(
+  const lateAnswers = listOpenWaits(tx, task, step).flatMap(
     ({ member: { member }, effect: { n, until } }): readonly Command[] =>
       until === undefined || until > at
         ? []
@@ -52,4 +55,6 @@ export function listDueCommands(
             },
           ],
   );
+  const wakes = step.members.some((member) => isBackoffOver(member, at));
+  return wakes ? [...lateAnswers, { type: "StartTask", task, assign: [] }] : lateAnswers;
 }

@@ -105,6 +105,8 @@ export function buildWaitingView(
     ...(approvesTool(effect) ? { approval: true } : {}),
     ...(answer?.answeredBy && { answeredBy: answer.answeredBy }),
     ...(until === undefined ? {} : { until: iso(until) }),
+    ...(effect.error && { error: effect.error.message }),
+    ...(effect.undoes !== undefined && { undo: true }),
     // The input of a question is the question itself.
     ...(question !== null || input === undefined
       ? {}

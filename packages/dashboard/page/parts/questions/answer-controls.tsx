@@ -10,7 +10,8 @@ import { useDraft } from "../hooks/use-draft.ts";
 export type Word =
   | { readonly answer: string }
   | { readonly done: unknown }
-  | { readonly repeat: true };
+  | { readonly repeat: true }
+  | { readonly failed: true };
 
 export interface AnswerControlsProps {
   /** Names the question in this page. */
@@ -160,9 +161,14 @@ function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
         {isDoubt ? "Use this result" : "Answer"}
       </button>
       {isDoubt ? (
-        <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
-          Call it again
-        </button>
+        <>
+          <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
+            Call it again
+          </button>
+          <button type="button" onClick={() => send({ failed: true }, "it failed")}>
+            It failed
+          </button>
+        </>
       ) : null}
     </form>
   );

@@ -167,6 +167,9 @@ export function Question(props: QuestionProps) {
       {question !== undefined || input === undefined ? null : (
         <LongText text={input} label="Input of the call" />
       )}
+      {waiting.error === undefined ? null : (
+        <LongText text={waiting.error} label="Error of the call" />
+      )}
       {tool === undefined ? null : <NamedValues of={tool.arguments} />}
       {until === undefined ? null : (
         <p class="quiet">

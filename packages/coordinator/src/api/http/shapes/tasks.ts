@@ -236,6 +236,12 @@ export const waitingView = z.object({
   input: optional(z.string()).describe(
     "For a call whose outcome is unknown: the beginning of its input, as JSON text.",
   ),
+  error: optional(z.string()).describe(
+    "For such a call: the message of its error. Absent if a crash has interrupted the call.",
+  ),
+  undo: optional(z.literal(true)).describe(
+    "The question is about work that could not be undone. `repeat` runs the undo again.",
+  ),
 });
 
 export const heldKeyView = z.object({

@@ -17,7 +17,7 @@ import type {
   TaskError,
   Usage,
 } from "@triad/protocol";
-import type { CallState, KeyUse } from "@triad/protocol/internal";
+import type { CallState, ErrorKind, KeyUse } from "@triad/protocol/internal";
 
 /** An external call that a step has made or is about to make. Kept with its task. */
 export interface EffectRecord {
@@ -152,6 +152,11 @@ export interface EffectRecord {
   readonly isSpent?: true;
   /** For people: its latest failed tries after which it was tried again, the oldest first. */
   readonly tries?: readonly TryRecord[];
+  /** See EffectDone. From level 9 on, like the fields below. */
+  readonly errorKind?: ErrorKind;
+  readonly retryUntil?: number;
+  /** For a call whose outcome is unknown: what it has thrown. A crash leaves no error. */
+  readonly error?: TaskError;
 }
 
 interface TryRecord {

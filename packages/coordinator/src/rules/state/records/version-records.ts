@@ -68,6 +68,8 @@ export interface TrialMarks {
     readonly error: TaskError;
     /** See CountedFailure. From level 8 on. */
     readonly isProvisional?: boolean;
+    /** The previous version has met an outage too, so the failure does not count. From level 9 on. */
+    readonly isExcused?: true;
   };
 }
 

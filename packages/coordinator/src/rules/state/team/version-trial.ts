@@ -8,7 +8,7 @@
  *   the task. Afterwards it repeats only the last attempt of an agent on trial, and no error of the
  *   team's own code: the new code may refuse on purpose what the old code would do.
  * - T3: A failure counts if the repeat succeeds, or if the previous version lacks the agent. A task
- *   counts once, with its subagents.
+ *   counts once, with its subagents. It does not count if the repeat first met an outage too.
  * - T4: After VERSION_TRIES failures that count, the previous version takes over again.
  */
 
@@ -74,6 +74,7 @@ export function noteVersionSuccess(
   const isRepeat =
     trialFailure?.version === current &&
     trialFailure.agent === agent &&
+    trialFailure.isExcused !== true &&
     findVersionByWorkerId(tx, member.worker) === before;
   if (isRepeat && hasWorkerUp(tx, before)) countFailure(app, task, trialFailure);
 }
@@ -138,6 +139,12 @@ export function noteVersionFailure(
 
   if (!willRetry) countFailure(app, task, trialFailure);
   return isRejected(tx, version) ? repeating : undefined;
+}
+
+/** Call this if the step has failed again with an error that may be transient. */
+export function excuseTrialFailure(member: Member): Member {
+  const { trialFailure } = member;
+  return trialFailure ? { ...member, trialFailure: { ...trialFailure, isExcused: true } } : member;
 }
 
 function mayBlameVersion(error: TaskError): boolean {

@@ -28,6 +28,7 @@ import { compareWithEqualCalls } from "../repeats/equal-calls.ts";
 import { readKeyHistory } from "../repeats/idempotency-keys.ts";
 import { inheritStepKey } from "../repeats/repeated-effects.ts";
 import { openCall } from "../subagents/calls.ts";
+import { describeFailedUndo, isFailedUndo } from "../undo/failed-undos.ts";
 import { addressRepairQuestion } from "../undo/undo-by-hand.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
 import { parkStep } from "../waits/park-step.ts";
@@ -43,7 +44,7 @@ import { describeStop, noteStopInTrial } from "../waits/stops.ts";
  * - `equality`: the digest of its tool and input, by which equal calls are found.
  * - `key`: the idempotency key that it has taken over from an equal call.
  * - `keyUse`, `writes`, `isWatchDoubt`, `sharesKey` and `keyOrigins`: what was done with that key.
- * - `failedTries` and `tries`: its tries in place.
+ * - `failedTries`, `tries` and `retryUntil`: its retries.
  */
 type LastingFields = Pick<
   EffectRecord,
@@ -59,6 +60,7 @@ type LastingFields = Pick<
   | "keyOrigins"
   | "failedTries"
   | "tries"
+  | "retryUntil"
 >;
 
 /** Counts a new effect in the journal's totals and begins it, unless the step has too many. */
@@ -156,7 +158,8 @@ export function waitForAnswer(
   record: EffectRecord,
   command: EffectIntended,
 ): CommandResult {
-  const open: EffectRecord = { ...record, fence: member.fence, state: "asked" };
+  const described = isFailedUndo(record) ? describeFailedUndo(app, command, record) : record;
+  const open: EffectRecord = { ...described, fence: member.fence, state: "asked" };
   writeEffect(app, command, open);
   noteAsked(app, command, record.n);
   if (open.signal !== undefined) awaitSignal(app, command, open);
@@ -222,6 +225,7 @@ function createEffectRecord(
     ...readKeyHistory(lasting),
     ...(lasting.failedTries !== undefined && { failedTries: lasting.failedTries }),
     ...(lasting.tries && { tries: lasting.tries }),
+    ...(lasting.retryUntil !== undefined && { retryUntil: lasting.retryUntil }),
     // A key that was taken over from an equal call holds only for the same tool and input.
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };

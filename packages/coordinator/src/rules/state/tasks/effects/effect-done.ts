@@ -65,6 +65,10 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   }
   const isOpen = before.state === "intended" || (isAsleep && before.state === "asked");
   if (!isOpen || isKnownTry(before, command)) return { outcome: "duplicate", task: command.task };
+  if (command.staysOpen && outcome.kind === "threw") {
+    writeEffect(app, command, { ...before, error: outcome.error });
+    return { ...ok, task: command.task };
+  }
 
   // 2. Store the outcome.
   const {
@@ -83,6 +87,8 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
     ...addToKeyHistory(before, command),
     ...(command.stack !== undefined && { stack: command.stack }),
     ...(command.again && { again: true }),
+    ...(command.errorKind && { errorKind: command.errorKind }),
+    ...(command.retryUntil !== undefined && { retryUntil: command.retryUntil }),
   });
   if (refusal !== undefined) return refusal;
 

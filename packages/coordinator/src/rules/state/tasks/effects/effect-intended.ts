@@ -15,12 +15,7 @@
  *   called again only as the rule recorded with it allows.
  */
 
-import {
-  type CallOrder,
-  type CommandResult,
-  type EffectIntended,
-  listOutcomeBodies,
-} from "@triad/protocol";
+import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { checkChatQuestion } from "../../conversations/chat-agents.ts";
 import type { EffectRecord } from "../../records/records.ts";
@@ -28,12 +23,9 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import {
   isUndelivered,
   type JournalAddress,
-  putJournal,
   readJournal,
   writeEffect,
 } from "../../store/journal.ts";
-import { releaseRequest } from "../../store/sent-texts.ts";
-import { setWaiter } from "../../store/signal-store.ts";
 import { markUndoable } from "../../store/undo-index.ts";
 import { findJournalWriter, isOwned, type OwnedStep } from "../execution/step-owner.ts";
 import { checkEqualCalls } from "../repeats/equal-calls.ts";
@@ -42,7 +34,7 @@ import { cancelMarkedCall } from "../subagents/cancel-calls.ts";
 import { parkStep } from "../waits/park-step.ts";
 import { addEffect, beginEffect, markIntended, waitForAnswer } from "./begin-effect.ts";
 import { isNextTry } from "./call-tries.ts";
-import { countOutcomeBytes } from "./results.ts";
+import { clearFailure, subtractOutcome } from "./repeat-call.ts";
 
 export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
   const owner = findJournalWriter(app, command);
@@ -50,12 +42,23 @@ export function applyEffectIntended(app: Application, command: EffectIntended): 
   const reply = checkChatQuestion(app.tx, owner.task, command) ?? recordIntent(app, owner, command);
   const isAccepted = reply.effect !== undefined;
   if (!isAccepted) return reply;
+  if (isLeftToPerson(app, command)) return { ...reply, isAsked: true };
 
   // The worker also learns of an earlier call with the same tool and input, and of a spent budget.
   const equalCall = checkEqualCalls(app.tx, owner.task, command, command.n);
   const withEqualCall = equalCall === undefined ? reply : { ...reply, equalCall };
   const isBudgetSpent = findExhaustedBudget(app.tx, owner.task) !== undefined;
   return isBudgetSpent ? { ...withEqualCall, isBudgetSpent } : withEqualCall;
+}
+
+/**
+ * With `more`, a step keeps its worker while a person is asked whether a call has happened. The
+ * reply must then say that the call is not to be made, also if the intent is sent again.
+ */
+function isLeftToPerson({ tx }: Application, command: EffectIntended): boolean {
+  const { task, step, member, n, more, question, call } = command;
+  if (more !== true || question !== undefined || call !== undefined) return false;
+  return tx.effect(task, step, member, n)?.state !== "intended";
 }
 
 function recordIntent(app: Application, owner: OwnedStep, command: EffectIntended): CommandResult {
@@ -109,15 +112,8 @@ function handleEarlierRecord(
     case "failed":
       subtractOutcome(app, command, before);
       if (before.isWatchDoubt && before.onDoubt === "ask") {
-        const {
-          again: _again,
-          seq: _seq,
-          at: _at,
-          endedAt: _ended,
-          retryAt: _pause,
-          ...open
-        } = before;
-        return waitForAnswer(app, owner, { ...open, outcome: null }, command);
+        const error = before.outcome?.kind === "threw" && { error: before.outcome.error };
+        return waitForAnswer(app, owner, { ...clearFailure(before), ...error }, command);
       }
       return beginEffect(app, owner, command, before);
     case "released":
@@ -254,16 +250,6 @@ function callSubagentAgain(
   writeEffect(app, command, { ...record, state: "intended", call: order.task });
   openCall(app, task, command, command.n, order, picks);
   return result;
-}
-
-/** Removes a replaced outcome from the totals. */
-function subtractOutcome(app: Application, place: JournalAddress, before: EffectRecord): void {
-  const journal = readJournal(app.tx, place);
-  const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
-  putJournal(app, place, { ...journal, bytes: journal.bytes - bytes });
-  app.release(...listOutcomeBodies(before.outcome));
-  releaseRequest(app, before);
-  setWaiter(app, place, before, false);
 }
 
 function refuseMismatch(before: EffectRecord, command: EffectIntended): CommandResult {

@@ -161,8 +161,12 @@ export const clearOutage = ({ outage: _, ...member }: Member): Member => member;
  * Forgets the member's outages, so that it may wait the full time again, and that a worker has it
  * in memory.
  */
-export const clearWaits = ({ endedWaits: _ended, kept: _kept, ...member }: Member): Member =>
-  clearOutage(member);
+export const clearWaits = ({
+  endedWaits: _ended,
+  kept: _kept,
+  wakeAt: _wakeAt,
+  ...member
+}: Member): Member => clearOutage(member);
 
 /** Later starts replay this agent's calls, so no other may get them. */
 const clearAlternatives = (

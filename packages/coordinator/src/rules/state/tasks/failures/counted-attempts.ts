@@ -3,12 +3,42 @@
  * stays. So each call of a long job has the step's attempts for itself. An attempt that no call has
  * ended always counts.
  */
-import { getDefaults, type StepFailed } from "@triad/protocol";
+import { getDefaults, limits, type StepFailed } from "@triad/protocol";
 import type { Member } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 
 /** The numbers of the effects that have ended an attempt. */
 type Causes = readonly number[];
+
+/** The agent's `retry`. For an error that may be transient, it is raised to last a minute. */
+export function getRetryPolicy(
+  tx: StateReader,
+  member: Member | undefined,
+  { mayBeTransient }: StepFailed,
+): { readonly attempts: number; readonly backoffMs: number } {
+  const { attempts = limits.RETRY_ATTEMPTS_DEFAULT, backoffMs = limits.RETRY_BACKOFF_MS_DEFAULT } =
+    tx.agent(member?.agent ?? "")?.manifest.retry ?? {};
+  if (mayBeTransient !== true) return { attempts, backoffMs };
+  return {
+    attempts: Math.max(attempts, limits.OUTAGE_ATTEMPTS),
+    backoffMs: Math.max(backoffMs, limits.OUTAGE_BACKOFF_MS),
+  };
+}
+
+/** Whether the next attempt begins within the `retryForMs` of all calls that it would repeat. */
+export function isInTime(tx: StateReader, failed: StepFailed): boolean {
+  const { task, step, member, again = [], retryAt } = failed;
+  return again.every((n) => retryAt <= (tx.effect(task, step, member, n)?.retryUntil ?? retryAt));
+}
+
+/**
+ * Whether the same call has ended the previous attempt, and its error may be transient. Routing and
+ * rollouts count such an outage as one failure.
+ */
+export function continuesOutage({ endedBy = [] }: Member, failed: StepFailed): boolean {
+  const previous = new Set(endedBy.at(-1));
+  return failed.mayBeTransient === true && failed.again?.some((n) => previous.has(n)) === true;
+}
 
 /** The attempts before this failure that still count, each with its unsettled causes. */
 export function listCountedAttempts(

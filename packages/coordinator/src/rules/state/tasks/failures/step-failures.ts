@@ -35,7 +35,7 @@ import {
   selectWorkers,
 } from "../../store/version-choice.ts";
 import { noteRegression } from "../../team/regressions.ts";
-import { isRejected, noteVersionFailure } from "../../team/version-trial.ts";
+import { excuseTrialFailure, isRejected, noteVersionFailure } from "../../team/version-trial.ts";
 import { isEnsembleStep, settleEnsemble } from "../ensembles/ensemble.ts";
 import {
   assignPicks,
@@ -47,7 +47,14 @@ import {
 import { findOwnedStep, isOwned } from "../execution/step-owner.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { askToUndo } from "../undo/undo-by-hand.ts";
-import { keepCountedAttempts, listCauses, listCountedAttempts } from "./counted-attempts.ts";
+import {
+  continuesOutage,
+  getRetryPolicy,
+  isInTime,
+  keepCountedAttempts,
+  listCauses,
+  listCountedAttempts,
+} from "./counted-attempts.ts";
 import { recordFailedAttempt } from "./failed-attempts.ts";
 import { failOverTask, routeAgain } from "./failover.ts";
 
@@ -62,19 +69,19 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   addUsageOfFailure(app, member, task.id);
   const version = findVersionByWorkerId(app.tx, member.worker);
   const isTeamsFault = !blamesCustomer(command.error);
-  if (isTeamsFault) {
+  if (isTeamsFault && !continuesOutage(member, command)) {
     learnFailed(app, task, agentName, member.requires, version);
     noteRegression(app, agentName);
   }
-  noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
+  const place = { task: task.id, step: task.step.n, member: member.member };
+  noteFailure(app, place, member, command);
 
-  const attemptsMax =
-    app.tx.agent(agentName)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
   // An undo retries each of its calls itself. It also replays the step to find them, and code that
   // reads `turn.attempt` could take another path in a new attempt.
   const mayRetry = !command.terminal && task.undoing === undefined;
   const earlier = listCountedAttempts(app.tx, command, member);
-  const willRetry = mayRetry && earlier.length + 1 < attemptsMax;
+  const { attempts } = getRetryPolicy(app.tx, member, command);
+  const willRetry = mayRetry && earlier.length + 1 < attempts && isInTime(app.tx, command);
 
   // 2. The failure may be blamed on a new version of the team.
   const repeating = noteVersionFailure(app, task, member, command.error, willRetry);
@@ -96,8 +103,9 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   const retriesOnOldVersion = isVersionAtFault && !isStranded;
   if (retriesOnOldVersion || willRetry) {
     const counted = retriesOnOldVersion ? earlier : [...earlier, listCauses(app.tx, command)];
+    const retried = repeating ?? (command.mayBeTransient ? excuseTrialFailure(member) : member);
     const waiting: Member = {
-      ...keepCountedAttempts(clearOutage(repeating ?? member), counted),
+      ...keepCountedAttempts(clearOutage(retried), counted),
       state: "waiting",
       fence: 0,
       workerToken: 0,
@@ -111,6 +119,7 @@ export function applyStepFailed(app: Application, command: StepFailed): CommandR
   }
 
   // 4. Otherwise give up.
+  prepareRetryOfTask(app, place, command);
   failMember(
     app,
     task,
@@ -145,7 +154,19 @@ function markCallsToRepeat(
     // that call is repeated too.
     const mustRepeat =
       again.has(effect.n) || (isUndelivered(effect, member) && effect.outcome?.kind === "threw");
-    if (mustRepeat && effect.outcome !== null) writeEffect(app, place, { ...effect, again: true });
+    if (mustRepeat && effect.outcome !== null && effect.errorKind !== "final")
+      writeEffect(app, place, { ...effect, again: true });
+  }
+}
+
+/** A retry of the task repeats all calls that have ended the step, and their `retryForMs` begins anew. */
+function prepareRetryOfTask(app: Application, place: JournalAddress, command: StepFailed): void {
+  for (const n of command.again ?? []) {
+    const effect = app.tx.effect(place.task, place.step, place.member, n);
+    if (effect?.outcome == null) continue;
+    const { retryUntil, ...rest } = effect;
+    if (retryUntil !== undefined || effect.again !== true)
+      writeEffect(app, place, { ...rest, again: true });
   }
 }
 

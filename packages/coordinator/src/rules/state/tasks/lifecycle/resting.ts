@@ -79,8 +79,9 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   let isForSignal = false;
   let isForUser = false;
   let dueAt = deadlineAt;
-  for (const { member, state } of step.members) {
+  for (const { member, state, wakeAt } of step.members) {
     if (state !== "parked") continue;
+    dueAt = pickEarlierTime(dueAt, wakeAt);
     const place = { task: id, step: step.n, member };
     for (const called of readOpenCalls(tx, place, "newestFirst")) {
       const subagentRest = tx.task(called)?.rests;

@@ -44,7 +44,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   ) {
     const why =
       task.phase !== "ended"
-        ? "it has not ended"
+        ? `it has not ended${task.undoing?.mayAsk ? '; to run a failed undo again, answer its question with "retry"' : ""}`
         : task.status !== "failed"
           ? `it is ${task.status}`
           : "it did not fail in a step";

@@ -1,10 +1,11 @@
 /**
  * Ends a step's wait for a person or a time, and resumes the step. The wait is an effect: record
  * number `n` in the journal of a member (one agent's part in the step). The command has one of
- * three verdicts:
+ * four verdicts:
  *
  * - `done`: a person gives the result, such as the answer to a question.
- * - `repeat`: a person decides that the call is made again.
+ * - `repeat`: a person decides that the call, or its failed undo, is made again.
+ * - `failed`: a person says that a call has failed, so the step gets its error.
  * - `late`: the leader says that the time to answer, or a sleep, is over.
  */
 
@@ -14,6 +15,7 @@ import {
   type EffectResolved,
   isSleep,
   limits,
+  type TaskError,
 } from "@triad/protocol";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
@@ -27,6 +29,7 @@ import {
   type OpenWait,
   writeEffect,
 } from "../../store/journal.ts";
+import { clearFailure } from "../effects/repeat-call.ts";
 import {
   createResult,
   createStoredResult,
@@ -35,6 +38,7 @@ import {
 } from "../effects/results.ts";
 import { continueUndo } from "../lifecycle/task-lifecycle.ts";
 import { applyProposedEdit } from "../repeats/approval-warnings.ts";
+import { isFailedUndo, releaseFailedUndo } from "../undo/failed-undos.ts";
 import { resumeStep } from "./park-step.ts";
 import { timeOutSignalWait } from "./signal-waits.ts";
 
@@ -57,7 +61,7 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
   const address = { task: task.id, step: step.n, member: wait.member.member };
   const { verdict, by, who } = command;
   const effect: EffectRecord = {
-    ...wait.effect,
+    ...clearFailure(wait.effect),
     ...(by === undefined ? {} : { by }),
     ...(who === undefined ? {} : { who }),
   };
@@ -75,6 +79,13 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     case "repeat":
       // A higher `round` gives the call a new idempotency key.
       writeEffect(app, address, { ...effect, round: effect.round + 1, state: "released" });
+      if (isFailedUndo(effect)) releaseFailedUndo(app, address, effect);
+      break;
+    case "failed":
+      writeResult(app, address, markAsFailed(effect), {
+        kind: "threw",
+        error: wait.effect.error ?? createFailure(effect),
+      });
       break;
     case "late":
       endOverdueWaits(app, step, address);
@@ -90,6 +101,18 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     continueUndo(app, { ...task, status: "running", resolutions }, command.assign);
   else resumeStep(app, address, command.assign, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
+}
+
+/** The call has not happened, so it has no undo, and its repeat may have a new key. */
+function markAsFailed(effect: EffectRecord): EffectRecord {
+  const { doubt: _doubt, isWatchDoubt: _watch, keyUse: _use, writes: _writes, ...known } = effect;
+  return { ...known, isSpent: true, errorKind: "final" };
+}
+
+/** For a call that was cut off by a crash, and so has no error of its own. */
+function createFailure({ name }: EffectRecord): TaskError {
+  const message = `"${name}" was interrupted, and an operator has said that it failed`;
+  return { code: "TRIAD_STEP_FAILED", message, details: { message, name: "Error" } };
 }
 
 /** A command may leave out the step and the member. */
@@ -116,6 +139,10 @@ function checkVerdict(
     return refuseNotWaiting("the step now asks another question at this place");
   if (verdict.kind !== "late" && isSleep(effect))
     return refuseNotWaiting(`task ${task} sleeps, and asks nobody`);
+  if (verdict.kind === "failed" && effect.question !== null) {
+    const message = `effect ${n} is a question; only a call whose outcome is unknown can have failed`;
+    return refuseCommand("TRIAD_ANSWER_INVALID", message);
+  }
   if (verdict.kind === "late" && !isLate(effect, at))
     return refuseNotWaiting(`effect ${n} of task ${task} still waits for an answer`);
   return undefined;

@@ -11,7 +11,13 @@
  * the agents and workers that the leader has chosen for steps that start now.
  */
 
-import { type Assignment, type CommandResult, isSleep, type StepWaits } from "@triad/protocol";
+import {
+  type Assignment,
+  type CommandResult,
+  isSleep,
+  type StartTask,
+  type StepWaits,
+} from "@triad/protocol";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { keys } from "../../records/keys.ts";
 import type { EffectRecord, Member, TaskRecord } from "../../records/records.ts";
@@ -54,7 +60,7 @@ export function parkStep(
   app: Application,
   task: OwnedStep["task"],
   member: Member,
-  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept">>,
+  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept" | "wakeInMs">>,
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
@@ -68,14 +74,31 @@ export function parkStep(
     workerToken: 0,
     ...describeWait(app, place, openWaits),
     ...(wait.isKept && keepStep(app, place, member)),
+    ...(wait.wakeInMs !== undefined && { wakeAt: app.at + wait.wakeInMs }),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   const waiting: TaskRecord = { ...parked, status: getOpenStatus(app.tx, parked) };
   app.putTask(waiting);
   // A task that waits for a person does not block its conversation.
   freeConversation(app, waiting);
-  // A result may have arrived while the step still ran.
-  resumeStep(app, place, wait.assign ?? []);
+  // A result, or the decision to repeat a call, may have arrived while the step still ran.
+  const isReleased = (n: number): boolean =>
+    app.tx.effect(task.id, place.step, place.member, n)?.state === "released";
+  resumeStep(app, place, wait.assign ?? [], wait.asks?.some(isReleased));
+}
+
+/** Whether the member is suspended, and the backoff of one of its calls has ended. */
+export const isBackoffOver = ({ state, wakeAt }: Member, at: number): boolean =>
+  state === "parked" && wakeAt !== undefined && wakeAt <= at;
+
+/** Resumes such members. Undefined if the task has none. */
+export function endBackoffs(app: Application, command: StartTask): CommandResult | undefined {
+  const step = app.tx.task(command.task)?.step;
+  const due = step?.members.filter((member) => isBackoffOver(member, app.at)) ?? [];
+  if (step == null || due.length === 0) return undefined;
+  for (const { member } of due)
+    resumeStep(app, { task: command.task, step: step.n, member }, command.assign, true);
+  return { ...ok, task: command.task };
 }
 
 /** Whether the step `awaits` subagents or sleeps. Empty if it waits for a person or a signal. */
@@ -117,7 +140,7 @@ function keepReachedQuestions(
 
 /**
  * Starts the waiting step again if there is a result that it has not got.
- * @param isReleased a person decided that a call is to be made again
+ * @param isReleased a call is to be made again, because a person has said so or its backoff is over
  */
 export function resumeStep(
   app: Application,
@@ -131,7 +154,7 @@ export function resumeStep(
   const isSuspended = member.state === "parked" || member.awaits === true;
   if (!isSuspended) return;
 
-  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  const { awaits: _awaits, sleepsUntil: _sleeps, wakeAt: _wakeAt, ...rest } = member;
   // `waiting` means waiting for a worker. As after a lost worker, the same attempt goes on.
   const ready: Member = { ...rest, state: "waiting", retryAt: 0, because: "lost" };
   const place = { task: id, step, member: memberIndex };

@@ -1,0 +1,50 @@
+/**
+ * The question about a call that could not be undone (undo-work.ts of the worker). An operator
+ * either undoes the call by hand, or has its undo run again. The question's `input` is the number
+ * of that call.
+ */
+import { cutWithMark, type EffectIntended } from "@triad/protocol";
+import { UNDO_BY_HAND } from "@triad/protocol/internal";
+import type { EffectRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { type JournalAddress, writeEffect } from "../../store/journal.ts";
+import { clearFailure, subtractOutcome } from "../effects/repeat-call.ts";
+
+const SHOWN_LENGTH = 1_000;
+
+export const isFailedUndo = ({ name, undoes }: EffectRecord): boolean =>
+  undoes === "call" && name === UNDO_BY_HAND;
+
+/**
+ * Adds the call's input and result to the question. Only the state has them if the code no longer
+ * makes the call. A user who gets the question does not see the result, which may be a secret.
+ */
+export function describeFailedUndo(
+  { tx }: Application,
+  { task, step, member, question = "" }: EffectIntended,
+  record: EffectRecord,
+): EffectRecord {
+  const { name, input, outcome } = tx.effect(task, step, member, Number(record.input)) ?? {};
+  const showsResult = outcome?.kind === "returned" && record.answer?.answeredBy === "staff";
+  const lines = [
+    question,
+    input && `Call: ${name} ${cutWithMark(input, SHOWN_LENGTH)}`,
+    showsResult && outcome.value && `Result: ${cutWithMark(outcome.value, SHOWN_LENGTH)}`,
+  ];
+  return { ...record, question: lines.filter(Boolean).join("\n") };
+}
+
+/** Lets the next start run the undo again. It keeps its key, because an earlier try may have worked. */
+export function releaseFailedUndo(
+  app: Application,
+  place: JournalAddress,
+  question: EffectRecord,
+): void {
+  const input = JSON.stringify({ effect: Number(question.input) });
+  const undo = app.tx
+    .effects(place.task, place.step, place.member)
+    .findLast((one) => one.undoes === "call" && one.input === input);
+  if (undo?.state !== "failed" || undo.call !== undefined) return;
+  subtractOutcome(app, place, undo);
+  writeEffect(app, place, { ...clearFailure(undo), state: "released" });
+}
