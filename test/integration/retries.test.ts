@@ -84,6 +84,9 @@ it("an operator sees several unknown outcomes, and answers them at once", PATIEN
   await expect.poll(() => countQuestions("mailer"), PATIENCE).toBe(6);
   expect((await runTasks("show", first!.id)).stdout).toMatch(/it threw: reset.*--failed/s);
 
+  const typed = await runTasks("answer", first!.id, "retry", "--effect", "1");
+  expect(typed.stderr).toContain("would be recorded as the result");
+
   const words = ["resolve", "--all", "--agent", "mailer", "--match", "RESET"];
   expect((await runTasks(...words, "--done", "1", "--yes")).stderr).toContain("only one call");
   const unconfirmed = await runTasks(...words, "--failed");

@@ -1,6 +1,7 @@
 /** Calls with `onDoubt: "ask"` and approved calls are made at most once. The services are simulated. */
 import { AsyncResource } from "node:async_hooks";
 import { limits } from "@triad/protocol";
+import { FAILED_VERDICT } from "@triad/protocol/internal";
 import { type EffectOptions, NonRetryableError, type Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
@@ -62,6 +63,12 @@ describe('an effect with "ask"', () => {
     const { status, chat } = await runEffect(call, { ...ASK, ...options });
     expect([status, keys.length]).toEqual(["failed", 1]);
     expect([(await chat.retry()).status, keys.length]).toEqual(["completed", 2]);
+  });
+
+  test("gets a warning if the option is misspelt", async () => {
+    const cluster = openJob((turn) => turn.effect("mail", {}, String, { ondoubt: "ask" } as never));
+    await cluster.settle("task");
+    expect(cluster.warnings).toEqual([expect.stringContaining("did you mean `onDoubt`?")]);
   });
 
   test("is not repeated after a rejection while another call has its attempts", async () => {
@@ -153,7 +160,7 @@ describe("the question", () => {
       await cluster.settle("task");
       expect(readView(cluster)).toMatchObject({ input: '{"to":"ada"}', error: "read ECONNRESET" });
 
-      cluster.decide(cluster.questions()[0]!, { kind: "failed" });
+      cluster.decide(cluster.questions()[0]!, FAILED_VERDICT);
       await cluster.settle("task");
       expect([cluster.task("task").error?.message, keys.length]).toEqual(["read ECONNRESET", 1]);
     },
@@ -169,7 +176,7 @@ describe("the question", () => {
       throw new NonRetryableError(code);
     });
     await cluster.settle("task");
-    cluster.decide(cluster.questions()[0]!, { kind: "failed" });
+    cluster.decide(cluster.questions()[0]!, FAILED_VERDICT);
     await cluster.settle("task");
     expect([cluster.task("task").error?.message, undos]).toEqual(["ESOCKET", 0]);
   });
@@ -178,7 +185,7 @@ describe("the question", () => {
     const bank = await HttpBank.start(504);
     const { chat } = await runTool((key) => bank.pay(key), ASK);
     const cluster = clusterOf(chat);
-    cluster.leader.resolve(cluster.leader.waiting()[0]!, { kind: "failed" });
+    cluster.leader.resolve(cluster.leader.waiting()[0]!, FAILED_VERDICT);
     await cluster.quiet();
     const read = JSON.stringify(chat.modelRequests.at(-1)?.messages?.at(-1));
     expect(read).toContain("the bank says 504");
@@ -194,12 +201,22 @@ describe("the question", () => {
     const [first, second, third] = cluster.questions();
     cluster.answer(first!, '"sent"');
     // These two answers come while the step runs again.
-    cluster.decide(third!, { kind: "failed" });
+    cluster.decide(third!, FAILED_VERDICT);
     cluster.decide(second!, { kind: "repeat" });
     await cluster.settle("task");
     expect(cluster.task("task").status).toBe("completed");
     expect(await cluster.replay("task")).toBe('["sent","paid","no"]');
     expect(mails.map(({ keys }) => keys.length)).toEqual([1, 2, 1]);
+  });
+
+  test("leaves its error in the run's tree if the task ends without an answer", async () => {
+    const { rows, status } = await runJob((turn) =>
+      Promise.race([turn.effect("mail", {}, failAtFirst(RESET).call, ASK), turn.sleep(1)]),
+    );
+    expect([status, rows.find(({ name }) => name === "mail")]).toMatchObject([
+      "completed",
+      { state: "unknown", text: "read ECONNRESET" },
+    ]);
   });
 
   test("can come more often than a step may lose its worker", async () => {

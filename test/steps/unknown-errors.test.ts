@@ -2,6 +2,8 @@
  * Errors that Triad does not recognize, and the limits of retries. The services are simulated.
  * `COUNT=2000 SEED=7 vitest run unknown-errors` tries other random jobs.
  */
+
+import { FAILED_VERDICT } from "@triad/protocol/internal";
 import type { EffectOptions, Turn } from "triad";
 import { describe, expect, test } from "vitest";
 import { sleepOnTimer } from "../../packages/agent-worker/src/effects/pause-step.ts";
@@ -103,6 +105,21 @@ describe("`retryForMs`", () => {
       expect(keys).toHaveLength(2 * count);
     },
   );
+
+  test("holds although the next retry is delayed by a crash", async () => {
+    const { call, keys } = failAtFirst(BUSY, 1);
+    const options = { retry: { backoffMs: 30_000 }, retryForMs: 60_000 };
+    const step = async (turn: Turn) =>
+      turn.finish({ output: await turn.effect("pay", {}, call, options) });
+    const cluster = new SmallCluster(teamOf(["job"], step));
+    cluster.sleep = sleepOnTimer;
+    cluster.open("task", "Go.");
+    await expect.poll(() => cluster.state.effect("task", 1, 0, 1)?.retryAt).toBeDefined();
+    cluster.atMs += 120_000;
+    cluster.lose();
+    await cluster.settle("task");
+    expect([cluster.task("task").error?.message, keys.length]).toEqual(["busy", 1]);
+  });
 
   test("limits a tool's `retry`, and is refused without one", async () => {
     const { call, keys } = failAtFirst(BUSY);
@@ -229,7 +246,7 @@ async function playJob(seed: number): Promise<void> {
       cluster.decide(question, { kind: "repeat" });
     } else {
       isGivenUp ||= !call.isCaught;
-      cluster.decide(question, { kind: "failed" });
+      cluster.decide(question, FAILED_VERDICT);
     }
     return true;
   };

@@ -50,7 +50,7 @@ export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export { DRAW_RUNS_MAX, type DrawRun } from "./tasks/code-changes.ts";
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";
-export { type ErrorKind, UNDO_BY_HAND } from "./tasks/effects.ts";
+export { type ErrorKind, FAILED_VERDICT, isFailedVerdict, UNDO_BY_HAND } from "./tasks/effects.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
 export {
   addTry,

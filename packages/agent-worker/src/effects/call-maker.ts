@@ -26,6 +26,7 @@ import { type Ended, invokeCall, type Threw } from "./invocation.ts";
 import { pauseStep } from "./pause-step.ts";
 import { awaitEndOfSleep } from "./sleep-end.ts";
 import type { StepStart } from "./step-start.ts";
+import { recordToError } from "./thrown-error.ts";
 import { OutcomeUnknown } from "./uncertain-outcome.ts";
 
 export interface PendingCall {
@@ -48,6 +49,8 @@ interface CallProgress {
   readonly isLaterAttempt: boolean;
   /** The end of its `retryForMs`, once its first try has begun. */
   retryUntil: number | undefined;
+  /** The error of its last try, if that has ended. */
+  lastFailure: { readonly error: unknown } | undefined;
   /** One of those may have happened. */
   isInDoubt: boolean;
   /** `once` has prevented it. */
@@ -134,6 +137,10 @@ export class CallMaker {
       failedTries: record?.failedTries ?? 0,
       isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
       retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
+      lastFailure:
+        record?.outcome?.kind === "threw"
+          ? { error: recordToError(record.outcome.error) }
+          : undefined,
       isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
       isDuplicate: false,
       keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
@@ -171,6 +178,7 @@ export class CallMaker {
         return { ...this.endTries(n, call, ended, decision), retryUntil };
 
       pauseMs = decision;
+      progress.lastFailure = ended;
       this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs });
       call.ordered?.notePause();
       progress.isInDoubt ||= ended.isInDoubt;
@@ -188,7 +196,7 @@ export class CallMaker {
     const releaseLimit =
       call.place === undefined
         ? () => undefined
-        : await activity.during(phase.waitForLimit(call.place));
+        : await activity.during(phase.waitForLimit(limitWait(call.place, progress)));
     if (releaseLimit === undefined) return undefined;
 
     const isRepeat = progress.place !== undefined;
@@ -285,7 +293,13 @@ export class CallMaker {
     const { callKey } = call.defaultTries ?? {};
     const keys = callKey === undefined ? [key] : [key, callKey];
     progress.isDuplicate = isDuplicate;
-    const code = hasTimedOut && call.endsAtTimeout ? throwTimedOut : () => invoke(key);
+    const { lastFailure } = progress;
+    const code = (): unknown => {
+      if (hasTimedOut && call.endsAtTimeout) throwTimedOut();
+      // A crash or a rate limit has delayed this retry beyond `retryForMs`.
+      if (lastFailure !== undefined && isOverdue(progress)) throw lastFailure.error;
+      return invoke(key);
+    };
     this.running.add(call);
     attemptEnd.hasCalled = true;
     try {
@@ -300,7 +314,7 @@ export class CallMaker {
         isRetriedLater: (failure) =>
           this.retries.replacesRepeat(call, failure) ||
           (progress.isLaterAttempt && this.retries.isUnrecognized(call, failure)) ||
-          Date.now() >= (progress.retryUntil ?? Number.POSITIVE_INFINITY),
+          isOverdue(progress),
         pauseClock: ports.pauses.pause,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
@@ -342,6 +356,28 @@ export class CallMaker {
     await queue.awaitDelivery(place.n, true);
     return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);
   }
+}
+
+const isOverdue = ({ retryUntil }: CallProgress): boolean =>
+  retryUntil !== undefined && Date.now() >= retryUntil;
+
+type SlotWait = NonNullable<EffectCall["place"]>;
+
+/** A retry waits for a slot of its rate limit only until its `retryForMs` is over. */
+function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
+  const { retryUntil, lastFailure } = progress;
+  if (retryUntil === undefined || lastFailure === undefined) return wait;
+  return async (over) => {
+    const timeout = AbortSignal.timeout(Math.max(0, retryUntil - Date.now()));
+    try {
+      return await wait(AbortSignal.any([over, timeout]));
+    } catch (error) {
+      if (!timeout.aborted) throw error;
+      // A timer may fire just before its time.
+      progress.retryUntil = Math.min(retryUntil, Date.now());
+      return () => undefined;
+    }
+  };
 }
 
 function attachKeyNotes(call: EffectCall, ended: Ended, { keyNotes: seen }: CallProgress): Ended {

@@ -80,7 +80,7 @@ export class StepActivity {
   getBackoffLeftMs(): number | undefined {
     if (this.backoffs.size === 0) return undefined;
     const first = [...this.backoffs].reduce((at, { endsAt }) => Math.min(at, endsAt), Infinity);
-    return Math.max(0, Math.ceil(first - Date.now()));
+    return Math.max(1, Math.ceil(first - Date.now()));
   }
 
   /** The step is not idle until the promise is settled. */

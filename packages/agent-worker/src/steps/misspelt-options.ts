@@ -6,6 +6,7 @@
 
 import type {
   AskOptions,
+  EffectOptions,
   HandoffOptions,
   ResultOptions,
   WaitForOptions,
@@ -25,9 +26,21 @@ const ASK: Names<AskOptions> = {
   id: true,
 };
 const WAIT_FOR: Names<WaitForOptions> = { schema: true, deadline: true, otherwise: true };
+const EFFECT: Names<EffectOptions> = {
+  onDoubt: true,
+  id: true,
+  certain: true,
+  retry: true,
+  retryForMs: true,
+  undo: true,
+  limits: true,
+  readOnly: true,
+  timeoutMs: true,
+};
 
-type Method = "finish" | "handoff" | "ask" | "waitFor";
+type Method = "effect" | "finish" | "handoff" | "ask" | "waitFor";
 const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
+  effect: EFFECT,
   finish: RESULT,
   handoff: HANDOFF,
   ask: ASK,

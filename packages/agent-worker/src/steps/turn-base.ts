@@ -349,6 +349,7 @@ export abstract class TurnBase {
     run: (key: string) => T | Promise<T>,
     options: EffectOptions = {},
   ): Promise<T> {
+    this.checkNames("effect", options);
     this.randomness.beginBranch(name);
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs, retry } = options;
     const problem = isTimeLimit(timeoutMs) ? findRetryProblem(options) : BAD_TIME_LIMIT;

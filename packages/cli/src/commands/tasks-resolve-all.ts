@@ -42,13 +42,21 @@ export async function resolveAll(
   const open = await withProgress("reading the open questions", () =>
     readAllQuestions((after) => client.questions({ ...filter, ...(after && { after }) })),
   );
-  const chosen = open.filter(({ waiting }) => isChosen(waiting, flags));
+  const matching = open.filter(({ waiting }) => isChosen(waiting, flags));
+  const repeatsCalls = "repeat" in decision && !undos;
+  const chosen = matching.filter(({ isUndoing }) => !(repeatsCalls && isUndoing));
   const what = undos ? "failed undo" : "call";
 
   for (const question of chosen) note(describeQuestion(question));
-  if (chosen.length === 0) {
-    note(undos ? "no failed undo matches" : "no call with an unknown outcome matches");
-  } else if (flags.yes !== true) {
+  if (chosen.length < matching.length) {
+    const count = plural(matching.length - chosen.length, "call");
+    note(`left out: ${count} of tasks that have failed or were cancelled, and undo their work`);
+  }
+  if (matching.length === 0) {
+    const hint = "no call with an unknown outcome matches; for failed undos, add --undos";
+    note(undos ? "no failed undo matches" : hint);
+  }
+  if (chosen.length > 0 && flags.yes !== true) {
     const proposal = describeDecision(decision, plural(chosen.length, what), undos);
     if (!(await confirm(`${proposal}?`))) {
       const message = `nothing was answered; check the ${plural(chosen.length, what)} above, and answer yes in a terminal, or add --yes`;

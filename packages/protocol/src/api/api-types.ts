@@ -804,6 +804,8 @@ export interface OpenQuestion {
   readonly askedAt: string;
   /** The deadline of the question or of its task, whichever comes first. */
   readonly dueAt?: string;
+  /** The task has failed or was cancelled, and is undoing its work. */
+  readonly isUndoing?: true;
   readonly waiting: WaitingView;
 }
 

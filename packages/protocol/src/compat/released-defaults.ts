@@ -5,6 +5,7 @@ export type ReleasedDefaults = Omit<
   Defaults,
   | "checksNewModels"
   | "failsOverForCustomersKey"
+  | "handlesUnknownErrors"
   | "keepsRejectedAnswer"
   | "overtakesWaitingCalls"
   | "releasesEndedStarts"

@@ -41,8 +41,15 @@ export function answererWords(
 }
 
 /** The question for a person. For a call in doubt, asks what happened. */
-export function questionWords({ question, name }: Pick<WaitingView, "question" | "name">): string {
-  return question ?? `Was "${name}" called, and what did it return?`;
+export function questionWords({
+  question,
+  name,
+  error,
+}: Pick<WaitingView, "question" | "name" | "error">): string {
+  if (question !== undefined) return question;
+  if (error !== undefined)
+    return `Did "${name}" succeed despite its error, and what did it return?`;
+  return `Was "${name}" called, and what did it return?`;
 }
 
 /** The fields that tell when a step began. `startedAt` belongs to its latest start. */

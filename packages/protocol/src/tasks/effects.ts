@@ -262,13 +262,19 @@ export const verdictSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("done"), ...answerValue }),
   /** It must be called again. */
   z.object({ kind: z.literal("repeat") }),
-  /** It has failed, and the step gets its error. From feature level 9. */
-  z.object({ kind: z.literal("failed") }),
-  /** Nobody answered in time. Set by the leader. From feature level 1. */
-  z.object({ kind: z.literal("late") }),
+  /**
+   * No result will come. The leader sets this if nobody has answered in time. With `hasFailed`, from
+   * feature level 9, a person says that the call has failed, and the step gets its error.
+   */
+  z.object({ kind: z.literal("late"), hasFailed: optional(z.literal(true)) }),
 ]);
 /** A person's answer about an effect in doubt. */
 export type EffectVerdict = Shape<typeof verdictSchema>;
+
+export const FAILED_VERDICT: EffectVerdict = { kind: "late", hasFailed: true };
+
+export const isFailedVerdict = (verdict: EffectVerdict): boolean =>
+  verdict.kind === "late" && verdict.hasFailed === true;
 
 export const chatAnswer = z.object({
   task: id,

@@ -153,6 +153,7 @@ export class Inbox {
         ...about,
         ...labelsOf(task),
         ...times,
+        ...(task.undoing && { isUndoing: true }),
         waiting: buildWaitingView(id, step, member, effect),
       },
     ];

@@ -248,7 +248,11 @@ async function effectView(
 ): Promise<EffectView> {
   const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
     effect;
-  const ended = outcome === null ? {} : await outcomeView(outcome, room, readBody);
+  // A call whose outcome is unknown keeps its error, also if nobody has answered its question.
+  const ended =
+    outcome === null
+      ? { ...(effect.error && { error: effect.error }) }
+      : await outcomeView(outcome, room, readBody);
   return {
     n,
     member,

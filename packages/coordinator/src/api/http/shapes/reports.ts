@@ -51,6 +51,9 @@ export const openQuestion = z
     dueAt: optional(time).describe(
       "The deadline of the question or of its task, whichever comes first.",
     ),
+    isUndoing: optional(z.literal(true)).describe(
+      "The task has failed or was cancelled, and is undoing its work.",
+    ),
     waiting: waitingView,
   })
   .meta({ id: "OpenQuestion" });

@@ -74,7 +74,7 @@ function createPlainNode(
 ): TreeNode {
   const { kind, name, text, note, usage } = describeCall(effect, result);
   const { outcome, startedAt = part.startedAt } = effect;
-  const error = outcome?.kind === "threw" ? outcome.error : undefined;
+  const error = outcome?.kind === "threw" ? outcome.error : effect.error;
   const state = readState(effect, step);
   const isOpen =
     outcome === null && (state === "running" || state === "waiting" || part.endedAt === undefined);

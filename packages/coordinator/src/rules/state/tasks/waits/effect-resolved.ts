@@ -1,12 +1,12 @@
 /**
  * Ends a step's wait for a person or a time, and resumes the step. The wait is an effect: record
  * number `n` in the journal of a member (one agent's part in the step). The command has one of
- * four verdicts:
+ * three verdicts:
  *
  * - `done`: a person gives the result, such as the answer to a question.
  * - `repeat`: a person decides that the call, or its failed undo, is made again.
- * - `failed`: a person says that a call has failed, so the step gets its error.
- * - `late`: the leader says that the time to answer, or a sleep, is over.
+ * - `late`: the leader says that the time to answer, or a sleep, is over. With `hasFailed`, a person
+ *   says that a call has failed, so the step gets its error.
  */
 
 import {
@@ -17,6 +17,7 @@ import {
   limits,
   type TaskError,
 } from "@triad/protocol";
+import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
 import { noteAnswerer } from "../../conversations/user-facts.ts";
@@ -81,14 +82,11 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
       writeEffect(app, address, { ...effect, round: effect.round + 1, state: "released" });
       if (isFailedUndo(effect)) releaseFailedUndo(app, address, effect);
       break;
-    case "failed":
-      writeResult(app, address, markAsFailed(effect), {
-        kind: "threw",
-        error: wait.effect.error ?? createFailure(effect),
-      });
-      break;
     case "late":
-      endOverdueWaits(app, step, address);
+      if (verdict.hasFailed) {
+        const error = wait.effect.error ?? createFailure(effect);
+        writeResult(app, address, markAsFailed(effect), { kind: "threw", error });
+      } else endOverdueWaits(app, step, address);
   }
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
@@ -139,7 +137,8 @@ function checkVerdict(
     return refuseNotWaiting("the step now asks another question at this place");
   if (verdict.kind !== "late" && isSleep(effect))
     return refuseNotWaiting(`task ${task} sleeps, and asks nobody`);
-  if (verdict.kind === "failed" && effect.question !== null) {
+  if (isFailedVerdict(verdict)) {
+    if (effect.question === null) return undefined;
     const message = `effect ${n} is a question; only a call whose outcome is unknown can have failed`;
     return refuseCommand("TRIAD_ANSWER_INVALID", message);
   }
