@@ -130,6 +130,12 @@ it(
   },
 );
 
+it("a retry does not wait for its rate limit beyond `retryForMs`", PATIENCE, async () => {
+  const { id } = await client.submit({ to: "hasty", input: "Read." });
+  expect((await cluster.outcome(id)).output).toBe("Error: 503 /down/quote");
+  expect(service.requests.filter((path) => path === "/down/quote")).toHaveLength(1);
+});
+
 it(`random jobs end as without faults and crashes, with seed ${SEED}`, PATIENCE, async () => {
   const random = new SeededRandom(SEED);
   const drawPart = (): JobPlan["parts"][number] => ({

@@ -93,6 +93,16 @@ const booker = defineAgent({
   },
 });
 
+/** Its rate limit would let it retry only after a minute. */
+const hasty = defineAgent({
+  name: "hasty",
+  async step(turn) {
+    const options = { retryForMs: 1_000, limits: { perMinute: 1 } };
+    const read = turn.effect("quote", {}, () => send("/down/quote"), options);
+    return turn.finish({ output: await read.catch(String) });
+  },
+});
+
 /** Its read is retried while its question is open. */
 const seller = defineAgent({
   name: "seller",
@@ -105,5 +115,5 @@ const seller = defineAgent({
 
 export default defineTestTeam({
   name: "retries",
-  agents: [job, holder, patient, converter, mailer, booker, seller],
+  agents: [job, holder, patient, converter, mailer, booker, hasty, seller],
 });

@@ -130,6 +130,8 @@ export class CallMaker {
     mayAsk: boolean,
   ): CallProgress {
     const mayHaveHappened = record !== undefined && (record.doubt ?? record.outcome === undefined);
+    // A retry of the task removes `retryUntil`, so the call begins anew.
+    const outcome = record?.retryUntil === undefined ? undefined : record.outcome;
     return {
       place: record,
       earlier: repeats === undefined ? undefined : { repeats },
@@ -137,10 +139,7 @@ export class CallMaker {
       failedTries: record?.failedTries ?? 0,
       isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
       retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
-      lastFailure:
-        record?.outcome?.kind === "threw"
-          ? { error: recordToError(record.outcome.error) }
-          : undefined,
+      lastFailure: outcome?.kind === "threw" ? { error: recordToError(outcome.error) } : undefined,
       isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
       isDuplicate: false,
       keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
