@@ -1,4 +1,5 @@
 /** A step's code is edited while its task waits. The model is simulated, and never repeats an answer. */
+import type { Dispatch } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { NonRetryableError, type Turn } from "../../packages/agent-worker/src/index.ts";
 import { StepStarts } from "../../packages/agent-worker/test/support/step-starts.ts";
@@ -10,6 +11,7 @@ type Work = (turn: Turn) => Promise<unknown>;
 class Job {
   readonly starts = new StepStarts((turn) => turn.finish());
   approved = "";
+  dispatch: Partial<Dispatch> = {};
   private latest = "";
 
   static async approve(work: Work, team: object = {}): Promise<Job> {
@@ -35,7 +37,7 @@ class Job {
       await turn.ask("Go on?");
       return turn.finish({ output });
     };
-    const outcome = await this.starts.start();
+    const outcome = await this.starts.start(this.dispatch);
     if (outcome.kind === "again") return this.run(work, version);
     return outcome.kind === "finished"
       ? outcome.output
@@ -44,6 +46,8 @@ class Job {
 }
 
 const STOPPED = /^The code no longer fits/;
+/** Such a team makes a write that an edit has added before the wait. */
+const OLDER = { defaults: "0.9" };
 const SUMMARY = "Write a short summary of the article for our readers.";
 const BRITISH = `${SUMMARY} Use British English.`;
 
@@ -93,12 +97,16 @@ describe("a changed prompt", () => {
     ]);
   });
 
-  it("does not stop again in a later version after redo", async () => {
-    const job = await Job.approve(write(SUMMARY));
-    await job.run(write(BRITISH));
-    job.answer("redo");
-    await job.run(write(BRITISH));
-    expect(await job.run(write(BRITISH), "3333")).toBe('"answer 2"');
+  it.each([
+    ["keep", '"answer 2"'],
+    ["redo", '"answer 4"'],
+  ])("does not stop again in a later version after %s", async (word, output) => {
+    const job = await Job.approve(inOrder(write("Sing."), write(SUMMARY)));
+    const edited = inOrder(write("Sing 2 songs."), write(BRITISH));
+    await job.run(edited);
+    job.answer(word);
+    await job.run(edited);
+    expect(await job.run(edited, "3333")).toBe(output);
   });
 
   it("shows nothing of a result that it has only borrowed", async () => {
@@ -108,7 +116,7 @@ describe("a changed prompt", () => {
   });
 });
 
-it.each<[string, Work, Work]>([
+it.each<[string, Work, Work, object?]>([
   ["a prompt with an id", write(SUMMARY, { id: "a" }), write("Sing.", { id: "a" })],
   ["a reworded prompt", write(SUMMARY), write(SUMMARY.replace("short", "brief"))],
   [
@@ -116,10 +124,10 @@ it.each<[string, Work, Work]>([
     write(SUMMARY),
     inOrder(write(SUMMARY.replace("short", "long")), write(SUMMARY)),
   ],
-  ["an added call before an id", link("mail"), inOrder(act("audit"), link("mail"))],
+  ["an added call before an id", link("mail"), inOrder(act("audit"), link("mail")), OLDER],
   ["a removed call before an id", inOrder(act("audit"), link("mail")), link("mail")],
-])("%s keeps the approved value", async (_, before, after) => {
-  const job = await Job.approve(before);
+])("%s keeps the approved value", async (_, before, after, team = {}) => {
+  const job = await Job.approve(before, team);
   expect([await job.run(after), await job.run(after)]).toEqual([job.approved, job.approved]);
 });
 
@@ -135,6 +143,24 @@ it.each<[string, Work, Work]>([
   expect(job.starts.journal.effects).toHaveLength(2);
   job.answer("retry");
   expect(await job.run(before, "1111")).toBe(job.approved);
+});
+
+it("a renamed effect stops, and an added one runs, at feature level 8", async () => {
+  // The dispatch of that level does not say which records only read.
+  const run = async (edited: Work): Promise<string> => {
+    const job = await Job.approve(act("book"), OLDER);
+    job.dispatch = { level: 8 };
+    return job.run(edited);
+  };
+  const look: Work = (turn) => turn.effect("look", {}, () => 1, { readOnly: true });
+  expect(await run(inOrder(look, act("reserve")))).toMatch(STOPPED);
+  expect(await run(inOrder(look, act("audit"), act("book")))).toBe('"book"');
+});
+
+it("a step reports that it has caught up only from feature level 9", async () => {
+  const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask("Go on?") }));
+  expect(await starts.start({ level: 8 })).not.toHaveProperty("hasCaughtUp");
+  expect(await starts.start()).toMatchObject({ kind: "waits", hasCaughtUp: true });
 });
 
 it("a prompt that differs within one version stops only a team with the new defaults", async () => {
@@ -165,7 +191,10 @@ describe.each([false, true])("a call that is added to a loop (parallel: %s)", (i
     ["an effect", (name, row) => (turn) => turn.effect(name, row, () => Math.random())],
     ["a model", (name, row) => write(`${SUMMARY} Then ${name} row ${row}.`)],
   ])("as %s keeps all results, and loses no start", async (_, call) => {
-    const job = await Job.approve(loop((row) => call("send", row)));
+    const job = await Job.approve(
+      loop((row) => call("send", row)),
+      OLDER,
+    );
     const edited = loop((row) => inOrder(call("check", row), call("send", row)));
     expect(await job.run(edited)).toBe(job.approved);
     expect(job.starts.journal.effects).toHaveLength(2 * ROWS.length + 1);
@@ -174,7 +203,7 @@ describe.each([false, true])("a call that is added to a loop (parallel: %s)", (i
 
 it("an added call keeps thousands of random values", async () => {
   const draw: Work = async (turn) => Array.from({ length: 3_000 }, () => turn.random());
-  const job = await Job.approve(draw);
+  const job = await Job.approve(draw, OLDER);
   expect(await job.run(inOrder(act("audit"), draw))).toBe(job.approved);
 });
 
@@ -206,7 +235,7 @@ it.each(Array.from({ length: 40 }, (_, seed) => seed + 1))(
       [...before.toSpliced(at, 1), before[at]!],
     ]);
 
-    const job = await Job.approve(toWork(before));
+    const job = await Job.approve(toWork(before), seed % 2 === 0 ? OLDER : {});
     expect(await job.run(toWork(before), "3333")).toBe(job.approved);
     let output = await job.run(toWork(after));
     if (STOPPED.test(output)) {

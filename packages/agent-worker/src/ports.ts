@@ -264,6 +264,7 @@ export type StepOutcome =
       readonly outage?: Outage;
       readonly isKept?: true;
       readonly wakeInMs?: number;
+      readonly hasCaughtUp?: true;
     }
   /** The leader ended the step, or it waits for a person. There is nothing to commit. */
   | { readonly kind: "aborted"; readonly serviceMs: number };

@@ -823,4 +823,14 @@ export interface Turn extends TurnFiles {
    * @example const ticket = turn.uuid();
    */
   uuid(): string;
+  /**
+   * Chooses between old and new code for tasks that were waiting during a deployment. It returns
+   * `false` if the task passed this position before the code had the call, and `true` otherwise.
+   * The first result for a name is recorded, and counts for the rest of the step.
+   * @example
+   * if (turn.patched("log-orders")) {
+   *   await turn.effect("log", {}, () => console.log(turn.input));
+   * }
+   */
+  patched(name: string): boolean;
 }

@@ -88,7 +88,7 @@ export interface EffectCall {
   readonly sharing?: QuestionSharing;
   /** If set, nothing is called here: another agent gets this task. */
   readonly order?: Omit<CallOrder, "task" | "conversation">;
-  /** Text of a question or a prompt. It may be reworded while a step waits. */
+  /** Text of a question or a prompt. A prompt may be reworded while a step waits. */
   readonly words?: string;
   /** All messages for a model, if `words` has only a part of them, or holds them as JSON. */
   readonly messages?: unknown;
@@ -213,6 +213,10 @@ export interface StepJournal {
 export interface JournalPorts {
   /** When the step stops for code that does not fit its records. Default: never. */
   readonly stops?: "afterEdits" | "strict" | undefined;
+  /** The team's default. */
+  readonly stopsAtNewWrites?: boolean;
+  /** Whether the step's code has read `turn.attempt`. */
+  hasReadAttempt?(): boolean;
   readonly recorder: EffectRecorder;
   readonly begin: StepBegin;
   nowMs(): number;
@@ -303,6 +307,9 @@ export function never(): Promise<never> {
 /** The error of a call that `once` forbids. */
 export const ALREADY_BEGUN =
   "The same call has already begun in this task, so it was not made again.";
+
+/** The name of the note that holds the result of `turn.patched`. Its input is the patch's name. */
+export const PATCHED_NOTE = "turn.patched";
 
 /** The name of the question whether an approved call may be tried again. */
 export const ASK_AGAIN = "ask again";

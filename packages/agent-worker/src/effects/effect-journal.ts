@@ -33,15 +33,17 @@ import { CallMaker, type PendingCall } from "./call-maker.ts";
 import { orderedCall } from "./call-order.ts";
 import { CallResults } from "./call-results.ts";
 import { RETRY_ADVICE } from "./call-retries.ts";
-import { type CallDecision, decideCall } from "./decide-call.ts";
+import { type CallDecision, decideCall, type Match } from "./decide-call.ts";
 import type { DeliveredResults } from "./delivered-results.ts";
 import type { DrawSource } from "./derived-randomness.ts";
+import type { CallOrigin } from "./edits/code-changes.ts";
 import {
   checkCall,
   type EffectCall,
   getCallKind,
   type JournalPorts,
   never,
+  PATCHED_NOTE,
   type StepJournal,
 } from "./effect-call.ts";
 import { markSettled, readInput } from "./effect-input.ts";
@@ -62,6 +64,8 @@ import { within } from "./within.ts";
 /** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
 const LONG_STEP_EFFECTS = 64;
 
+export type NoteFields = Pick<EffectCall, "kind" | "id"> & { readonly input?: string };
+
 export class EffectJournal implements StepJournal {
   /** The calls that the code has made so far, without those of agents. */
   otherEffects = 0;
@@ -74,6 +78,7 @@ export class EffectJournal implements StepJournal {
   private readonly results: CallResults;
   private readonly maker: CallMaker;
   private readonly openCalls = new OpenCalls();
+  private readonly patches = new Map<string, boolean>();
   /** Replayed ones too. */
   private modelCalls = 0;
 
@@ -108,7 +113,7 @@ export class EffectJournal implements StepJournal {
     invoke: PendingCall["invoke"],
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { dispatch, ports, phase, matcher, activity, queue, edits } = this.start;
+    const { ports, phase, matcher, activity, edits } = this.start;
     this.noteMove();
     checkCall(this, call);
     if (getCallKind(call).operation === "chat") this.countModelCall();
@@ -133,6 +138,68 @@ export class EffectJournal implements StepJournal {
     const { match, input } = isOfUndo
       ? { match: found, input: read }
       : edits.review(call, read, found, origin);
+    const pending = { call, input, invoke };
+    const { guard } = edits;
+    if (guard === undefined || typeof match !== "string" || this.start.hasMisfit)
+      return this.runMatched(pending, match, origin, undoing);
+
+    const current = { call, input, found: match, ...origin };
+    if (!guard.holds(current)) return this.runMatched(pending, match, origin, undoing);
+
+    await this.start.untilReplayIsIdle();
+    if (phase.isOver) return never();
+    phase.throwIfAborted();
+    const verdict = guard.decide(current);
+    return verdict === "skip"
+      ? this.runMatched(toSkipped(pending), "new", origin, undoing)
+      : this.runMatched(pending, verdict, origin, undoing);
+  }
+
+  /** Runs a call whose record is known, and tells the replay's progress about it. */
+  private runMatched(
+    pending: PendingCall,
+    match: Match,
+    origin: CallOrigin,
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
+    const { progress, guard } = this.start.edits;
+    if (typeof match !== "string") progress.noteClaim(match);
+    // A crash may have come between the intent of a skipped call and its outcome.
+    const isSkipped =
+      typeof match !== "string" && match.kind === "note" && pending.call.kind === "effect";
+    const result =
+      guard?.isInDryRun === true
+        ? this.runDry(pending, match, guard.continueDryRun({ ...pending, ...origin }, match))
+        : this.runFitting(isSkipped ? toSkipped(pending) : pending, match, undoing);
+    if (!progress.hasOtherVersions) return result;
+
+    const note = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
+    // The caller gets the same promise, and with it the error.
+    result.then(note, note);
+    return result;
+  }
+
+  /** See edits/write-guard.ts. */
+  private async runDry({ call }: PendingCall, match: Match, goesOn: boolean): Promise<unknown> {
+    if (goesOn && typeof match === "string")
+      return call.order === undefined ? undefined : { output: "", facts: {} };
+
+    if (typeof match !== "string") {
+      this.start.queue.noteReached(match.n);
+      if (goesOn && match.outcome) return this.results.replay(match, match.outcome, call);
+    }
+    await this.start.untilReplayIsIdle();
+    this.start.phase.throwIfAborted();
+    return this.start.leaveMisfit();
+  }
+
+  private async runFitting(
+    pending: PendingCall,
+    match: Match,
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
+    const { dispatch, matcher, activity, queue } = this.start;
+    const { call, input, invoke } = pending;
     if (this.start.hasMisfit) {
       // Other branches first claim the records that were lent, so that one more run is enough.
       await activity.untilIdle("match");
@@ -147,19 +214,15 @@ export class EffectJournal implements StepJournal {
 
     const isUndoing = this.start.undoing !== undefined;
     const decision = decideCall(call, match, {
-      sought,
+      sought: input.sought,
       matcher,
       attempt: dispatch.attempt,
       isUndoing,
     });
     if (typeof match !== "string") queue.noteReached(match.n);
     if ("record" in decision && decision.record !== match) queue.noteReached(decision.record.n);
-    return this.carryOut(decision, {
-      call,
-      input,
-      invoke,
-      repeats: this.results.repeats.take(call),
-    });
+    if (decision.kind !== "replay") this.start.recordDecisions();
+    return this.carryOut(decision, { ...pending, repeats: this.results.repeats.take(call) });
   }
 
   private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
@@ -222,14 +285,10 @@ export class EffectJournal implements StepJournal {
    * Records a value that the step itself made, before any call that may depend on it. `make` gets
    * the `seq` of the last result that the code got.
    */
-  note<T>(
-    name: string,
-    make: (after: number) => T,
-    about: Pick<EffectCall, "kind" | "id"> = { kind: "note" },
-  ): T {
+  note<T>(name: string, make: (after: number) => T, about: NoteFields = { kind: "note" }): T {
     const { ports, matcher, queue } = this.start;
     this.noteMove();
-    const call = { ...about, name, input: null, onDoubt: "sameKey" } as const;
+    const call = { name, input: null, ...about, onDoubt: "sameKey" } as const;
     const input = readInput(call, ports.begin);
     const match = matcher.find(input.sought);
     const record = typeof match === "string" ? undefined : match;
@@ -245,6 +304,21 @@ export class EffectJournal implements StepJournal {
       this.log.record(place.n, outcome, 0);
     });
     return value;
+  }
+
+  /** The first result for a name counts for the whole step, and is recorded. */
+  patched(name: string): boolean {
+    const about = { kind: "note", id: name, input: name } as const;
+    checkCall(this, { ...about, name: PATCHED_NOTE, onDoubt: "sameKey" });
+    const isPatched =
+      this.patches.get(name) ?? this.note(PATCHED_NOTE, () => this.decidePatch(name), about);
+    this.patches.set(name, isPatched);
+    return isPatched;
+  }
+
+  /** For a name without a record. An undo only replays, so the task has passed every position. */
+  protected decidePatch(_name: string): boolean {
+    return this.start.undoing === undefined && !this.start.edits.progress.isInPast;
   }
 
   /** The function of a call does not run in a replay, so its random values need no record. */
@@ -315,6 +389,13 @@ export class EffectJournal implements StepJournal {
     return isAtRest && (isWide || isLong) && hasReplayedAll && !this.broken;
   }
 
+  /** Whether the suspended step has done all that it can with the results of its records. */
+  get hasCaughtUp(): boolean {
+    const { ports, undoing, edits, isAtRest, hasLevel9 } = this.start;
+    const isStored = ports.stops !== undefined && hasLevel9;
+    return isStored && isAtRest && !undoing && edits.progress.findAhead() === undefined;
+  }
+
   /** Gives a kept step the new answers. Returns false if it must be replayed instead. */
   resume(next: Dispatch): boolean {
     const { phase, waits, isAtRest } = this.start;
@@ -340,12 +421,15 @@ export class EffectJournal implements StepJournal {
    * The step's code has returned. Stays pending while a person is being asked, because the returned
    * result does not count then.
    */
-  async closeAfterReturn(): Promise<void> {
-    const { phase, heldFailures, queue, matcher, undoing, ports } = this.start;
+  async closeAfterReturn(isHandoff = false): Promise<void> {
+    const { phase, heldFailures, queue, matcher, undoing, ports, edits } = this.start;
     if (this.isAsking) await phase.gate;
-    this.start.edits.check();
+    edits.fit.check();
+    edits.guard?.checkEnd(isHandoff);
+    edits.check();
     if (this.start.hasMisfit) return this.start.leaveMisfit();
 
+    this.start.recordDecisions();
     heldFailures.record();
     phase.end("returned");
     await queue.end();
@@ -360,6 +444,7 @@ export class EffectJournal implements StepJournal {
     this.checkThrow(thrown);
     if (this.start.hasMisfit) return this.start.leaveMisfit();
 
+    this.start.recordDecisions();
     // The next attempt calls again what had failed, even if this one never got the failure.
     for (const n of this.results.undeliveredFailures) attemptEnd.noteLateFailure(n);
     phase.end("threw");
@@ -373,7 +458,7 @@ export class EffectJournal implements StepJournal {
       edits.stopForInput(error);
 
     // The failure of a call takes its usual way, because another attempt may succeed.
-    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) edits.fit.checkThrow(error);
+    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) edits.checkThrow(error);
     edits.check();
   }
 
@@ -427,4 +512,10 @@ export class EffectJournal implements StepJournal {
   explainLackOfProgress(thrown: unknown): string | undefined {
     return this.start.attemptEnd.explainLackOfProgress(thrown);
   }
+}
+
+/** A skipped effect is recorded as a note with its name and input, so every replay finds it. */
+function toSkipped({ call, input }: PendingCall): PendingCall {
+  const note = { kind: "note", name: call.name, input: call.input, onDoubt: "sameKey" } as const;
+  return { call: note, input, invoke: () => undefined };
 }

@@ -9,11 +9,12 @@
 
 /**
  * Why something waits, in the order of release. `match`: a call looks for its record among those
- * that are left. `doubt`: a person is to say whether a call has happened. The others suspend the
- * step, for a service, for an answer or a sleep, and for a called agent.
+ * that are left. `write`: a new write of edited code is held (edits/write-guard.ts). `doubt`: a
+ * person is to say whether a call has happened. The others suspend the step, for a service, for an
+ * answer or a sleep, and for a called agent.
  */
-export type Rank = "match" | "outage" | "doubt" | "question" | "subagent";
-const RANKS: readonly Rank[] = ["match", "outage", "doubt", "question", "subagent"];
+export type Rank = "match" | "write" | "outage" | "doubt" | "question" | "subagent";
+const RANKS: readonly Rank[] = ["match", "write", "outage", "doubt", "question", "subagent"];
 /**
  * Iterations of the event loop without a call. By then, pending promises and pipes have done their
  * work.

@@ -34,6 +34,7 @@ export function createOutcomeCommand(
           ...id,
           ...(outcome.asks === undefined ? {} : { asks: outcome.asks }),
           ...(outcome.outage && { outage: outcome.outage }),
+          ...(outcome.hasCaughtUp && { hasCaughtUp: true }),
           ...(outcome.isKept && { isKept: true }),
           ...(outcome.wakeInMs !== undefined && { wakeInMs: outcome.wakeInMs }),
           assign: [],

@@ -2,16 +2,17 @@
  * The state of one start of a step, which the parts of the journal share. It also ends the start
  * when the step must wait.
  */
-import type { Dispatch, JournalEntry, Outage } from "@triad/protocol";
+import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/protocol";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
 import { AttemptEnd } from "./attempt-end.ts";
 import { DeliveredResults } from "./delivered-results.ts";
 import { CodeChanges } from "./edits/code-changes.ts";
+import { DECISIONS_NOTE, isOperatorRecord } from "./edits/operator-answers.ts";
 import { isStop, type Stop, toStopQuestion } from "./edits/stop-question.ts";
-import { ASK_AGAIN, type JournalPorts, never } from "./effect-call.ts";
+import { ASK_AGAIN, type EffectCall, type JournalPorts, never } from "./effect-call.ts";
 import { readInput } from "./effect-input.ts";
 import { EffectLog, type Place } from "./effect-log.ts";
-import { JournalRoom } from "./effect-outcome.ts";
+import { createOutcome, JournalRoom } from "./effect-outcome.ts";
 import { HeldFailures } from "./held-failures.ts";
 import { OpenWaits } from "./open-waits.ts";
 import { Phase } from "./phase.ts";
@@ -40,12 +41,13 @@ export class StepStart {
   /** The highest effect number of earlier starts. */
   readonly lastRecordedNumber: number;
   private lastNumber: number;
+  private replayIdle: Promise<void> | undefined;
   /** Set while the step is suspended, and its code stands where a replay would come to stand. */
   isAtRest = false;
 
   constructor(dispatch: Dispatch, ports: JournalPorts) {
     const all = listRecords(dispatch);
-    const records = all.filter((record) => !isStop(record));
+    const records = all.filter((record) => !isOperatorRecord(record));
     this.dispatch = dispatch;
     this.ports = ports;
     this.delivered = new DeliveredResults(dispatch);
@@ -85,6 +87,34 @@ export class StepStart {
     return { n: ++this.lastNumber, name, inputDigest };
   }
 
+  /** Resolves when each branch has claimed the records that it can reach. */
+  untilReplayIsIdle(): Promise<void> {
+    // Held writes share one wait, so that they still run in parallel afterwards.
+    this.replayIdle ??= this.activity.untilIdle("write").then(() => {
+      this.replayIdle = undefined;
+    });
+    return this.replayIdle;
+  }
+
+  /** Records what the answers of operators have decided, so that it survives a deployment. */
+  recordDecisions(): void {
+    const { answers, guard } = this.edits;
+    if (guard === undefined) return;
+    guard.dismissAnsweredWrites();
+
+    // A step at its limit of effects rather stops again than fails.
+    while (this.lastNumber + 1 < limits.EFFECTS_MAX) {
+      const decisions = answers.takeUnrecorded();
+      if (decisions.length === 0) return;
+      const name = DECISIONS_NOTE;
+      const call: EffectCall = { kind: "note", name, input: null, onDoubt: "sameKey" };
+      const input = readInput(call, this.ports.begin);
+      const place = this.createPlace(input.sought);
+      void this.log.propose(place, call, input);
+      this.log.record(place.n, createOutcome(call, decisions), 0);
+    }
+  }
+
   /** Frees the worker. The cluster starts the step again when a wait has ended. */
   async suspend(outage?: Outage): Promise<never> {
     if (this.phase.isOver) return never();
@@ -92,6 +122,7 @@ export class StepStart {
     if (this.hasMisfit) return this.leaveMisfit();
 
     const wakeInMs = this.activity.getBackoffLeftMs();
+    this.recordDecisions();
     this.phase.end("suspended");
     this.isAtRest = outage === undefined && wakeInMs === undefined;
     this.heldFailures.record();
@@ -110,6 +141,7 @@ export class StepStart {
     const { misfit } = this.edits.fit;
     if (this.phase.isOver || misfit === undefined) return never();
 
+    if (misfit !== "rerun") this.recordDecisions();
     this.phase.end("suspended");
     this.heldFailures.record();
     await this.endCalls();
@@ -134,7 +166,9 @@ export class StepStart {
   private async askStaff(stop: Stop): Promise<number> {
     const call = toStopQuestion(stop);
     const input = readInput(call, this.ports.begin);
-    const open = this.edits.stops.find(({ isOpen, like }) => isOpen && like === input.sought.like);
+    const open = this.edits.answers.stops.find(
+      ({ isOpen, like }) => isOpen && like === input.sought.like,
+    );
     if (open !== undefined) return open.n;
 
     const place = this.createPlace(input.sought);

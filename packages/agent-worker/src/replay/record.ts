@@ -123,9 +123,13 @@ export class TaskRecord {
   }
 
   /** The value that the step has noted, such as its time. */
-  noted(name: string, { task, step }: Place): string | undefined {
+  noted(name: string, { task, step }: Place, input?: string): string | undefined {
     return this.past.calls.find(
-      (call) => call.name === name && call.task === task && call.step === step,
+      (call) =>
+        call.name === name &&
+        call.task === task &&
+        call.step === step &&
+        (input === undefined || call.input === input),
     )?.value;
   }
 }

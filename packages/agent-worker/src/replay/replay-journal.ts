@@ -4,9 +4,14 @@
  */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
-import { type EffectCall, getCallKind, type JournalPorts } from "../effects/effect-call.ts";
+import {
+  type EffectCall,
+  getCallKind,
+  type JournalPorts,
+  PATCHED_NOTE,
+} from "../effects/effect-call.ts";
 import { readInput } from "../effects/effect-input.ts";
-import { EffectJournal } from "../effects/effect-journal.ts";
+import { EffectJournal, type NoteFields } from "../effects/effect-journal.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
 import { recordToError } from "../effects/thrown-error.ts";
 import type { UndoWork } from "../effects/undo-work.ts";
@@ -88,13 +93,14 @@ export class ReplayJournal extends EffectJournal {
     );
   }
 
-  override note<T>(
-    name: string,
-    make: (after: number) => T,
-    about?: Pick<EffectCall, "kind" | "id">,
-  ): T {
+  override note<T>(name: string, make: (after: number) => T, about?: NoteFields): T {
     const value = about === undefined ? this.owner.record.noted(name, this.place) : undefined;
     return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
+  }
+
+  /** A task without the note has passed this position with code that lacked the patch. */
+  protected override decidePatch(name: string): boolean {
+    return this.owner.record.noted(PATCHED_NOTE, this.place, JSON.stringify(name)) === "true";
   }
 
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {

@@ -221,11 +221,14 @@ export class StepRunner {
   private returned(fence: number, result: unknown): void {
     const held = this.running.get(fence);
     if (held === undefined) return;
-    const effects = held.turn.effectsSoFar;
+    // Edited code may return before its first call.
+    const { effects: ended, openEffects: open } = held.dispatch;
+    const effects =
+      ended?.length || open?.length ? held.turn.effectsOfPast : held.turn.effectsSoFar;
     if (effects === undefined) this.settle(fence, () => this.finished(held, result));
     else
       void effects
-        .closeAfterReturn()
+        .closeAfterReturn(Object(result).kind === "handoff")
         .then(() => this.settle(fence, () => this.finished(held, result)));
   }
 
@@ -267,6 +270,7 @@ export class StepRunner {
         ...(asks === undefined ? {} : { asks }),
         ...(outage && { outage }),
         ...(wakeInMs !== undefined && { wakeInMs }),
+        ...(held.turn.effectsSoFar?.hasCaughtUp && { hasCaughtUp: true }),
         ...(this.kept?.keep(held.dispatch, held.turn) && { isKept: true }),
       });
     else if (how === "replay") this.close(fence, { kind: "again", isReplay: true, serviceMs });

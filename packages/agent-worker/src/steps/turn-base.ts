@@ -30,6 +30,7 @@ import type { StepBegin } from "../effects/guesses/transient-values.ts";
 import { hashJson, serializeInput } from "../effects/input-digest.ts";
 import { markOutage, OutageWaits } from "../effects/outages.ts";
 import { sha256 } from "../sha256.ts";
+import { invalid } from "../tools/arguments.ts";
 import { askPerson } from "../tools/ask-person.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { sleep } from "../tools/sleep.ts";
@@ -47,7 +48,6 @@ export abstract class TurnBase {
   readonly step: number;
   readonly agent: string;
   readonly conversation: string;
-  readonly attempt: number;
   readonly user: string | undefined;
   /** Undefined before the step's first call. */
   callClocksSoFar: CallClocks | undefined;
@@ -66,6 +66,7 @@ export abstract class TurnBase {
   private wanted: Requirements | undefined;
   private events: readonly TranscriptEvent[] | undefined;
   private contextVector: Float32Array | undefined;
+  private hasReadAttempt = false;
   private key: string | undefined;
   private logger: Logger | undefined;
   private journal: EffectJournal | undefined;
@@ -88,7 +89,6 @@ export abstract class TurnBase {
     this.step = dispatch.step;
     this.agent = dispatch.agent;
     this.conversation = dispatch.conversation;
-    this.attempt = dispatch.attempt;
     this.user = dispatch.user;
     this.dispatch = dispatch;
     this.definition = definition;
@@ -100,6 +100,11 @@ export abstract class TurnBase {
       prompts: this.prompts,
       version: surroundings.version,
     };
+  }
+
+  get attempt(): number {
+    this.hasReadAttempt = true;
+    return this.dispatch.attempt;
   }
 
   get input(): string {
@@ -199,7 +204,7 @@ export abstract class TurnBase {
       agent: this.agent,
       task: this.task,
       step: this.step,
-      attempt: this.attempt,
+      attempt: this.dispatch.attempt,
     });
     return this.logger;
   }
@@ -289,6 +294,8 @@ export abstract class TurnBase {
       halt,
       outages: this.outages,
       stops: this.stopRule,
+      stopsAtNewWrites: defaults.stopsAtNewWrites,
+      hasReadAttempt: () => this.hasReadAttempt,
       modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
       onResult: () => this.callClocks.noteProgress(),
       throwsRecordedErrors: defaults.throwsRecordedErrors,
@@ -400,6 +407,12 @@ export abstract class TurnBase {
 
   lastResultAt(): number {
     return this.effects.delivered.latestAt ?? this.stepTime();
+  }
+
+  patched(name: string): boolean {
+    if (typeof name !== "string" || name === "" || name.length > limits.NAME_LENGTH_MAX)
+      throw invalid("turn.patched", `the name must have 1 to ${limits.NAME_LENGTH_MAX} characters`);
+    return this.effects.patched(name);
   }
 
   random(): number {

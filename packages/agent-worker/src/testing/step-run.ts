@@ -46,6 +46,11 @@ export interface StandIns {
    * of the input.
    */
   readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
+  /**
+   * What `turn.patched` returns, by the name of the patch. Use `false` to test the code that older
+   * tasks still run. Default: `true`, as for a new task.
+   */
+  readonly patched?: Readonly<Record<string, boolean>>;
 }
 
 export interface StepGiven extends StandIns {

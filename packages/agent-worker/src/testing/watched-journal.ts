@@ -29,6 +29,8 @@ export interface JournalWatch {
   readonly unrecorded: ToolRun[];
   /** The tools with which the agent calls others. `calls` has their stand-ins. */
   readonly agentTools: readonly string[];
+  /** The results of `turn.patched` that the test has set. */
+  readonly patched: ReadonlyMap<string, boolean>;
   /** Stops the test. */
   fail(error: unknown): void;
 }
@@ -117,6 +119,10 @@ export class WatchedJournal extends EffectJournal {
     return standIn === undefined
       ? this.asWritten(name, isUnrecorded ? "unrecorded tool" : "tool", run)
       : run();
+  }
+
+  protected override decidePatch(name: string): boolean {
+    return this.watch.patched.get(name) ?? super.decidePatch(name);
   }
 
   /** What a stand-in has done is never undone by the real function. */

@@ -259,20 +259,16 @@ describe("a repeated call", () => {
     ["Shal I send it?", "Shall I send it?"],
     ["Shall I send it?", "May I send it now?"],
     ["Should I send the letter to Ada?", "May I send this letter to Ada?"],
-  ])(
-    "of turn.ask gets its answer although the question was reworded: %s %s",
-    async (before, after) => {
-      const starts = new StepStarts(async (turn) =>
-        turn.finish({ output: await turn.ask(before) }),
-      );
-      await starts.start();
-      starts.journal.resolve({ value: '"yes"' });
-      starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
-      expect(await starts.start()).toMatchObject({ output: "yes" });
-    },
-  );
+  ])("of turn.ask is asked again if the question was reworded: %s %s", async (before, after) => {
+    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
+    await starts.start();
+    starts.journal.resolve({ value: '"yes"' });
+    starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
+    await starts.start();
+    expect(starts.journal.question).toBe(after);
+  });
 
-  test("of turn.ask whose numbers change at every start is asked only twice", async () => {
+  test("of turn.ask whose numbers change at every start is asked twice, and then stops", async () => {
     let price = 100;
     const starts = new StepStarts(async (turn) =>
       turn.finish({ output: await turn.ask(`The price is ${++price}. Shall I buy?`) }),
@@ -281,6 +277,9 @@ describe("a repeated call", () => {
       expect(await starts.start()).toMatchObject({ kind: "waits" });
       starts.journal.resolve({ value: answer });
     }
+    await starts.start();
+    expect(starts.journal.question).toContain("its question differs in each replay");
+    starts.journal.resolve({ value: '"keep"' });
     expect(await starts.start()).toMatchObject({ output: "yes, still" });
   });
 
@@ -338,7 +337,7 @@ describe("a repeated call", () => {
     const starts = new StepStarts(async (turn) => {
       await turn.effect("pay", {}, does("paid", null));
       const { text } = await turn.generate({ prompt: "Write a letter." });
-      return turn.finish({ output: await turn.ask(`Shal I send "${text}"?`) });
+      return turn.finish({ output: await turn.ask(`Shall I send "${text}"?`) });
     });
     expect(await starts.start()).toMatchObject({ kind: "waits" });
     starts.journal.resolve({ value: '"yes"' });

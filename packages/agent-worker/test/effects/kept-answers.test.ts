@@ -39,24 +39,6 @@ test("an answer after which the step called something stays, and the error names
 });
 
 test.each([
-  ["Soll ich die Bestellug abschicken?", "Soll ich die Bestellung abschicken?", true],
-  ["Kan ich die Rechnung senden?", "Kann ich Ihnen die Rechnung senden?", true],
-  ["¿Envio el paquete?", "¿Envío el paquete?", true],
-  ["Shall dhl bring the Invoice?", "Shall DHL bring the invoice?", true],
-  ["Soll Anna die Rechnung bezahlen?", "Soll Jonas die Rechnung bezahlen?", false],
-  ["Soll ich Rechnung 17 bezahlen?", "Soll ich Rechnung 18 bezahlen?", false],
-])(
-  "an edited question keeps its answer only if it is about the same: %s %s",
-  async (before, after, isKept) => {
-    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
-    await starts.start();
-    starts.journal.resolve({ value: '"yes"' });
-    starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
-    expect((await starts.start()).kind).toBe(isKept ? "finished" : "waits");
-  },
-);
-
-test.each([
   ["now", {}, 2],
   ["lastResultAt", {}, 3],
   ["now", { unpinned: true }, 3],

@@ -43,15 +43,17 @@ test("an approval does not count for a similar question about something else", a
 
 test.each([
   ["Rent a tent for 900 euros?", "Shall we rent a tent for 900 euros?"],
+  ["Pay 400 euros back?", "Pay 400 pounds back?"],
   ["Send it to Ada?", "Would you like to send it to Ada?"],
-])("the answer to %j counts for %j after an edit of the code", async (before, after) => {
+])("the answer to %j does not count for %j after an edit of the code", async (before, after) => {
   const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
   starts.version = "1111";
   await starts.start();
   starts.journal.resolve({ value: '"yes"' });
   starts.version = "2222";
   starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
-  expect(await starts.start()).toMatchObject({ output: "yes" });
+  await starts.start();
+  expect(starts.journal.question).toBe(after);
 });
 
 test("a prompt that was reworded in an edit of the code keeps its answer", async () => {

@@ -21,8 +21,8 @@ export function addStopCommands(
     .addArgument(
       new Argument(
         "<answer>",
-        "replay the step, keep the recorded result, or go on with a new one",
-      ).choices(["retry", "keep", "redo"]),
+        "replay the step, keep the recorded result, skip the new call, or make it",
+      ).choices(["retry", "keep", "skip", "redo"]),
     )
     .action(async (group: string, answer: string, options) =>
       done(await (await load()).runStopsAnswer(group, answer, options)),

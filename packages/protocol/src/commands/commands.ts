@@ -280,6 +280,8 @@ const stepWaits = z.object({
   isKept: optional(z.literal(true)),
   /** The backoff of one of its calls ends after this time. The step then starts again. */
   wakeInMs: optional(whole),
+  /** Its code has done all that it can with the results of its records. From level 9. */
+  hasCaughtUp: optional(z.literal(true)),
   assign,
 });
 /**

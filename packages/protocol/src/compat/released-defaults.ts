@@ -10,5 +10,6 @@ export type ReleasedDefaults = Omit<
   | "overtakesWaitingCalls"
   | "releasesEndedStarts"
   | "retriesInPlace"
+  | "stopsAtNewWrites"
   | "stopsAtReplacedCalls"
 >;

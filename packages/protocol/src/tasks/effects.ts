@@ -158,6 +158,10 @@ const found = {
   /** The beginning of a question. */
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
   draws: optional(drawsSchema),
+  /** The call changes nothing outside. From feature level 9, like `isUndo`. */
+  readOnly: optional(z.literal(true)),
+  /** An undo has made this call, and not the step's code. */
+  isUndo: optional(z.literal(true)),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /** One of its tries may have happened, and has no result. From feature level 3, like `round`. */

@@ -50,6 +50,16 @@ const ROWS = {
     ],
     without: [false, "such a call is made anew, and the earlier approval still counts"],
   }),
+  stopsAtNewWrites: defineRow({
+    "1.0": [
+      true,
+      "after a deployment, a [task stops](../steps/code-changes.md) before any new write at a position that it has passed, and before a new write or hand-off while the code omits a recorded write",
+    ],
+    without: [
+      false,
+      "an added write runs, even if it was split from a recorded one. The task stops only if a recorded write is also missing before the wait",
+    ],
+  }),
   calledAgentsRemember: defineRow<boolean>({
     "0.6": [
       true,

@@ -228,6 +228,11 @@ export const dispatchBodySchema = z.object({
   /** The undo asks nobody in this start. From feature level 8. */
   asksLater: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
+  /**
+   * The last start of this attempt that was suspended with `hasCaughtUp` (see StepWaits), and the
+   * number of effects at that time. From feature level 9.
+   */
+  lastSuspension: optional(z.object({ start: whole, effects: whole })),
   /** So many of the step's earlier attempts don't count towards its limit. */
   forgiven: optional(whole),
   /**

@@ -1,6 +1,6 @@
 /**
  * A short sketch of a text. It shows whether two texts are similar when only the sketch of one is
- * left, so that an edited prompt or question is recognized. MinHash over groups of three
+ * left, so that an edited prompt is recognized. MinHash over groups of three
  * characters: 28 values of four bits.
  */
 

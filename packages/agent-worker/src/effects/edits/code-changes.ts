@@ -1,35 +1,53 @@
 /**
- * What the journal does about edits of a step's code. past-fit.ts checks the calls, and
- * recorded-draws.ts the random values. If they find a misfit, the start ends: the code runs
- * again with what was found, or the step stops and asks the staff.
+ * What the journal does about edits of a step's code. past-fit.ts finds the records of changed
+ * calls, write-guard.ts checks new writes and the end of the step, and recorded-draws.ts the random
+ * values. If they find a misfit, the start ends: the code runs again with what was found, or the
+ * step stops and asks an operator.
  */
 import type { Dispatch, TaskError } from "@triad/protocol";
-import { compareVersion, type RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import {
+  compareVersion,
+  hasSameInput,
+  isSettled,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
 import type { EffectMatcher } from "../../core/index.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import type { ReadInput } from "../effect-input.ts";
 import { GivenResults } from "./given-results.ts";
-import { type Findings, isUsable, PastFit } from "./past-fit.ts";
+import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
+import { type Findings, PastFit } from "./past-fit.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
-import { RecordedPast } from "./recorded-past.ts";
-import { type CurrentCall, isStop, readStaffAnswers } from "./stop-question.ts";
+import { isUsable, RecordedPast } from "./recorded-past.ts";
+import { ReplayProgress } from "./replay-progress.ts";
+import type { CurrentCall } from "./stop-question.ts";
+import { WriteGuard } from "./write-guard.ts";
 
 /** Where the code stood when it made a call. */
-interface CallOrigin {
+export interface CallOrigin {
   readonly position: number;
   readonly drawn: Drawn | undefined;
+  /** See ReplayProgress. */
+  readonly isBeforeSuspension: boolean;
 }
 
-/** All runs of one start have the same dispatch. */
-const findingsByStart = new WeakMap<Dispatch, Findings>();
+/** From this feature level on, a dispatch says which recorded calls only read. */
+const READ_ONLY_LEVEL = 9;
+
+/** What outlasts a run of the code. All runs of one start have the same dispatch. */
+const keptByStart = new WeakMap<Dispatch, { findings: Findings; answers: OperatorAnswers }>();
 
 export class CodeChanges {
   readonly given: GivenResults = new GivenResults();
   readonly fit: PastFit;
-  /** The step's earlier stops. No call of its code has these records. */
-  readonly stops: readonly RecordedEffect[];
+  readonly progress: ReplayProgress;
+  readonly answers: OperatorAnswers;
+  /** Undefined if all records are of this version, or if the step never stops. */
+  readonly guard: WriteGuard | undefined;
+  private readonly past: RecordedPast;
+  private readonly matcher: EffectMatcher;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   private readonly mayStop: boolean;
@@ -43,21 +61,19 @@ export class CodeChanges {
     ports: JournalPorts,
   ) {
     const { version } = ports.begin;
-    const records = all.filter((record) => !isStop(record));
-    this.stops = all.filter(isStop);
-
+    const records = all.filter((record) => !isOperatorRecord(record));
+    this.matcher = matcher;
     this.mayStop = ports.stops !== undefined;
     // Release 0.8.0 recorded no random values. In a step that began on it, a changed value must not
     // outlast a rollback.
     this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
 
-    const findings = findingsByStart.get(dispatch) ?? {
-      owned: new Set(),
-      addedEffects: new Set(),
-      hasLoanFailed: false,
-      drawsEarly: false,
+    const { findings, answers } = keptByStart.get(dispatch) ?? {
+      findings: createFindings(),
+      answers: new OperatorAnswers(all, version),
     };
-    if (records.length > 0) findingsByStart.set(dispatch, findings);
+    if (records.length > 0) keptByStart.set(dispatch, { findings, answers });
+    this.answers = answers;
 
     // A call that is repeated after an error may lead elsewhere (C4 of the matcher).
     const isRetry =
@@ -65,40 +81,56 @@ export class CodeChanges {
       records.every(({ attempt }) => attempt < dispatch.attempt);
     const isUndoing = dispatch.undoes === true;
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
+    const knowsReads = (dispatch.level ?? 0) >= READ_ONLY_LEVEL;
     const past = new RecordedPast(this.mayStop ? records : [], matcher, version);
-    const staffAnswers = readStaffAnswers(this.stops, version);
-    const { given, stops } = this;
-    this.fit = new PastFit({
-      past,
-      given,
+    const { given } = this;
+    const parts = { past, given, matcher, findings, answers };
+    const fit = new PastFit({ ...parts, isStrict, isUndoing, knowsReads });
+    const progress = new ReplayProgress(records, {
+      dispatch,
       matcher,
-      findings,
-      staffAnswers,
-      stops,
-      isStrict,
-      isUndoing,
+      version,
+      isDismissed: (record) => answers.isDismissed(record),
+      hasReadAttempt: () => ports.hasReadAttempt?.() === true,
     });
-    this.draws = new RecordedDraws(records, { past, given, findings, fit: this.fit });
+    const { stopsAtNewWrites = false } = ports;
+    this.past = past;
+    this.fit = fit;
+    this.progress = progress;
+    this.guard =
+      past.isEdited && !isUndoing
+        ? new WriteGuard({ ...parts, fit, progress, stopsAtNewWrites })
+        : undefined;
+    this.draws = new RecordedDraws(records, { past, given, findings, fit });
     this.held = past.isEdited ? [] : undefined;
   }
 
   /** Call this at once when the code makes a call. */
   readOrigin(): CallOrigin {
-    return { position: this.given.position, drawn: this.draws.takeDrawn() };
+    const { isBeforeSuspension } = this.progress;
+    return { position: this.given.position, drawn: this.draws.takeDrawn(), isBeforeSuspension };
   }
 
   mayGuess(record: RecordedEffect): boolean {
-    return !this.mayStop || this.fit.mayGuess(record);
+    if (!this.mayStop || this.guard?.isInDryRun === true) return true;
+    // After "redo", a question that differs in each replay is asked once more.
+    const isRepeatedQuestion = isSettled(record.like) && record.question !== undefined;
+    if (isRepeatedQuestion && this.answers.listRedos().some((n) => n > record.n)) return false;
+    return this.fit.mayGuess(record);
   }
 
   /** Returns the record that counts for a call, and its input with the new random values. */
   review(
     call: EffectCall,
     input: ReadInput,
-    found: Match,
+    matched: Match,
     { position, drawn }: CallOrigin,
   ): { match: Match; input: ReadInput } {
     const current: CurrentCall = { call, input, position };
+    const found = typeof matched === "string" ? (this.claimKept(current) ?? matched) : matched;
+    if (this.guard?.isInDryRun === true) return { match: found, input };
+    if (typeof matched !== "string") this.checkQuestion(current, matched);
+
     const match = this.fit.review(current, found);
     const lent = typeof found === "string" && match === found && this.fit.findLoan(current);
     if (lent) this.draws.noteReclaimed(lent.recorded, drawn);
@@ -123,9 +155,18 @@ export class CodeChanges {
     for (const show of held) show();
   }
 
+  /** Edited code must not throw before the end of its records: an undo could not reach them. */
+  checkThrow(error: TaskError): void {
+    const recorded = this.guard && this.progress.findAhead();
+    if (recorded === undefined) return;
+
+    const reason = `it throws before the end of its recorded calls: ${error.message}`;
+    this.fit.giveBackOrStop({ reason, recorded, end: error });
+  }
+
   /** The task's input was accepted, and no longer fits. */
   stopForInput(error: TaskError): void {
-    if (this.mayStop) this.fit.stop({ reason: error.message, error });
+    if (this.mayStop) this.fit.stop({ reason: error.message, end: error });
   }
 
   /** Shows something to readers, but not while it may come from another call's result. */
@@ -134,4 +175,32 @@ export class CodeChanges {
     if (this.held === undefined) show();
     else this.held.push(show);
   }
+
+  /** The record that an operator's "keep" has given to this call. */
+  private claimKept(current: CurrentCall): RecordedEffect | undefined {
+    const kept = this.answers.listKept(current).flatMap((n) => this.past.get(n) ?? []);
+    const record = kept.find((one) => this.matcher.isFree(one));
+    return record && this.matcher.claim(record);
+  }
+
+  /** The matcher gives a question that differs in each replay the answer to its repeat (C5). */
+  private checkQuestion(current: CurrentCall, recorded: RecordedEffect): void {
+    const { call, input } = current;
+    const isRepeat = input.sought.isQuestion && call.id === undefined && isSettled(recorded.like);
+    if (!this.mayStop || !isRepeat || hasSameInput(recorded, input.sought)) return;
+    if (this.answers.covers("keep", current)) return;
+
+    const reason = "its question differs in each replay, so the answer was given to another text";
+    this.fit.stopDespiteRedo({ reason, recorded, current, mayKeep: true });
+  }
+}
+
+function createFindings(): Findings {
+  return {
+    owned: new Set(),
+    addedEffects: new Set(),
+    hasLoanFailed: false,
+    drawsEarly: false,
+    dryRun: "none",
+  };
 }

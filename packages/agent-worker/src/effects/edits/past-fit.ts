@@ -7,14 +7,12 @@
  *   called until the code reaches a record that followed the borrowed one.
  * - E2: If a later call owns that record, or the code can't get so far, the code runs again without
  *   the loan. The new call is then the record's rival, and only models and reads may run.
- * - E3: A loan holds if the call is only reworded (C2 of the matcher), or if the staff says "keep".
+ * - E3: A loan holds if the call is only reworded (C2 of the matcher), or if an operator says "keep".
  * - E4: The step stops if a new value would replace one that other records have followed.
- * - E5: It also stops if edited code throws before the end of its records. An undo replays the
- *   code, so it could not reach the later calls.
- * - E6: These rules apply to records of another version. With `isStrict`, they also apply to each
+ * - E5: These rules apply to records of another version. With `isStrict`, they also apply to each
  *   record that a wait has followed.
  */
-import type { KindName, TaskError } from "@triad/protocol";
+import type { KindName } from "@triad/protocol";
 import {
   type EffectMatcher,
   findReworded,
@@ -26,20 +24,23 @@ import {
 import type { Match } from "../decide-call.ts";
 import type { EffectCall } from "../effect-call.ts";
 import type { GivenResults } from "./given-results.ts";
-import { follows, type RecordedPast } from "./recorded-past.ts";
-import { type CurrentCall, type Stop, wasRedone } from "./stop-question.ts";
+import type { OperatorAnswers } from "./operator-answers.ts";
+import { follows, isUsable, type RecordedPast } from "./recorded-past.ts";
+import type { CurrentCall, Stop } from "./stop-question.ts";
 
 /** What earlier runs of this start have shown. It only grows, so the runs come to an end. */
 export interface Findings {
-  /** The records that calls have found as their own after they were lent. */
+  /** The records that calls have found as their own after they were lent, or in the dry run. */
   readonly owned: Set<number>;
-  /** The names of the effects that had borrowed these. They are added, and not renamed. */
+  /** The names of the effects that had borrowed such a record. They are added, and not renamed. */
   readonly addedEffects: Set<string>;
   hasLoanFailed: boolean;
   /** See recorded-draws.ts. */
   drawsEarly: boolean;
   /** A record whose random values go to an added call. */
   misdrawn?: number;
+  /** See write-guard.ts. `returned`: the step's code has come to its end in the dry run. */
+  dryRun: "none" | "begun" | "returned";
 }
 
 interface FitParts {
@@ -47,18 +48,19 @@ interface FitParts {
   readonly given: GivenResults;
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
-  readonly staffAnswers: ReadonlySet<unknown>;
-  readonly stops: readonly RecordedEffect[];
+  readonly answers: OperatorAnswers;
   readonly isStrict: boolean;
   /** An undo borrows records to find its calls, and never stops. */
   readonly isUndoing: boolean;
+  /** Whether the records of reads have `readOnly`. */
+  readonly knowsReads: boolean;
 }
 
 interface Loan {
   readonly recorded: RecordedEffect;
   readonly current: CurrentCall;
-  /** Otherwise it only shows whether a later call owns the record. */
-  readonly holds: boolean;
+  /** Why it holds (E3). Without a reason, it only shows whether a later call owns the record. */
+  readonly holds: "reworded" | "kept" | undefined;
 }
 
 interface Rival {
@@ -98,13 +100,13 @@ export class PastFit {
 
   /** The matcher still finds the records that can't be borrowed by their words. */
   mayGuess(record: RecordedEffect): boolean {
-    const { past, staffAnswers } = this.parts;
+    const { past, answers } = this.parts;
     const isCovered =
       WORDED.has(record.kind) && record.after !== undefined && past.isOfOtherCode(record);
     if (!isCovered || !isUsable(record)) return true;
 
     // After "redo" nothing is borrowed, but a reworded call still keeps its result.
-    return staffAnswers.has("redo") && this.mayBeReworded(record);
+    return answers.has("redo");
   }
 
   /** Takes what the matcher has found for a call, and returns what counts. */
@@ -135,25 +137,26 @@ export class PastFit {
         this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current });
       }
     }
-    if (this.misfit === undefined) this.loans = [];
-  }
+    if (this.misfit !== undefined) return;
 
-  /** Follows E5. */
-  checkThrow(error: TaskError): void {
-    const { past } = this.parts;
-    const recorded = past.findAhead();
-    if (!past.isEdited || recorded === undefined) return;
-
-    this.giveBackOrStop({
-      reason: `it throws before the end of its recorded calls: ${error.message}`,
-      recorded,
-      error,
-    });
+    for (const { holds, current, recorded } of this.loans)
+      if (holds === "kept") this.parts.answers.keep(current, recorded);
+    this.loans = [];
   }
 
   stop(stop: Stop): void {
-    const { staffAnswers, isUndoing } = this.parts;
-    if (!isUndoing && !staffAnswers.has("redo")) this.misfit ??= stop;
+    if (!this.parts.answers.has("redo")) this.stopDespiteRedo(stop);
+  }
+
+  /** For a stop that a "redo" of another call must not cover. */
+  stopDespiteRedo(stop: Stop): void {
+    if (!this.parts.isUndoing) this.misfit ??= stop;
+  }
+
+  /** An operator has decided about this call, so it replaces no record. */
+  removeRival(call: EffectCall): void {
+    for (const [recorded, { current }] of this.rivals)
+      if (current.call === call) this.rivals.delete(recorded);
   }
 
   rerun(): void {
@@ -161,7 +164,7 @@ export class PastFit {
   }
 
   /** A wrong loan may be the cause, so the code first runs without loans (E2). */
-  private giveBackOrStop(stop: Stop): void {
+  giveBackOrStop(stop: Stop): void {
     if (this.parts.isUndoing || this.misfit !== undefined) return;
     if (!this.hasLoans) {
       this.stop(stop);
@@ -173,7 +176,7 @@ export class PastFit {
   }
 
   private noteOwnRecord(current: CurrentCall, record: RecordedEffect): void {
-    const { past } = this.parts;
+    const { past, answers } = this.parts;
     this.rivals.delete(record);
     for (const [recorded, rival] of this.rivals) {
       const hasUsedOldValue = record.n < rival.n && follows(record, recorded);
@@ -182,7 +185,8 @@ export class PastFit {
     }
 
     const wasRival = isSettled(record.like) && record.kind === "model";
-    if (wasRival && !wasRedone(this.parts.stops, record)) this.addRival(current, record.n);
+    if (wasRival && !answers.listRedos().some((n) => n < record.n))
+      this.addRival(current, record.n);
     past.noteReached(record);
   }
 
@@ -207,49 +211,50 @@ export class PastFit {
 
   /** Follows E1 and E3. */
   private borrow(current: CurrentCall): RecordedEffect | undefined {
-    const { past, matcher, findings, staffAnswers } = this.parts;
+    const { past, matcher, findings, answers } = this.parts;
     const { call, input } = current;
-    const isKept = staffAnswers.has("keep");
-    if (findings.hasLoanFailed || call.isExact || (staffAnswers.has("redo") && !isKept))
+    const isQuestion = call.kind === "question";
+    // A "keep" for another call must not give a question the answer to another text.
+    const isKept = answers.covers("keep", current) || (!isQuestion && answers.has("keep"));
+    if (findings.hasLoanFailed || call.isExact || (answers.has("redo") && !isKept))
       return undefined;
 
     if (call.kind === "effect" && findings.addedEffects.has(call.name)) return undefined;
 
-    const isQuestion = call.kind === "question";
     const here = this.listHere(current, input.sought.isWorded ? ALL : 1);
-    const edited = here.filter((record) => this.mayBeReworded(record));
+    const edited = here.filter((record) => past.isOfOtherCode(record));
     const reworded = call.signal === undefined ? findReworded(edited, input.sought) : undefined;
     const recorded = reworded ?? here[0];
     if (recorded === undefined) return undefined;
 
     // Another question is simply asked, unless the step has used the old answer.
-    if (isQuestion && reworded === undefined && !past.isFollowed(recorded)) return undefined;
+    if (isQuestion && !past.isFollowed(recorded)) return undefined;
 
-    const loan = { recorded, current, holds: reworded !== undefined || isKept };
+    const holds = isKept ? "kept" : reworded && "reworded";
+    const loan: Loan = { recorded, current, holds };
     this.loans.push(loan);
     for (const identity of listIdentities(recorded)) this.lentByIdentity.set(identity, loan);
     return matcher.claim(recorded);
   }
 
-  /** After a newer result, a question may show that result in place of the approved one. */
-  private mayBeReworded(record: RecordedEffect): boolean {
-    const { past, given } = this.parts;
-    const mayShowNewValue = record.kind === "question" && given.numberMax > record.n;
-    return past.isOfOtherCode(record) && !mayShowNewValue;
-  }
-
   private checkLoans(): void {
-    const { past, staffAnswers } = this.parts;
-    if (staffAnswers.has("keep")) return;
+    const { past, answers } = this.parts;
+    // An operator has seen and accepted the others.
+    const loans = this.loans.filter(({ current }) => !answers.covers("keep", current));
+    const toStop = ({ recorded, current }: Loan): Stop => ({
+      reason: describeReplaced(recorded),
+      recorded,
+      current,
+    });
 
-    const unproven = this.loans.find(({ recorded }) => past.hasUnreachedFollowers(recorded));
-    if (unproven) this.giveBackOrStop({ ...unproven, reason: describeReplaced(unproven.recorded) });
+    const unproven = loans.find(({ recorded }) => past.hasUnreachedFollowers(recorded));
+    if (unproven) this.giveBackOrStop(toStop(unproven));
 
-    const changed = this.loans.find(({ holds }) => !holds);
-    if (changed)
-      this.stop({ ...changed, reason: describeReplaced(changed.recorded), mayKeep: true });
+    const changed = loans.find(({ holds }) => holds === undefined);
+    if (changed) this.stop({ ...toStop(changed), mayKeep: true });
+    if (answers.has("keep")) return;
 
-    const byName = new Map(this.loans.map(({ current }) => [current.call.name, current]));
+    const byName = new Map(loans.map(({ current }) => [current.call.name, current]));
     for (const current of byName.values()) {
       const recorded = this.findSkipped(current.call);
       if (recorded)
@@ -327,24 +332,21 @@ export class PastFit {
     return !isTaken && isUsable(record) && this.isGuarded(record, call);
   }
 
-  /** Follows E6. For another input of an action, a person is asked anyway (decide-call.ts). */
+  /** Follows E5. write-guard.ts handles a write with another input. */
   private isGuarded(record: RecordedEffect, call: EffectCall): boolean {
-    const { past, isStrict } = this.parts;
+    const { past, isStrict, knowsReads } = this.parts;
     const isSameName = record.name === call.name;
     if (isSameName && hasOtherId(record, call)) return false;
     if (call.signal !== undefined) return isSameName && (isStrict || past.isEdited);
 
     const isStrictlyGuarded = isStrict && past.isFollowedByWait(record);
     if (call.kind === "effect") {
-      return isStrictlyGuarded && (isSameName ? call.readOnly === true : past.isEdited);
+      if (isSameName) return isStrictlyGuarded && call.readOnly === true;
+      const isReadForWrite = knowsReads && call.readOnly === true && record.readOnly !== true;
+      return isStrictlyGuarded && past.isEdited && !isReadForWrite;
     }
     return isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || past.isOfOtherCode(record));
   }
-}
-
-/** A record that a replay can use without calling anything. */
-export function isUsable({ outcome, isOpen, again, isVoid, retryAt }: RecordedEffect): boolean {
-  return !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true);
 }
 
 const hasOtherId = (record: RecordedEffect, call: EffectCall): boolean =>

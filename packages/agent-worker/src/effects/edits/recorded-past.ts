@@ -20,6 +20,11 @@ export function follows(later: RecordedEffect | undefined, { seq }: RecordedEffe
   return seq !== undefined && (later?.after ?? 0) >= seq;
 }
 
+/** A record that a replay can use without calling anything. */
+export function isUsable({ outcome, isOpen, again, isVoid, retryAt }: RecordedEffect): boolean {
+  return !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true);
+}
+
 export class RecordedPast {
   /** Another version of the team has made some of the records. */
   readonly isEdited: boolean;

@@ -1,16 +1,24 @@
-/** The question to the staff with which a step stops if its code no longer fits its records. */
+/** The question to an operator with which a step stops if its code no longer fits its records. */
 import type { TaskError } from "@triad/protocol";
-import { textToValue } from "../../authoring/results/stored-value.ts";
-import { compareVersion, type RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import {
+  hasLikeDigest,
+  listIdentities,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
 import type { EffectCall } from "../effect-call.ts";
 import type { ReadInput } from "../effect-input.ts";
+import { hashJson } from "../input-digest.ts";
 
 const NAME = "code changed";
 const REDO_CALL =
   "goes on with the new call or value. An action then happens a second time, and earlier approvals count for the new result";
+const REDO_END = "lets the step end here. Its recorded calls stay done";
 const REDO_ERROR =
   "lets the step fail. This code can't undo the calls that it does not reach, so roll back before that or a cancellation";
 const REASON_LENGTH = 1_000;
+const IDENTITY_LENGTH = 16;
+
+export type StopAnswer = "retry" | "keep" | "skip" | "redo";
 
 /** A call as today's code makes it. */
 export interface CurrentCall {
@@ -26,36 +34,40 @@ export interface Stop {
   readonly current?: CurrentCall | undefined;
   /** The current call could take the recorded result. */
   readonly mayKeep?: boolean;
-  /** The step fails with this if the staff lets it go on. */
-  readonly error?: TaskError;
+  /** The current call could be left out. */
+  readonly maySkip?: boolean;
+  /** How the step ends if an operator lets it go on: with its result, or with this error. */
+  readonly end?: "result" | TaskError;
 }
 
 export const isStop = ({ kind, name }: RecordedEffect): boolean =>
   kind === "question" && name === NAME;
 
-/** What the staff has answered to the stops of this version. */
-export function readStaffAnswers(
-  stops: readonly RecordedEffect[],
-  version: string | undefined,
-): ReadonlySet<unknown> {
-  const own = stops.filter(({ like }) => compareVersion(like, version) === "same");
-  return new Set(
-    own.map(({ outcome }) => outcome?.kind === "returned" && textToValue(outcome.value)),
-  );
-}
+/** The same in each version in which the call has the same name, and the same `id` or input. */
+export const identifyCall = ({ input }: CurrentCall): string =>
+  hashJson(listIdentities(input.sought).at(-1) ?? "").slice(0, IDENTITY_LENGTH);
 
-/** Whether the staff has asked for this record with "redo", in whichever version. */
-export function wasRedone(stops: readonly RecordedEffect[], { n }: RecordedEffect): boolean {
-  return stops.some(
-    (stop) => stop.n < n && stop.outcome?.kind === "returned" && stop.outcome.value === '"redo"',
-  );
-}
+/**
+ * A replay gets only the digests of a stop's record. So the stop's `id` names the call, and the
+ * lasting part of its input identifies the call.
+ */
+const toStopId = (name: string | undefined): string =>
+  name === undefined ? "end" : `call ${name}`;
 
-export function toStopQuestion({ reason, recorded, current, mayKeep, error }: Stop): EffectCall {
-  const meanings = {
+/** @param name that of the call which the stop showed. Undefined for the end of the step */
+export const isAboutName = ({ inputDigest }: RecordedEffect, name?: string): boolean =>
+  inputDigest === hashJson({ id: toStopId(name) });
+
+export const isAboutCall = ({ like }: RecordedEffect, current: CurrentCall): boolean =>
+  hasLikeDigest(like, hashJson(identifyCall(current)));
+
+export function toStopQuestion(stop: Stop): EffectCall {
+  const { reason, recorded, current, mayKeep, maySkip, end } = stop;
+  const meanings: Partial<Record<StopAnswer, string>> = {
     retry: "replays the step, as each deployment does",
     ...(mayKeep && { keep: "gives the new call the recorded result" }),
-    redo: error === undefined ? REDO_CALL : REDO_ERROR,
+    ...(maySkip && { skip: "leaves the new call out, and returns `undefined` to the code" }),
+    redo: end === undefined ? REDO_CALL : end === "result" ? REDO_END : REDO_ERROR,
   };
   const question = [
     `The code no longer fits this task: ${reason.slice(0, REASON_LENGTH).toWellFormed()}.`,
@@ -66,6 +78,8 @@ export function toStopQuestion({ reason, recorded, current, mayKeep, error }: St
   return {
     kind: "question",
     name: NAME,
+    ...((current !== undefined || end === "result") && { id: toStopId(current?.call.name) }),
+    ...(current && { lasting: identifyCall(current) }),
     input: question,
     words: question,
     question,
@@ -74,7 +88,7 @@ export function toStopQuestion({ reason, recorded, current, mayKeep, error }: St
     stop: {
       ...(recorded && { recorded: recorded.n }),
       ...(current && { call: { name: current.call.name, arguments: current.input.shown() } }),
-      ...(error && { error }),
+      ...(typeof end === "object" && { error: end }),
     },
   };
 }

@@ -27,7 +27,6 @@ export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): str
   const { digest, words } =
     parts === undefined
       ? describeInput(
-          call,
           lasting === undefined ? input : serializeInput(name, lasting).value,
           call.words,
           begin,
@@ -43,18 +42,13 @@ export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): str
   });
 }
 
-function describeInput(
-  { question }: EffectCall,
-  lasting: Json,
-  words: string | undefined,
-  begin: StepBegin,
-): StableInput {
+function describeInput(lasting: Json, words: string | undefined, begin: StepBegin): StableInput {
   const digest = hashJson(withoutTransient(lasting, begin));
   if (words === undefined) return { digest };
   const text = withoutTransient(words, begin) as string;
   return {
     digest,
-    words: { text, particulars: hashJson(particularsOf(text, question !== undefined)) },
+    words: { text, particulars: hashJson(particularsOf(text)) },
   };
 }
 
@@ -65,12 +59,7 @@ function describePart(call: EffectCall, part: InputPart, begin: StepBegin): Stab
   if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
   const known =
     describedParts.get(part) ??
-    describeInput(
-      call,
-      serializeInput(call.name, part.lasting ?? part.value).value,
-      part.words,
-      begin,
-    );
+    describeInput(serializeInput(call.name, part.lasting ?? part.value).value, part.words, begin);
   describedParts.set(part, known);
   return known;
 }

@@ -60,7 +60,7 @@ export function buildDispatch(
   const { conversation } = view;
 
   // The head identifies this run of the step. The worker's results must carry the same fence.
-  const { fence, attempt, start, alone } = member;
+  const { fence, attempt, start, alone, lastSuspension: suspension } = member;
   const head = {
     fence,
     task: id,
@@ -119,6 +119,10 @@ export function buildDispatch(
     ...(resumes && { resumes }),
     ...(undos === undefined ? {} : { undos }),
     ...buildOutageFields(member),
+    // Another attempt may take another path.
+    ...(suspension?.attempt === attempt && {
+      lastSuspension: { start: suspension.start, effects: suspension.effects },
+    }),
     ...(member.forgiven !== undefined && { forgiven: member.forgiven }),
 
     // For special steps: joining answers, routing, trying a variant, and scoring.

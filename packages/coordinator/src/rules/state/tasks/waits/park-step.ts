@@ -60,7 +60,7 @@ export function parkStep(
   app: Application,
   task: OwnedStep["task"],
   member: Member,
-  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept" | "wakeInMs">>,
+  wait: Partial<Pick<StepWaits, "asks" | "assign" | "isKept" | "wakeInMs" | "hasCaughtUp">>,
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = clearDeaths(clearWaits(member));
@@ -75,6 +75,13 @@ export function parkStep(
     ...describeWait(app, place, openWaits),
     ...(wait.isKept && keepStep(app, place, member)),
     ...(wait.wakeInMs !== undefined && { wakeAt: app.at + wait.wakeInMs }),
+    ...(wait.hasCaughtUp && {
+      lastSuspension: {
+        attempt: member.attempt,
+        start: member.start,
+        effects: readJournal(app.tx, place).count,
+      },
+    }),
   });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   const waiting: TaskRecord = { ...parked, status: getOpenStatus(app.tx, parked) };

@@ -2,7 +2,7 @@
  * A step stops if its code no longer fits its records. It then asks the staff. Only the state has
  * the input of the recorded call, so the question gets both calls here.
  */
-import { type EffectIntended, encodeCanonical } from "@triad/protocol";
+import { type EffectIntended, encodeCanonical, isAgentsDeed } from "@triad/protocol";
 import type { EffectRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { findVersionByWorkerId } from "../../store/version-choice.ts";
@@ -34,12 +34,15 @@ export function describeStop(
 
   // Stops are equal if the same edit has caused them, whatever the data of their tasks.
   const version = findVersionByWorkerId(app.tx, member.worker) ?? "";
+  // The name tells two effects apart, but all prompts, subagents and questions have the same name.
+  const comparesInputs =
+    recorded !== undefined && recorded.name === call?.name && !isAgentsDeed(recorded);
   const cause = [
     version,
     member.agent,
     listWords(paragraphs[0]!),
     call?.name ?? "",
-    listAddedWords(before, now),
+    comparesInputs ? listAddedWords(before, now) : [],
   ];
   const group = app.sha256(encodeCanonical(cause)).slice(0, GROUP_LENGTH);
   return { question: paragraphs.join("\n\n"), stop: { version, group } };

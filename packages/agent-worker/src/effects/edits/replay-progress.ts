@@ -1,0 +1,247 @@
+/**
+ * Tracks whether a replay has caught up with the task: whether the code has received the result
+ * that the step was waiting for. Until then, the code is at a position that the task has passed.
+ *
+ * There are two signs that it has not caught up:
+ *
+ * - A record of another version still lies ahead. This needs only the records, so it also works
+ *   after a crash or an error.
+ * - The call follows only results that the step already had when it was last suspended. The code
+ *   of that time did all that it had to do with those results. This also covers a branch that runs
+ *   in parallel to the wait.
+ */
+import { type Dispatch, effectKind, isAgentsDeed, kindOf, seqOfOthers } from "@triad/protocol";
+import {
+  compareVersion,
+  type EffectMatcher,
+  hasSameVersion,
+  isSettled,
+  type RecordedEffect,
+} from "../../core/effects/effect-matcher.ts";
+import type { Match } from "../decide-call.ts";
+import { ASK_AGAIN, type EffectCall } from "../effect-call.ts";
+import { isUsable } from "./recorded-past.ts";
+
+type CallOrRecord = Pick<RecordedEffect, "name" | "kind"> & Pick<EffectCall, "readOnly">;
+
+/** A subagent call, or an effect or a tool without `readOnly`. */
+export const isWrite = ({ name, kind, readOnly }: CallOrRecord): boolean =>
+  kindOf({ name, kind }) === "agent" || (isAgentsDeed({ name, kind }) && readOnly !== true);
+
+/** A question, a sleep, a wait for a signal, or a subagent call. */
+export const isWait = ({ name, kind }: CallOrRecord): boolean =>
+  effectKind({ name, kind }).endedBy !== "worker";
+
+/** The call was rejected or undone, so nothing of it remains. */
+const isReverted = ({ isVoid, again, outcome }: RecordedEffect): boolean =>
+  isVoid === true || (again === true && outcome?.kind === "returned");
+
+interface ProgressParts {
+  readonly dispatch: Dispatch;
+  readonly matcher: EffectMatcher;
+  readonly version: string | undefined;
+  /** An operator has accepted that the code no longer makes this call. */
+  isDismissed(record: RecordedEffect): boolean;
+  hasReadAttempt(): boolean;
+}
+
+export class ReplayProgress {
+  private readonly parts: ProgressParts;
+  /** The records of the task's own path, without those that a later version added in its past. */
+  private readonly path: ReadonlySet<RecordedEffect>;
+  /** The waits that have ended, and that no write or other wait has followed yet. */
+  private readonly lastWaits: ReadonlySet<RecordedEffect>;
+  /** Records leave these two sets when the code can no longer be expected to claim them. */
+  private readonly expected: Set<RecordedEffect>;
+  private readonly writes: Set<RecordedEffect>;
+  /** The names of the new calls whose results have come since the last call of `path`. */
+  private readonly newNames = new Set<string>();
+  /** The highest `after` of the claimed records of `path`. */
+  private reached = 0;
+  private hasAwaitedResult = false;
+  /** Whether the latest result, and whether any result, goes back to one after the suspension. */
+  private isLatestResultNew = false;
+  private hasNewResult = false;
+
+  constructor(records: readonly RecordedEffect[], parts: ProgressParts) {
+    const { dispatch, version } = parts;
+    const isOwn = ({ like }: RecordedEffect): boolean => compareVersion(like, version) === "same";
+    const calls = records.every(isOwn) ? [] : records.filter(isCallOfCode);
+    calls.sort((a, b) => a.n - b.n);
+    const path = omitAddedCalls(calls, dispatch.lastSuspension?.effects ?? 0);
+    const expected = omitAbandonedCalls(path, dispatch.attempt).filter((one) => !isOwn(one));
+    this.parts = parts;
+    this.path = new Set(path);
+    this.expected = new Set(expected);
+    this.writes = new Set(expected.filter((one) => isWrite(one) && !isReverted(one)));
+
+    // After a rollback, the version's own last wait counts, unless a write has followed it.
+    const lastWriteAfter = findMaxAfter(path.filter(isWrite));
+    const lastAfter = Math.max(lastWriteAfter, findMaxAfter(path.filter(isWait)), this.knownSeq);
+    const isLast = (wait: RecordedEffect): boolean =>
+      (wait.seq ?? 0) > (isOwn(wait) ? lastWriteAfter : lastAfter);
+    this.lastWaits = new Set(path.filter((one) => isWait(one) && isLast(one)));
+  }
+
+  /** False if this version has made all records. The replay then needs no tracking. */
+  get hasOtherVersions(): boolean {
+    return this.path.size > 0;
+  }
+
+  /** Whether the code runs because of results from before the last suspension. Read it at once. */
+  get isBeforeSuspension(): boolean {
+    return this.hasSuspension && !this.isLatestResultNew;
+  }
+
+  /** Whether no branch of the code has received a result from after the last suspension. */
+  get hasOnlyOldResults(): boolean {
+    return this.hasSuspension && !this.hasNewResult;
+  }
+
+  /** Whether the task has passed the position of the code, as far as can be told at once. */
+  get isInPast(): boolean {
+    const missesLastWait =
+      !this.hasSuspension && !this.hasAwaitedResult && this.lastWaits.size > 0 && !this.hasNewWait;
+    return this.isBeforeSuspension || missesLastWait || this.findAhead() !== undefined;
+  }
+
+  /** A call has claimed this record. */
+  noteClaim(record: RecordedEffect): void {
+    if (!this.path.has(record)) return;
+    this.reached = Math.max(this.reached, record.after ?? 0);
+    this.newNames.clear();
+  }
+
+  /** @param wasBeforeSuspension the value of `isBeforeSuspension` when the code made the call */
+  noteResult(call: EffectCall, match: Match, wasBeforeSuspension: boolean): void {
+    // The code does not await `turn.show`.
+    if (call.kind === "data") return;
+    const record = typeof match === "string" ? undefined : match;
+    if (record === undefined || !this.path.has(record)) this.newNames.add(call.name);
+    else this.hasAwaitedResult ||= this.lastWaits.has(record) || !isUsable(record);
+
+    this.isLatestResultNew = !wasBeforeSuspension || this.isNewResult(call, record);
+    this.hasNewResult ||= this.isLatestResultNew;
+  }
+
+  /**
+   * The first record of another version that the code has yet to reach.
+   * @param next the new call that the code is about to make. It may replace a rejected one
+   */
+  findAhead(
+    fits: (record: RecordedEffect) => boolean = () => true,
+    next?: EffectCall,
+  ): RecordedEffect | undefined {
+    if (this.hasAwaitedResult) return undefined;
+    for (const record of this.expected) {
+      if (!this.isUnclaimed(record) || this.isPassed(record) || this.parts.isDismissed(record)) {
+        this.expected.delete(record);
+        continue;
+      }
+      // For example, a reworded question takes the place of the recorded one.
+      const hasNamesake = this.newNames.has(record.name) || record.name === next?.name;
+      const isReplaced = hasNamesake && (!isWrite(record) || isReverted(record));
+      if (!isReplaced && fits(record)) return record;
+    }
+    return undefined;
+  }
+
+  /** The oldest write of another version that no call has claimed. */
+  findUnclaimedWrite(fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined {
+    for (const record of this.writes) {
+      if (!this.isUnclaimed(record)) this.writes.delete(record);
+      else if (fits(record)) return record;
+    }
+    return undefined;
+  }
+
+  /** All of these writes, and the other records that may lie ahead. */
+  listUnclaimed(): readonly RecordedEffect[] {
+    return [...new Set([...this.expected, ...this.writes])].filter((one) => this.isUnclaimed(one));
+  }
+
+  private get hasSuspension(): boolean {
+    return this.parts.dispatch.lastSuspension !== undefined && this.hasOtherVersions;
+  }
+
+  /** The highest `seq` that a result from before the last suspension can have. */
+  private get knownSeq(): number {
+    const { lastSuspension } = this.parts.dispatch;
+    return lastSuspension === undefined ? 0 : seqOfOthers(lastSuspension.start);
+  }
+
+  private get hasNewWait(): boolean {
+    return [...this.lastWaits].some(({ name }) => this.newNames.has(name));
+  }
+
+  /** Code that reads `turn.attempt` may take another path in each attempt. */
+  private isUnclaimed(record: RecordedEffect): boolean {
+    const { matcher, dispatch, hasReadAttempt } = this.parts;
+    return matcher.isFree(record) && !(record.attempt < dispatch.attempt && hasReadAttempt());
+  }
+
+  /** The code has claimed a record that was made after this one had ended. */
+  private isPassed(record: RecordedEffect): boolean {
+    const { seq, after = 0 } = record;
+    return seq !== undefined && isUsable(record) ? seq <= this.reached : after < this.reached;
+  }
+
+  /** An added read or model call has a new result too, but the step was not waiting for it. */
+  private isNewResult(call: EffectCall, record: RecordedEffect | undefined): boolean {
+    const isWriteOrWait = isWrite(call) || isWait(call);
+    if (record === undefined) return isWriteOrWait;
+    if (this.lastWaits.has(record)) return true;
+
+    const hasEndedSince = !isUsable(record) || (record.seq ?? Infinity) > this.knownSeq;
+    const wasOpen = record.n <= (this.parts.dispatch.lastSuspension?.effects ?? 0);
+    return hasEndedSince && (isWriteOrWait || wasOpen);
+  }
+}
+
+/** False for the records that Triad makes for itself, which a replay need not reach. */
+function isCallOfCode(record: RecordedEffect): boolean {
+  const { name, kind, after, isUndo } = record;
+  const isNote = effectKind({ name, kind }).work === "note";
+  return after !== undefined && !isNote && !isUndo && name !== ASK_AGAIN;
+}
+
+const findMaxAfter = (records: readonly RecordedEffect[]): number =>
+  records.reduce((max, { after = 0 }) => Math.max(max, after), 0);
+
+/**
+ * A version may have added reads or questions at a position that the task had passed, and then have
+ * been replaced before it caught up. Later versions need not reach those records.
+ * @param suspendedAfter the number of effects at the last suspension
+ */
+function omitAddedCalls(
+  calls: readonly RecordedEffect[],
+  suspendedAfter: number,
+): readonly RecordedEffect[] {
+  const caughtUpAt = Math.max(suspendedAfter, calls.findLast(isWrite)?.n ?? 0);
+  let maxAfter = 0;
+  for (const [i, record] of calls.entries()) {
+    const { n, after = 0 } = record;
+    const beginsVersion = !hasSameVersion(record, calls[i - 1] ?? record);
+    if (n > caughtUpAt && beginsVersion && after <= maxAfter) return calls.slice(0, i);
+    maxAfter = Math.max(maxAfter, after);
+  }
+  return calls;
+}
+
+/** Leaves out the records that even unchanged code may never claim again. */
+function omitAbandonedCalls(
+  calls: readonly RecordedEffect[],
+  attempt: number,
+): readonly RecordedEffect[] {
+  // A person has said whether a call with another input was the same one (decide-call.ts).
+  const decided = calls.filter((one) => isSettled(one.like) && isWrite(one) && !isWait(one));
+  const decidedUpTo = new Map(decided.map(({ name, n }) => [name, n]));
+
+  // A call that a later attempt repeats may lead elsewhere than it did at first.
+  let latestAttempt = 0;
+  return calls.filter((record) => {
+    const followsRepeatedCall = record.attempt < latestAttempt;
+    latestAttempt = Math.max(latestAttempt, isUsable(record) ? record.attempt : attempt);
+    return !followsRepeatedCall && record.n > (decidedUpTo.get(record.name) ?? 0);
+  });
+}

@@ -1,0 +1,217 @@
+/**
+ * Enforces the rule for a replay after a deployment (docs/steps/code-changes.md): the step makes no
+ * new write, and does not end, until it has the result that it was waiting for. And no new write
+ * runs while a recorded write is unclaimed, because the two may be the same.
+ *
+ * At the first new write, the code has not yet shown which records it still claims. So it first
+ * goes on in a dry run, in which new effects return `undefined` and nothing is called. Then it runs
+ * again, and the guard decides.
+ */
+import { limits } from "@triad/protocol";
+import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import type { Match } from "../decide-call.ts";
+import type { GivenResults } from "./given-results.ts";
+import type { OperatorAnswers } from "./operator-answers.ts";
+import type { Findings, PastFit } from "./past-fit.ts";
+import { isUsable } from "./recorded-past.ts";
+import { isWait, isWrite, type ReplayProgress } from "./replay-progress.ts";
+import type { CurrentCall, Stop } from "./stop-question.ts";
+
+interface GuardParts {
+  readonly progress: ReplayProgress;
+  readonly answers: OperatorAnswers;
+  readonly fit: PastFit;
+  readonly given: GivenResults;
+  readonly matcher: EffectMatcher;
+  readonly findings: Findings;
+  /** Without it, a write that is only added or only removed does not stop the step. */
+  readonly stopsAtNewWrites: boolean;
+}
+
+/** A call that has no record. */
+export interface NewCall extends CurrentCall {
+  readonly found: "new" | "unsure";
+  /** See ReplayProgress. */
+  readonly isBeforeSuspension: boolean;
+}
+
+const WAITING_POINT = "the point where this task was waiting";
+
+export class WriteGuard {
+  /** The number of new calls that the dry run has passed. Undefined outside of a dry run. */
+  private dryRunCalls: number | undefined;
+  /** A write was skipped or made on an operator's answer, and the code has not caught up since. */
+  private hasUsedAnswer = false;
+  private readonly parts: GuardParts;
+
+  constructor(parts: GuardParts) {
+    this.parts = parts;
+  }
+
+  get isInDryRun(): boolean {
+    return this.dryRunCalls !== undefined;
+  }
+
+  /** Whether the call must wait until the replay is idle, and then needs `decide`. */
+  holds(current: NewCall): boolean {
+    return isWrite(current.call) && this.findObjection(current) !== undefined;
+  }
+
+  /** Returns what counts for a held call. It may instead stop the step, or begin the dry run. */
+  decide(current: NewCall): Match | "skip" {
+    const { answers, fit, findings } = this.parts;
+    fit.check(current.call);
+    const stop = fit.misfit === undefined ? this.findObjection(current) : undefined;
+    if (stop === undefined) return current.found;
+
+    const isInPast = this.isInPast(current);
+    const maySkip = isInPast && current.call.kind === "effect";
+    if (maySkip && answers.covers("skip", current)) {
+      this.hasUsedAnswer = true;
+      fit.removeRival(current.call);
+      return "skip";
+    }
+    if (isInPast && findings.dryRun === "none") {
+      findings.dryRun = "begun";
+      this.dryRunCalls = 0;
+      fit.rerun();
+      return current.found;
+    }
+
+    const same = this.findSameWrite(current);
+    if (same !== undefined && answers.covers("keep", current)) return this.keep(current, same);
+    if (answers.covers("redo", current)) return this.redo(current);
+
+    const recorded = same ?? stop.recorded;
+    fit.stopDespiteRedo({ ...stop, recorded, current, mayKeep: same !== undefined, maySkip });
+    return current.found;
+  }
+
+  /** Returns whether the dry run goes on after this call. */
+  continueDryRun(current: Omit<NewCall, "found">, match: Match): boolean {
+    const { progress, findings } = this.parts;
+    if (typeof match === "string") {
+      const calls = (this.dryRunCalls ?? 0) + 1;
+      this.dryRunCalls = calls;
+      // A loop may poll until it gets a result.
+      const hasNoEnd = calls > limits.EFFECTS_MAX;
+      const { call } = current;
+      return (call.kind === "effect" || isWrite(call)) && this.isInPast(current) && !hasNoEnd;
+    }
+
+    findings.owned.add(match.n);
+    const hasMoreToShow = progress.findAhead() !== undefined || this.findRemoved() !== undefined;
+    return hasMoreToShow && isUsable(match);
+  }
+
+  /** The step's code has returned. */
+  checkEnd(isHandoff: boolean): void {
+    const { progress, answers, fit, findings, stopsAtNewWrites } = this.parts;
+    if (this.isInDryRun) findings.dryRun = "returned";
+    if (fit.misfit !== undefined || answers.allowsEnd) return;
+
+    const ahead = progress.findAhead((record) =>
+      record.isVoid ? stopsAtNewWrites : isWrite(record) || isAwaited(record),
+    );
+    if (ahead !== undefined || progress.hasOnlyOldResults) {
+      fit.stopDespiteRedo({
+        reason: `it ends before ${WAITING_POINT}`,
+        recorded: ahead,
+        end: "result",
+      });
+      return;
+    }
+
+    this.dismissAnsweredWrites();
+    const recorded = isHandoff && stopsAtNewWrites ? this.findUnclaimed() : undefined;
+    if (recorded === undefined) return;
+    const reason = `it hands off, and no longer makes the recorded "${recorded.name}"`;
+    fit.stopDespiteRedo({ reason, recorded, end: "result" });
+  }
+
+  /**
+   * An answer about a write also covers the recorded writes that are left once the code has caught
+   * up. Otherwise a renamed write would stop each later write too.
+   */
+  dismissAnsweredWrites(): void {
+    const { progress, answers } = this.parts;
+    if (!this.hasUsedAnswer || progress.isInPast) return;
+    this.hasUsedAnswer = false;
+    answers.dismiss(progress.listUnclaimed().filter(isWrite));
+  }
+
+  private findObjection(current: NewCall): Pick<Stop, "reason" | "recorded"> | undefined {
+    const { progress, stopsAtNewWrites } = this.parts;
+    const { call, input, found, isBeforeSuspension } = current;
+    if (found === "unsure" && !input.sought.isWorded) {
+      const recorded = progress.findUnclaimedWrite(({ name }) => name === call.name);
+      const reason = `it calls "${call.name}" with another input than the recorded one`;
+      if (recorded !== undefined) return { reason, recorded };
+    }
+
+    this.dismissAnsweredWrites();
+    if (stopsAtNewWrites && this.isInPast(current))
+      return { reason: `it makes the new call "${call.name}" before ${WAITING_POINT}` };
+
+    const isBeforeWait = (): boolean =>
+      isBeforeSuspension || progress.findAhead(isAwaited, call) !== undefined;
+    const recorded = stopsAtNewWrites ? this.findUnclaimed() : this.findRemoved();
+    if (recorded === undefined || !(stopsAtNewWrites || isBeforeWait())) return undefined;
+    const reason = `it makes the new call "${call.name}", and has not made the recorded "${recorded.name}"`;
+    return { reason, recorded };
+  }
+
+  private isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
+    return isBeforeSuspension || this.parts.progress.findAhead(undefined, call) !== undefined;
+  }
+
+  private findUnclaimed(): RecordedEffect | undefined {
+    const { progress, answers } = this.parts;
+    return progress.findUnclaimedWrite((record) => !answers.isDismissed(record));
+  }
+
+  /** An unclaimed write that no later call is known to claim. */
+  private findRemoved(): RecordedEffect | undefined {
+    const { progress, answers, findings } = this.parts;
+    return progress.findUnclaimedWrite(
+      (record) => !findings.owned.has(record.n) && !answers.isDismissed(record),
+    );
+  }
+
+  /** The recorded write that has the call's name, or else its `id` or input. */
+  private findSameWrite({ call, input, position }: NewCall): RecordedEffect | undefined {
+    const { progress, findings, given } = this.parts;
+    const find = (fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined =>
+      progress.findUnclaimedWrite(
+        (one) => fits(one) && !findings.owned.has(one.n) && isUsable(one),
+      );
+    const { inputDigest, plainDigest } = input.sought;
+    return (
+      find((one) => one.name === call.name && given.isAtPlace(one, position)) ??
+      find((one) => one.name === call.name) ??
+      find((one) => one.kind === call.kind && [inputDigest, plainDigest].includes(one.inputDigest))
+    );
+  }
+
+  private keep(current: NewCall, record: RecordedEffect): Match {
+    const { answers, matcher, fit } = this.parts;
+    answers.keep(current, record);
+    fit.removeRival(current.call);
+    return fit.review(current, matcher.claim(record));
+  }
+
+  private redo({ call, input, found }: NewCall): Match {
+    const { progress, answers, findings } = this.parts;
+    this.hasUsedAnswer = true;
+    // The code never reaches the wait. One answer accepts that, also for its later writes.
+    if (findings.dryRun === "returned")
+      answers.dismiss(progress.listUnclaimed().filter(({ n }) => !findings.owned.has(n)));
+
+    // If the outcome of the recorded call is unknown, a person must still say what has happened.
+    const isUnknown = (one: RecordedEffect): boolean => one.name === call.name && !isUsable(one);
+    return input.sought.isWorded || progress.findUnclaimedWrite(isUnknown) ? found : "new";
+  }
+}
+
+/** A wait, or a call that is made again because it failed or was cut off. */
+const isAwaited = (record: RecordedEffect): boolean => isWait(record) || !isUsable(record);
