@@ -352,6 +352,27 @@ describe("an answer of a person", () => {
     expect([await order.answer("yes"), order.done]).toEqual(["completed", ["pounds"]]);
   });
 
+  it.each([
+    ["another text is asked again", "pounds", "waiting"],
+    ["another time counts", "euros", "completed"],
+  ])("to a tool's question with %s", async (_, currency, state) => {
+    const pay =
+      (unit: string): Part =>
+      (turn, order) => {
+        const execute = async (..._call: unknown[]): Promise<void> => {
+          await turn.ask(`May we pay 400 ${unit} back, at ${new Date().toISOString()}?`);
+          order.done.push(unit);
+        };
+        const { tool } = turn.tools({ tool: { inputSchema: {}, execute } });
+        return tool.execute({}, { key: "", toolCallId: "call" });
+      };
+    const order = await begin(pay("euros"));
+    order.deploy(pay(currency));
+    expect(await order.answer("yes")).toBe(state);
+    if (state === "waiting") await order.answer("yes");
+    expect([order.state, order.done]).toEqual(["completed", [currency]]);
+  });
+
   it("is not kept for another question by the keep of another call", async () => {
     const order = await begin(charge, ...refund("euros"), packed);
     await order.answer("yes");

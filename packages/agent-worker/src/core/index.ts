@@ -15,6 +15,8 @@ export { deepFreeze } from "./deep-freeze.ts";
 export {
   EffectMatcher,
   hasSameInput,
+  hasSameLikeness,
+  hasSameVersion,
   isIdentified,
   likeOf,
   type RecordedEffect,

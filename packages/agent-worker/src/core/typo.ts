@@ -2,8 +2,8 @@
 const LENGTH_MIN = 4;
 
 /** Whether `word` is `known` with one letter added, missing or changed. */
-export function isTypo(word: string, known: string): boolean {
-  if (Math.abs(word.length - known.length) > 1 || Math.min(word.length, known.length) < LENGTH_MIN)
+export function isTypo(word: string, known: string, lengthMin: number = LENGTH_MIN): boolean {
+  if (Math.abs(word.length - known.length) > 1 || Math.min(word.length, known.length) < lengthMin)
     return false;
   let same = 0;
   while (same < word.length && word[same] === known[same]) same++;

@@ -201,6 +201,8 @@ export interface StepJournal {
     options: ToolCallOptions,
     execute: () => unknown,
   ): unknown;
+  /** The `like` that a record of this call would get (guesses/likeness.ts). */
+  readLike(call: EffectCall): string;
   /** Records the end of a tool's call that has no effect of its own. */
   endTool?(toolCall: string, readOutcome: () => EffectOutcome): void;
   /** Set if the step's result can no longer be trusted or recorded. */

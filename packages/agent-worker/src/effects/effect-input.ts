@@ -30,6 +30,8 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
     id === undefined
       ? { inputDigest }
       : { inputDigest: hashJson({ id }), plainDigest: inputDigest };
+  const asks =
+    question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
   return {
     sought: {
@@ -37,7 +39,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       ...digests,
       like: likenessOf(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
-      isQuestion: question !== undefined,
+      ...asks,
     },
     shown: () =>
       truncateToBytes(

@@ -326,6 +326,10 @@ export class EffectJournal implements StepJournal {
     return within.getStore() === this ? derived : this.start.edits.draw(derived);
   }
 
+  readLike(call: EffectCall): string {
+    return readInput(call, this.start.ports.begin).sought.like;
+  }
+
   /** See CodeChanges. */
   whenFitting(show: () => void): void {
     this.start.edits.whenFitting(show);

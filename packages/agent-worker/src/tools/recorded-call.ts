@@ -49,13 +49,15 @@ export async function callAsEffect(
     };
     const returned = await ports.effects.run(effect, (ownKey) => {
       const key = effect.onDoubt === "repeat" ? ownKey : (firstKey ?? ownKey);
-      const run = (): Promise<unknown> => runUntilQuestion(given, key, call, isRepeat);
+      const run = (): Promise<unknown> =>
+        runUntilQuestion(given, key, call, isRepeat, ports.effects);
       return runAndPublish(use, facts, run).catch(explain);
     });
     const asked = findToolQuestion(returned);
     if (asked === undefined) return returned;
     firstKey = asked.key;
-    given.push({ question: asked.question, value: await askOnce(asked.question, ports.effects) });
+    const { question, like } = asked;
+    given.push({ question, like, value: await askOnce(question, ports.effects) });
   }
 }
 

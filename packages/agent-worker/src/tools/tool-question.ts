@@ -3,20 +3,27 @@
  * asked inside an effect. So the effect ends with the question as its result, the person is asked,
  * and the tool is called again with the answer. The second call is an effect of its own. What the
  * tool did before it asked is done again, with the same key.
+ *
+ * After a deployment, the tool may ask another question than the one that was answered. Then the
+ * person is asked again.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ASKED } from "@triad/protocol";
+import { hasSameLikeness, hasSameVersion } from "../core/index.ts";
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
 
 interface Asked {
   readonly [ASKED]: EffectCall;
   readonly key: string;
+  /** See StepJournal.readLike. Results of 0.9.0 and earlier don't have it. */
+  readonly like?: string;
 }
 
-type Question = Pick<EffectCall, "words" | "isExact" | "sharing" | "signal">;
+type Question = Pick<EffectCall, "id" | "words" | "isExact" | "sharing" | "signal">;
 
 export interface GivenAnswer {
   readonly question: Question;
+  readonly like: string | undefined;
   readonly value: unknown;
 }
 
@@ -30,18 +37,38 @@ interface ToolRun {
   /** Resolves when it ends with a question. */
   readonly asked: Promise<unknown>;
   endWith(question: EffectCall): void;
+  readLike(question: EffectCall): string;
 }
 
 const toolRuns = new AsyncLocalStorage<ToolRun>();
 const sharedAnswers = new WeakMap<StepJournal, Map<string, Promise<unknown>>>();
 
-function findAnswer({ words, isExact, sharing, signal }: Question): GivenAnswer | undefined {
+/** The answers that may belong to this question or wait. */
+function listCandidates({ signal }: Question): readonly GivenAnswer[] {
   // A tool may take another way in this run. A wait still gets only its own signal.
-  const answers = (toolRuns.getStore()?.answers ?? []).filter(
+  return (toolRuns.getStore()?.answers ?? []).filter(
     ({ question }) =>
       question.signal?.name === signal?.name && question.signal?.after === signal?.after,
   );
-  if (isExact !== true) return answers.find(({ question }) => question.isExact !== true);
+}
+
+/**
+ * Within one version, answers also count in their order: the tool runs anew, so it may put a new
+ * link or id into its question each time.
+ */
+function findToolsAnswer(asked: EffectCall, like: string): GivenAnswer | undefined {
+  const answers = listCandidates(asked).filter(({ question }) => question.isExact !== true);
+  const isSame = ({ question, like: before }: GivenAnswer): boolean =>
+    asked.id !== undefined && question.id !== undefined
+      ? asked.id === question.id
+      : question.words === asked.words || hasSameLikeness(before, like);
+  return answers.find(isSame) ?? answers.find((one) => hasSameVersion(one.like, like));
+}
+
+/** For a question with `isExact`. */
+function findExactAnswer(asked: Question): GivenAnswer | undefined {
+  const { words, sharing } = asked;
+  const answers = listCandidates(asked);
   const toSameWords = answers.filter(({ question }) => question.words === words);
   const own = toSameWords.find(({ question }) => question.sharing?.id === sharing?.id);
   if (own !== undefined || sharing?.mayBeOwn === false) return own;
@@ -52,7 +79,7 @@ export const isInRecordedTool = (): boolean => toolRuns.getStore() !== undefined
 
 export const findQuestionPromise = (): Promise<unknown> | undefined => toolRuns.getStore()?.asked;
 
-export const hasAnswer = (question: Question): boolean => findAnswer(question) !== undefined;
+export const hasAnswer = (question: Question): boolean => findExactAnswer(question) !== undefined;
 
 /** Whether the tool's last run has left a call running outside, which this run must go on with. */
 export const resumesCall = (): boolean => toolRuns.getStore()?.resumesCall === true;
@@ -68,7 +95,9 @@ export const repeatsCall = (): boolean => toolRuns.getStore()?.isRepeat === true
 export function askFromTool(question: EffectCall): Promise<unknown> | undefined {
   const run = toolRuns.getStore();
   if (run === undefined) return undefined;
-  const answer = findAnswer(question);
+  const answer = question.isExact
+    ? findExactAnswer(question)
+    : findToolsAnswer(question, run.readLike(question));
   if (answer === undefined) {
     run.endWith(question);
     return never();
@@ -87,6 +116,7 @@ export function runUntilQuestion(
   key: string,
   call: (key: string) => unknown,
   isRepeat: boolean,
+  journal: StepJournal,
 ): Promise<unknown> {
   const asked = Promise.withResolvers<Asked>();
   const run: ToolRun = {
@@ -95,7 +125,9 @@ export function runUntilQuestion(
     followsServerQuestion: given.some(({ question }) => question.sharing !== undefined),
     isRepeat,
     asked: asked.promise,
-    endWith: (question) => asked.resolve({ [ASKED]: question, key }),
+    endWith: (question) =>
+      asked.resolve({ [ASKED]: question, key, like: journal.readLike(question) }),
+    readLike: (question) => journal.readLike(question),
   };
   return Promise.race([asked.promise, toolRuns.run(run, async () => call(key))]);
 }
@@ -111,10 +143,12 @@ export function askOnce(question: EffectCall, journal: StepJournal): Promise<unk
 
 export function findToolQuestion(
   returned: unknown,
-): { readonly question: EffectCall; readonly key: string } | undefined {
+):
+  | { readonly question: EffectCall; readonly key: string; readonly like: string | undefined }
+  | undefined {
   if (typeof returned !== "object" || returned === null || !(ASKED in returned)) return undefined;
-  const { [ASKED]: question, key } = returned as Asked;
-  return { question, key };
+  const { [ASKED]: question, key, like } = returned as Asked;
+  return { question, key, like };
 }
 
 /** Callback for effects that are questions. It must never run. */

@@ -12,7 +12,7 @@ export function askByPolicy<T>(
   const ports: Partial<ModelPorts> = {
     clock: new ModelClock(() => 0),
     outages: new OutageWaits({}, 0),
-    effects: { run: async () => undefined, broken: undefined },
+    effects: { run: async () => undefined, readLike: () => "", broken: undefined },
     budgetLeftUsd: () => undefined,
     signal: () => new AbortController().signal,
     nowMs: () => 0,

@@ -10,12 +10,13 @@ const SENTENCE_BEGINS = /(?:^|[.!?:\n"“„»(])\s*$/u;
 /** How many characters before a word are checked for the start of a sentence. */
 const LOOK_BACK = 8;
 
-/** The first word of a sentence does not count as a name. */
-export function particularsOf(text: string): string {
+/** @param countsFirstWords whether the first word of a sentence can be a name */
+export function particularsOf(text: string, countsFirstWords = false): string {
   const found: string[] = [];
   for (const { 0: word, index } of text.matchAll(CANDIDATE)) {
     const isNumber = /\p{N}/u.test(word);
-    const isName = word.length > 1 && /^\p{Lu}/u.test(word) && !beginsSentence(text, index);
+    const mayBeName = countsFirstWords || !beginsSentence(text, index);
+    const isName = mayBeName && word.length > 1 && /^\p{Lu}/u.test(word);
     if (isNumber || isName) found.push(word.toLowerCase());
   }
   return found.join(" ");

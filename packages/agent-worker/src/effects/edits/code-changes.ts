@@ -186,7 +186,11 @@ export class CodeChanges {
   /** The matcher gives a question that differs in each replay the answer to its repeat (C5). */
   private checkQuestion(current: CurrentCall, recorded: RecordedEffect): void {
     const { call, input } = current;
-    const isRepeat = input.sought.isQuestion && call.id === undefined && isSettled(recorded.like);
+    const isRepeat =
+      call.words !== undefined &&
+      call.question !== undefined &&
+      call.id === undefined &&
+      isSettled(recorded.like);
     if (!this.mayStop || !isRepeat || hasSameInput(recorded, input.sought)) return;
     if (this.answers.covers("keep", current)) return;
 

@@ -221,7 +221,7 @@ function omitAddedCalls(
   let maxAfter = 0;
   for (const [i, record] of calls.entries()) {
     const { n, after = 0 } = record;
-    const beginsVersion = !hasSameVersion(record, calls[i - 1] ?? record);
+    const beginsVersion = !hasSameVersion(record.like, (calls[i - 1] ?? record).like);
     if (n > caughtUpAt && beginsVersion && after <= maxAfter) return calls.slice(0, i);
     maxAfter = Math.max(maxAfter, after);
   }

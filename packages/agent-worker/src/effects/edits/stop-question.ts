@@ -11,7 +11,7 @@ import { hashJson } from "../input-digest.ts";
 
 const NAME = "code changed";
 const REDO_CALL =
-  "goes on with the new call or value. An action then happens a second time, and earlier approvals count for the new result";
+  "goes on with the new call or value. If it replaces a recorded write, that work is done a second time. Earlier approvals count for the new result";
 const REDO_END = "lets the step end here. Its recorded calls stay done";
 const REDO_ERROR =
   "lets the step fail. This code can't undo the calls that it does not reach, so roll back before that or a cancellation";
