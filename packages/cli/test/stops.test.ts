@@ -15,7 +15,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function deploy(effect: string, guestsMax: number): Promise<Triad> {
+async function deploy(effect: string, guestsMax: number, added = ""): Promise<Triad> {
   await triad?.[Symbol.asyncDispose]();
   const team = join(folder, "team.ts");
   writeFileSync(
@@ -24,6 +24,7 @@ async function deploy(effect: string, guestsMax: number): Promise<Triad> {
 import { z } from "zod";
 async function step(turn, order) {
   const room = await turn.effect("${effect}", order, () => "by ${effect}");
+  ${added}
   await turn.waitFor("paid");
   return turn.finish({ output: room });
 }
@@ -58,4 +59,20 @@ it("groups equal stops, takes one answer for them, and retries the others after 
 
   const third = await deploy("book", 9);
   await expect.poll(() => readOutputs(third)).toEqual(["by book", "by book", "by book"]);
+});
+
+it("skips a write that was added before the wait", async () => {
+  const first = await deploy("book", 9);
+  await first.client.removeSignals("paid");
+  const { id } = await first.submit({ input: { guests: 2 } });
+  await expect.poll(() => first.client.cluster()).toMatchObject({ awaitingSignals: 1 });
+
+  const added = 'if (await turn.effect("charge", order, () => true)) return turn.finish();';
+  const { client, url } = await deploy("book", 9, added);
+  await client.signal("paid", true);
+  await expect.poll(() => client.cluster()).toMatchObject({ stoppedTasks: 1 });
+  expect((await runTriad(["stops", "--url", url])).out).toContain("retry|skip|redo");
+
+  await runTriad(["stops", "answer", "all", "skip", "--url", url]);
+  await expect.poll(() => client.task(id)).toMatchObject({ output: "by book" });
 });

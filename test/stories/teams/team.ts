@@ -247,12 +247,21 @@ const askClerk = defineTool({
   execute: async ({ input }, { turn }) => (await turn.call("clerk", { input })).output,
 });
 
+/** Each new version renames a write at the top of the step. A waiting task must keep its own. */
+async function register(turn: Turn): Promise<void> {
+  for (let version = Number(VERSION); version > 1; version--) {
+    const name = `register in version ${version}`;
+    if (turn.patched(name)) return turn.effect(name, {}, () => undefined);
+  }
+}
+
 const handWritten = defineAgent({
   name: "scribe",
   contextTokens: 100_000,
   timeoutMs: STEP_TIMEOUT_MS,
   concurrency: 256,
   async step(turn) {
+    await register(turn);
     const tools = { ...(await createTools(turn)), ask_clerk: askClerk };
     const { text } = await turn.generate({
       system: "Help.",

@@ -42,6 +42,17 @@ const stepTeam = (step: (turn: Turn) => unknown, template = "{{input:text}}"): T
     ],
   });
 
+it("turn.patched returns what the recorded task has run", async () => {
+  const step = (turn: Turn): unknown => [turn.patched("a"), turn.patched("b")];
+  const chat = testConversation(stepTeam(step), { patched: { b: false } });
+  const { task, output } = await chat.say("Hello");
+  expect(output).toBe("true,false");
+
+  const later = stepTeam((turn) => [step(turn), turn.patched("c")]);
+  const { now } = await replayTask(later, await recorded(chat, task));
+  expect(now.output).toBe("true,false,false");
+});
+
 describe("a team with instructions", () => {
   let made: string[] = [];
   const inputSchema = z.object({ order: z.number(), note: z.string().optional() });
