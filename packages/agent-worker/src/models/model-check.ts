@@ -1,21 +1,21 @@
 /**
- * Tests a new version's models with the control request. Only a refusal of the name or the key says
- * something about the version. An outage, a limit or spent credit would hit the old one too.
+ * Tests a new version's models with a tiny request, the probe. With `defaults: "1.0"`, a model must
+ * answer or fail transiently. With "0.9", only a clearly rejected name or key keeps a version out.
  */
 import { randomInt } from "node:crypto";
-import { getPool, messageOf, servesPool, TriadError } from "@triad/protocol";
-import {
-  type AgentDefinition,
-  declaredModels,
-  type TeamDefinition,
-} from "../authoring/definition.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { getDefaults, getPool, messageOf, servesPool, TriadError } from "@triad/protocol";
+import type { AgentDefinition, TeamDefinition } from "../authoring/definition.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
-import { refusesNameOrKey } from "../core/failures/classify.ts";
+import { isTransientRejection, refusesNameOrKey } from "../core/failures/classify.ts";
 import type { Model } from "../model.ts";
 import { createTextRoute } from "./control-route.ts";
 
+/** For all requests to one model together. */
 const MODEL_CHECK_MS = 20_000;
+/** The backoffs after a request that got no response, so that one lost connection decides nothing. */
+const BACKOFFS_MS = [250, 1_000];
 
 export interface ModelCheck {
   readonly labels: readonly string[];
@@ -31,19 +31,28 @@ interface CheckPorts {
 interface ModelUse {
   readonly label: string;
   readonly model: AnyModel;
+  /** With the changes of a variant or a score, if one of these uses the model. */
   readonly agent: AgentDefinition;
 }
 
-/** With fallbacks, variants and the judges of scores. A picked model is known only in a task. */
+/**
+ * With fallbacks, variants and the judges of scores. A model that is chosen for each request is
+ * known only in a task.
+ */
 function listModelUses({ agents, scorer }: TeamDefinition): readonly ModelUse[] {
   const declaring = agents.concat(scorer ?? []).filter(({ pickModel }) => pickModel === undefined);
-  return declaring.flatMap((agent) =>
-    declaredModels({ agents: [agent] }).flatMap(({ model, modelObject, pickModel }) => {
+  return declaring.flatMap(listVariants).flatMap((agent) =>
+    [agent, ...(agent.fallbacks ?? [])].flatMap(({ model, modelObject, pickModel }) => {
       if (model === undefined || pickModel !== undefined) return [];
       return [{ label: getModelLabel(model), model: modelObject ?? model, agent }];
     }),
   );
 }
+
+const listVariants = (agent: AgentDefinition): readonly AgentDefinition[] => [
+  agent,
+  ...[...(agent.changes?.values() ?? [])].map((change) => ({ ...agent, ...change })),
+];
 
 export function listModelLabels(team: TeamDefinition): readonly string[] {
   return [...new Set(listModelUses(team).map(({ label }) => label))];
@@ -55,32 +64,62 @@ export async function checkModels(
   check: ModelCheck,
   ports: CheckPorts,
 ): Promise<string | undefined> {
-  const served = listModelUses(team).filter(({ agent }) => servesPool(check, getPool(agent)));
-  const uses = check.labels.flatMap((label) => served.find((use) => use.label === label) ?? []);
+  const uses = listModelUses(team).filter(
+    ({ label, agent }) => check.labels.includes(label) && servesPool(check, getPool(agent)),
+  );
+  // A model may accept the settings of one agent and reject those of another.
+  const probes = Map.groupBy(uses, ({ label, agent }) => JSON.stringify([label, agent.settings]));
+  const mustAnswer = getDefaults(team).verifiesDeployments;
 
-  const refusals = await Promise.all(uses.map((use) => checkModel(use, ports)));
+  const refusals = await Promise.all(
+    [...probes.values()].map(([use]) => checkModel(use as ModelUse, mustAnswer, ports)),
+  );
   return refusals.find((refusal) => refusal !== undefined);
 }
 
 async function checkModel(
-  { label, model, agent }: ModelUse,
+  use: ModelUse,
+  mustAnswer: boolean,
   ports: CheckPorts,
 ): Promise<string | undefined> {
+  const timeout = AbortSignal.timeout(MODEL_CHECK_MS);
   try {
-    const { settings = {} } = agent;
-    const route = createTextRoute(
-      await ports.model(agent, model),
-      settings.stream !== false,
-      settings,
-    );
-    // The number keeps a gateway from answering out of its cache.
-    await route?.send(`Reply with OK. (${randomInt(1e9)})`, AbortSignal.timeout(MODEL_CHECK_MS));
+    await sendProbe(use, mustAnswer ? BACKOFFS_MS : [], timeout, ports);
     return undefined;
   } catch (error) {
-    const problem = `agent "${agent.name}": ${messageOf(error)}`;
-    if (error instanceof TriadError && refusesNameOrKey(error)) return problem;
+    const problem = `agent "${use.agent.name}": ${messageOf(error)}`;
+    const isModelError = error instanceof TriadError;
+    const isTransient = timeout.aborted || (isModelError && isTransientRejection(error));
+    if (mustAnswer ? !isTransient : isModelError && refusesNameOrKey(error)) return problem;
 
-    ports.log.warn(`the check of ${label} has no clear result, so the rollout goes on: ${problem}`);
+    ports.log.warn(
+      `the check of ${use.label} has no clear result, so the rollout goes on: ${problem}`,
+    );
     return undefined;
+  }
+}
+
+async function sendProbe(
+  use: ModelUse,
+  [backoffMs, ...laterBackoffs]: readonly number[],
+  timeout: AbortSignal,
+  ports: CheckPorts,
+): Promise<void> {
+  const { settings = {} } = use.agent;
+  const route = createTextRoute(
+    await ports.model(use.agent, use.model),
+    settings.stream !== false,
+    { ...settings, maxOutputTokens: settings.outputTokensMax },
+  );
+  try {
+    // The number keeps a gateway from answering out of its cache.
+    await route?.send(`Reply with OK. (${randomInt(1e9)})`, timeout);
+  } catch (error) {
+    const { retryable, status } = error instanceof TriadError ? Object(error.details) : Object();
+    const lacksResponse = retryable === true && typeof status !== "number";
+    if (backoffMs === undefined || !lacksResponse) throw error;
+
+    await sleep(backoffMs);
+    await sendProbe(use, laterBackoffs, timeout, ports);
   }
 }

@@ -1,36 +1,141 @@
 /** Which answers of a simulated provider keep a new version out. */
+import { createAnthropic } from "@ai-sdk/anthropic";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
-import { expect, it } from "vitest";
+import { createGateway } from "ai";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { defineTestTeam } from "../../../../test/test-team.ts";
 import { TeamModels } from "../../src/adapters/models/team-models.ts";
+import type { TeamDefinition } from "../../src/authoring/define.ts";
+import type { AnyModel } from "../../src/authoring/turn.ts";
 import { checkModels, listModelLabels } from "../../src/models/model-check.ts";
 
-it.each([
-  [404, "model_not_found", true],
-  [401, "invalid_api_key", true],
-  [400, "model_not_found", true],
-  [400, "unsupported_parameter", false],
-  [403, "insufficient_quota", false],
-  [429, "rate_limit", false],
-  [503, "overloaded", false],
-])("status %i with %s keeps it out: %s", async (status, code, isRefused) => {
-  const fetch = async (): Promise<Response> =>
-    Response.json({ error: { code, message: "No." } }, { status });
-  const model = createOpenAICompatible({ name: "p", baseURL: "http://127.0.0.1", fetch })("m");
-  const team = defineTestTeam({ name: "t", agents: [{ name: "a", instructions: "Help.", model }] });
-  const models = new TeamModels({ teamUrl: import.meta.url, env: {} });
-  const warnings: string[] = [];
+const models = new TeamModels({ teamUrl: import.meta.url, env: {} });
 
+async function check(team: TeamDefinition): Promise<{ refusal?: string; warnings: string[] }> {
+  const warnings: string[] = [];
   const refusal = await checkModels(
     team,
     { labels: listModelLabels(team) },
     { model: models.of.bind(models), log: { warn: (text) => warnings.push(text) } },
   );
-  expect(refusal !== undefined).toBe(isRefused);
-  expect(warnings).toHaveLength(isRefused ? 0 : 1);
+  return { ...(refusal !== undefined && { refusal }), warnings };
+}
+
+const createTeam = (model: AnyModel, defaults: "0.9" | "1.0"): TeamDefinition =>
+  defineTestTeam({ name: "t", defaults, agents: [{ name: "a", instructions: "Help.", model }] });
+
+function createModel(respond: (request: Record<string, unknown>) => Response): AnyModel {
+  const fetch = async (_url: unknown, init?: RequestInit): Promise<Response> =>
+    respond(JSON.parse(String(init?.body)));
+  return createOpenAICompatible({ name: "p", baseURL: "http://127.0.0.1", fetch })("m");
+}
+
+const reject = (status: number, code: string, message = "No."): Response =>
+  Response.json({ error: { code, message } }, { status });
+
+function answer(): Response {
+  const choices = [{ index: 0, delta: { content: "OK" }, finish_reason: "stop" }];
+  return new Response(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
+}
+
+afterEach(() => void vi.unstubAllEnvs());
+
+describe.each(["0.9", "1.0"] as const)('with defaults "%s"', (defaults) => {
+  it.each([
+    [404, "model_not_found", "No.", "0.9 1.0"],
+    [401, "invalid_api_key", "No.", "0.9 1.0"],
+    [400, "model_not_found", "No.", "0.9 1.0"],
+    [400, "invalid_argument", "API key not valid.", "0.9 1.0"],
+    [400, "invalid_request_error", "The supported names are a or b.", "1.0"],
+    [410, "gone", "No.", "1.0"],
+    [422, "unheard_of", "No.", "1.0"],
+    [400, "invalid_request_error", "Your credit balance is too low.", "neither"],
+    [402, "payment_required", "No.", "neither"],
+    [403, "insufficient_quota", "No.", "neither"],
+    [408, "timeout", "No.", "neither"],
+    [429, "rate_limit", "No.", "neither"],
+    [503, "overloaded", "No.", "neither"],
+  ])("status %i with %s (%s) keeps a version out with %s", async (status, code, text, keptOut) => {
+    const model = createModel(() => reject(status, code, text));
+
+    const { refusal, warnings } = await check(createTeam(model, defaults));
+    expect(refusal !== undefined).toBe(keptOut.includes(defaults));
+    expect(warnings).toHaveLength(refusal === undefined ? 1 : 0);
+  });
+
+  it("a provider's package without its key keeps a version out", async () => {
+    vi.stubEnv("ANTHROPIC_API_KEY", undefined);
+    const model = createAnthropic({ baseURL: "http://127.0.0.1", fetch: vi.fn() })("claude");
+
+    const { refusal } = await check(createTeam(model, defaults));
+    expect(refusal).toMatch(/there is no key.*ANTHROPIC_API_KEY/);
+  });
+
+  it.each([
+    [404, true],
+    [429, false],
+  ])("status %i of a gateway keeps a version out: %s", async (status, isRefused) => {
+    const fetch = async (): Promise<Response> => reject(status, "any");
+    const model = createGateway({ baseURL: "http://127.0.0.1", apiKey: "key", fetch })("maker/m");
+
+    const { refusal } = await check(createTeam(model, defaults));
+    expect(refusal !== undefined).toBe(isRefused);
+  });
 });
 
-it("leaves picked models out", () => {
+it("a gateway's error keeps its status and its Retry-After", async () => {
+  const error = { type: "rate_limit_exceeded", message: "Slow down." };
+  const fetch = async (): Promise<Response> =>
+    Response.json({ error }, { status: 429, headers: { "retry-after": "7" } });
+  const model = createGateway({ baseURL: "http://127.0.0.1", apiKey: "key", fetch })("maker/m");
+  const { sdk } = await models.of(createTeam(model, "0.9").agents[0]!);
+
+  await expect(sdk.doGenerate({ prompt: [] })).rejects.toMatchObject({
+    message: expect.stringContaining("status 429: Slow down."),
+    details: { status: 429, retryable: true, retryAfterMs: 7_000 },
+  });
+});
+
+it.each([
+  [1, false],
+  [Number.POSITIVE_INFINITY, true],
+])("%d failed connections keep a version out: %s", async (failures, isRefused) => {
+  let requests = 0;
+  const model = createModel(() => {
+    if (++requests > failures) return answer();
+    throw new TypeError("fetch failed", { cause: new Error("connect ECONNREFUSED") });
+  });
+
+  const { refusal, warnings } = await check(createTeam(model, "1.0"));
+  expect([refusal !== undefined, warnings]).toEqual([isRefused, []]);
+});
+
+it("sends one probe for each of the settings with which a model is used", async () => {
+  const sent: unknown[] = [];
+  const model = createModel(({ temperature, max_tokens: tokens }) => {
+    sent.push([temperature, tokens]);
+    return temperature === 0.2 ? reject(400, "unsupported_value") : answer();
+  });
+  const team = defineTestTeam({
+    name: "t",
+    model,
+    agents: [
+      { name: "plain", instructions: "Help." },
+      { name: "same", instructions: "Help again." },
+      {
+        name: "short",
+        instructions: "Be brief.",
+        settings: { maxOutputTokens: 50 },
+        variants: { cool: { settings: { temperature: 0.2 } } },
+      },
+    ],
+  });
+
+  expect((await check(team)).refusal).toMatch(/^agent "short": .*status 400/);
+  expect(sent.map(String).sort()).toEqual([",", ",50", "0.2,50"]);
+});
+
+it("leaves out models that are chosen for each request", () => {
   const agents = [{ name: "a", instructions: "Help.", model: () => "openai:picked" }];
   expect(listModelLabels(defineTestTeam({ name: "t", agents }))).toEqual([]);
 });

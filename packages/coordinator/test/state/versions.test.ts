@@ -581,6 +581,13 @@ describe("the check of new models", () => {
     expect(listVersionFaults(state.tx, at)).toMatchObject([{ kind: "refused", name: "three" }]);
   });
 
+  it("checks the next version after a canary's workers have stopped", () => {
+    register("canary", { models: ["new"], share: 0.1 });
+    join("w2", "canary");
+    leave("w2");
+    expect(register("three", open).details).toEqual({ newModels: ["new"] });
+  });
+
   it("holds back neither a rollback nor the only worker", () => {
     expect(register("one", open).outcome).not.toBe("refused");
     leave("w1");

@@ -12,4 +12,5 @@ export type ReleasedDefaults = Omit<
   | "retriesInPlace"
   | "stopsAtNewWrites"
   | "stopsAtReplacedCalls"
+  | "verifiesDeployments"
 >;

@@ -52,7 +52,7 @@ function advise({ kind, name }: VersionFault): Advice {
     case "refused":
       return {
         title: `A worker of version ${name} was kept out`,
-        next: "Correct the model's name or key. To go on anyway, deploy with `--skip-model-check`.",
+        next: "Correct the model's name, key, address or settings. To go on anyway, deploy with `--skip-model-check`.",
       };
     case "regression":
       return {

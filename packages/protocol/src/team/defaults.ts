@@ -43,6 +43,16 @@ const ROWS = {
     ],
     without: [false, "only tasks test a new model"],
   }),
+  verifiesDeployments: defineRow({
+    "1.0": [
+      true,
+      "a new version gets in only if its [new models answer](../production/deploying.md#the-check-of-new-models) or fail transiently, and `triad deploy` first [checks the waiting tasks](../production/deploying.md#check-waiting-tasks-before-you-deploy)",
+    ],
+    without: [
+      false,
+      "only a rejected name or key keeps a version out, and only `triad deploy --check` checks the waiting tasks",
+    ],
+  }),
   stopsAtReplacedCalls: defineRow({
     "0.9": [
       true,

@@ -4,7 +4,7 @@
  */
 
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
-import { APICallError, UnsupportedFunctionalityError } from "ai";
+import { APICallError, LoadAPIKeyError, UnsupportedFunctionalityError } from "ai";
 import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
 import { readRetryAfter } from "../../effects/retry-after.ts";
 import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
@@ -13,6 +13,7 @@ import { adapterTry } from "../../models/reductions.ts";
 import { setKey } from "./declared-model.ts";
 import { EndpointRefusal } from "./endpoint-fetch.ts";
 import { findProblem, findResponseError, readWholeError } from "./error-in-answer.ts";
+import { unwrapGatewayError } from "./gateway-error.ts";
 
 export interface Endpoint {
   readonly label: string;
@@ -37,13 +38,17 @@ const CAUSES_MAX = 5;
  */
 export function asModelError(
   endpoint: Endpoint,
-  error: unknown,
+  thrown: unknown,
   signal: AbortSignal,
   isPartial = false,
 ): unknown {
   if (signal.aborted) return signal.reason;
-  if (error instanceof TriadError) return error;
+  if (thrown instanceof TriadError) return thrown;
   const { label, apiKey, keyVariable } = endpoint;
+  if (LoadAPIKeyError.isInstance(thrown))
+    return createModelError(`${label}: ${NO_KEY}; ${thrown.message}`, { retryable: false });
+
+  const error = unwrapGatewayError(thrown);
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
   const words = APICallError.isInstance(error)

@@ -57,8 +57,8 @@ const TOO_LONG =
 const TOO_MANY_TOKENS = /too many (?:\w+ )?tokens|token count/i;
 const LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
 const REQUESTED = /requested:? ~?(\d+)/i;
-const NO_ACCESS =
-  /credit balance|insufficient (?:credit|balance|funds)|api key (?:not valid|expired)/i;
+const NO_CREDIT = /credit balance|insufficient (?:credit|balance|funds)/i;
+const NO_ACCESS = new RegExp(`${NO_CREDIT.source}|api key (?:not valid|expired)`, "i");
 const BROKEN_STREAM = /without a finish reason|server.*error/i;
 
 /**
@@ -127,6 +127,18 @@ export function classifyFailure(
   if (isAway && isPartial !== true) return { kind: "away", retryAfterMs, isOfAccount, isOverload };
   const isInterrupted = waitsInDoubt || status !== undefined || BROKEN_STREAM.test(words);
   return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };
+}
+
+/**
+ * Whether the service has said that it is busy, down or out of credit. Such a failure says nothing
+ * about the request, and ends without a change of the code.
+ */
+export function isTransientRejection(error: TriadError): boolean {
+  const { status } = Object(error.details);
+  if (status === 402 || status === 408 || status === 429 || status >= 500) return true;
+
+  const words = `${error.message}\n${providerBodies.get(error) ?? ""}`;
+  return NO_CREDIT.test(words) || isOutOfMoney(words);
 }
 
 /** Some providers say this with the status 400. */

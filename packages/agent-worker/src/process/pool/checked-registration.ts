@@ -31,7 +31,7 @@ export async function registerAfterCheck(ports: RegistrationPorts): Promise<Comm
   const second = await ports.register({ state: "refused", reason });
   if (Object(second.details).isKeptOut !== true) return second;
 
-  const message = `a new model has refused its check (to go on anyway, use --skip-model-check or TRIAD_SKIP_MODEL_CHECK=1): ${reason}`;
+  const message = `a new model has failed its check (to go on anyway, use --skip-model-check or TRIAD_SKIP_MODEL_CHECK=1): ${reason}`;
   return { outcome: "refused", code: "TRIAD_VERSION_FAILED", message };
 }
 

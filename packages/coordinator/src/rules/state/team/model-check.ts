@@ -19,19 +19,17 @@ export function holdForModelCheck(
 
   // A return to an earlier version is never held back.
   const isCurrent = version === rollout.current;
-  const older = isCurrent ? rollout.before : rollout.current;
-  if (older === undefined || (!isCurrent && rollout.known.includes(version))) return undefined;
-  const runsOlder = tx
-    .workers()
-    .some((one) => one.state === "up" && getWorkerVersion(tx, one) === older);
-  if (!runsOlder) return undefined;
+  if (!isCurrent && rollout.known.includes(version)) return undefined;
+  // The current version may be a canary whose workers have stopped, so any running version counts.
+  const older = listServingVersions(tx).filter((id) => !isCurrent || id === rollout.before);
+  if (older.length === 0) return undefined;
 
   if (modelCheck.state === "refused") {
     tx.put(keys.rollout, { ...rollout, keptOut: { version, at, reason: modelCheck.reason } });
     return { ...ok, details: { isKeptOut: true } };
   }
 
-  const running = new Set(listModels(tx, older));
+  const running = new Set(older.flatMap((id) => listModels(tx, id)));
   const newModels = models.filter((label) => !running.has(label));
   if (newModels.length === 0) return undefined;
   // With a retryable code, the worker would only send the same command again.
@@ -42,6 +40,11 @@ export function holdForModelCheck(
 export function recordModels({ tx }: Application, version: string, { models }: RegisterTeam): void {
   const record = tx.version(version);
   if (record && models) tx.put(keys.version(version), { ...record, models });
+}
+
+function listServingVersions(tx: StateReader): readonly string[] {
+  const up = tx.workers().filter(({ state }) => state === "up");
+  return [...new Set(up.map((worker) => getWorkerVersion(tx, worker)))];
 }
 
 function listModels(tx: StateReader, version: string): readonly string[] {
