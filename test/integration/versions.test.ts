@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { type RunningWorker, runWorker } from "@triad/agent-worker/main";
+import { type RunningWorker, runWorker, type WorkerOptions } from "@triad/agent-worker/main";
 import { TriadClient } from "@triad/client";
 import { type CoordinatorNode, LocalNats, startCoordinator } from "@triad/coordinator/main";
 import { FEATURE_LEVEL } from "@triad/protocol";
@@ -77,7 +77,7 @@ interface Started extends RunningWorker {
   lose(): Promise<void>;
 }
 
-async function start(id: string, skipModelCheck = false): Promise<Started> {
+async function start(id: string, more: Partial<WorkerOptions> = {}): Promise<Started> {
   const connection = bus.connect();
   const worker = await runWorker({
     nats: "",
@@ -86,7 +86,7 @@ async function start(id: string, skipModelCheck = false): Promise<Started> {
     id,
     threads: 1,
     log,
-    skipModelCheck,
+    ...more,
   });
   await eventually(`${id} is up`, async () =>
     (await client.cluster()).workers.some((one) => one.id === id && one.state === "up"),
@@ -213,7 +213,63 @@ it("an idle cluster keeps a mistyped model out, and lets a good or an overruled 
   expect(refused.failure()?.message).toMatch(/--skip-model-check.*No such model/);
   expect((await client.cluster()).versionFaults).toMatchObject([{ kind: "refused" }]);
 
-  const overruled = await start("overruled", true);
+  const overruled = await start("overruled", { skipModelCheck: true });
   expect(asked).toEqual(["second", "mistyped"]);
   await Promise.all([first.stop(), second.stop(), overruled.stop()]);
+});
+
+it("a canary's defaults don't change what a chat of the old version streams", async () => {
+  await using provider = createServer(async (request, response) => {
+    const { messages } = (await json(request)) as { messages: readonly { role: string }[] };
+    const call = {
+      index: 0,
+      id: `c${messages.length}`,
+      function: { name: "lookup", arguments: "{}" },
+    };
+    const choice =
+      messages.at(-1)?.role === "tool"
+        ? { delta: { content: "Found." }, finish_reason: "stop" }
+        : { delta: { tool_calls: [call] }, finish_reason: "tool_calls" };
+    response.end(`data: ${JSON.stringify({ choices: [choice] })}\n\ndata: [DONE]\n\n`);
+  }).listen(0, "127.0.0.1");
+  await once(provider, "listening");
+  const saveDefaults = (defaults: string): void =>
+    writeFileSync(
+      team,
+      `import { defineTeam } from "@triad/agent-worker";
+import { dynamicTool, jsonSchema } from "${import.meta.resolve("ai")}";
+
+const lookup = dynamicTool({ inputSchema: jsonSchema({ type: "object" }), execute: async () => "${defaults}" });
+export default defineTeam({
+  name: "shop",
+  defaults: "${defaults}",
+  entry: "desk",
+  model: "openai-compatible:http://127.0.0.1:${(provider.address() as AddressInfo).port}/v1#m",
+  agents: [{ name: "desk", instructions: "Look it up.", tools: { lookup } }],
+});`,
+    );
+  const say = async (id: string): Promise<string> => {
+    const messages = [{ id, role: "user", parts: [{ type: "text", text: "Where is it?" }] }];
+    const response = await fetch(`${(await client.cluster()).coordinators[0]?.http}/v1/chat`, {
+      method: "POST",
+      headers: {
+        "content-type": "application/json",
+        "triad-history": "stored",
+        "triad-user": "ada",
+      },
+      body: JSON.stringify({ id: "chat", messages }),
+    });
+    return response.text();
+  };
+
+  saveDefaults("0.6");
+  const old = await start("old-defaults");
+  await say("first");
+  saveDefaults(NEWEST_DEFAULTS);
+  const canary = await start("new-defaults", { share: 0.01, skipModelCheck: true });
+
+  const stream = await say("second");
+  expect(stream).toContain('"output":"0.6"');
+  expect(stream).not.toContain('"dynamic":true');
+  await Promise.all([old.stop(), canary.stop()]);
 });

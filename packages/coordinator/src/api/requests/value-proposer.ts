@@ -10,7 +10,7 @@
 import {
   type Command,
   type CommandResult,
-  getDefaults,
+  type Defaults,
   limits,
   listLargeValues,
   moveLargeValues,
@@ -23,6 +23,7 @@ import { attachChatAnswer } from "../../leader/questions/chat-answer.ts";
 import type { Clock, Sha256 } from "../../ports.ts";
 import { rules } from "../../rules/state/rules.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getRequestDefaults, getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { applyValueLimits } from "./value-limits.ts";
 
 export interface ValueProposerParts {
@@ -34,6 +35,14 @@ export interface ValueProposerParts {
   readonly propose: (command: Command) => Promise<CommandResult>;
   /** Returns once a majority has the chunks on disk. */
   readonly storeChunks: (chunks: ReadonlyMap<string, Uint8Array>) => Promise<void>;
+}
+
+function getCommandDefaults(state: StateReader, command: Command): Defaults {
+  if (command.type === "OpenTask") return getRequestDefaults(state, command.conversation);
+  if (command.type === "EffectResolved") return getTaskDefaults(state, state.task(command.task));
+  if (command.type === "ChangeChat" && command.reply !== undefined)
+    return getTaskDefaults(state, state.task(command.reply.task));
+  return getRequestDefaults(state);
 }
 
 export class ValueProposer {
@@ -48,7 +57,7 @@ export class ValueProposer {
   /** @throws TriadError if a value is too large, or can't be stored now */
   async propose(given: Command): Promise<CommandResult> {
     const { state, propose } = this.parts;
-    const { allowsLargeValues } = getDefaults(state.team());
+    const { allowsLargeValues } = getCommandDefaults(state, given);
     const command = applyValueLimits(given, allowsLargeValues);
     const large = allowsLargeValues ? listLargeValues(command) : [];
     const bytes = large.reduce((sum, text) => sum + Buffer.byteLength(text), 0);

@@ -6,7 +6,6 @@
 import {
   calledName,
   type DispatchBody,
-  getDefaults,
   isAgentsDeed,
   limits,
   SCORED_CALLS_MAX,
@@ -16,6 +15,7 @@ import { isQuestionOutcome } from "@triad/protocol/internal";
 import { truncateText } from "../../rules/state/conversations/notes.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { buildInputFields } from "./dispatch-fields.ts";
 
 /**
@@ -57,7 +57,7 @@ export function buildScoringFields(
 function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
-  const isWhole = getDefaults(tx.team()).allowsLargeValues;
+  const isWhole = getTaskDefaults(tx, task).allowsLargeValues;
   const lengthMax = isWhole ? limits.VALUE_BYTES_MAX : CALLS_LENGTH_MAX;
   let room = task.strategy.kind === "single" ? lengthMax : 0;
   for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {

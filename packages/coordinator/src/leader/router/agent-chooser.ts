@@ -37,6 +37,7 @@ import type {
   TaskRecord,
 } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listAnswersToJoin } from "../../rules/state/tasks/ensembles/joined-answer.ts";
 import type { ModelGate } from "../model-limits/model-gate.ts";
 import {
@@ -265,6 +266,7 @@ export class AgentChooser {
       embedding,
       lastTurn: conversation?.lastTurn ?? null,
       incumbent: conversation?.lastAgent ?? null,
+      defaults: getTaskDefaults(tx, task),
     };
     return task.steps === 0
       ? addContext(tx, this.ports.index.texts, text, conversation, task.place)

@@ -9,7 +9,6 @@
  */
 import {
   type DispatchBody,
-  getDefaults,
   ROUTING_AGENT,
   type RouteReason,
   type RoutingDecision,
@@ -18,6 +17,7 @@ import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { computeIncumbentBonus } from "./incumbent-bonus.ts";
 import { VECTORS } from "./meaning-match.ts";
 import { isBareReply, needsNoDecision } from "./short-messages.ts";
@@ -82,7 +82,8 @@ export function describeChoice(
     ...(decision.textKind === "greeting" && { mayBeGreeting: true as const }),
   };
   const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
-  if (incumbent === undefined || !getDefaults(tx.team()).adaptsIncumbentBonus) return { choice };
+  const { adaptsIncumbentBonus } = getTaskDefaults(tx, tx.task(task));
+  if (incumbent === undefined || !adaptsIncumbentBonus) return { choice };
   const readability = VECTORS.measureReadability(input);
   // An embedding model's affinities may need a larger bonus. `bonus` above includes the one for the
   // built-in embedding, so only the difference is sent.

@@ -6,7 +6,7 @@
  * They are recognised by their length and by `content`: how much their words say, according to the
  * word table of the built-in embedding. So no language needs a list of greetings.
  */
-import { getDefaults, type RoutingDecision } from "@triad/protocol";
+import { type Defaults, getDefaults, type RoutingDecision } from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
@@ -35,8 +35,8 @@ const CHINESE_GREETING_LETTERS_MAX = 10;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 
 /** Transfers need it with any defaults, or greetings would teach the router. */
-const detectsShortMessages = (tx: StateReader): boolean =>
-  getDefaults(tx.team()).detectsShortMessages || readRoutingSettings(tx)?.transfers === true;
+const detectsShortMessages = (tx: StateReader, defaults: Defaults): boolean =>
+  defaults.detectsShortMessages || readRoutingSettings(tx)?.transfers === true;
 
 function countWords(text: string): number {
   const segments = WORDS.segment(gistOf(text).replace(/[-\p{N}]/gu, ""));
@@ -49,10 +49,10 @@ function countWords(text: string): number {
  */
 export function classifyText(
   tx: StateReader,
-  { input, incumbent }: RoutedText,
+  { input, incumbent, defaults = getDefaults(tx.team()) }: RoutedText,
   confidence: number,
 ): RoutingDecision["textKind"] {
-  if (!detectsShortMessages(tx)) return undefined;
+  if (!detectsShortMessages(tx, defaults)) return undefined;
   const readability = VECTORS.measureReadability(input);
   if (!isShortReply(readability)) return undefined;
   const words = countWords(input);
@@ -96,7 +96,8 @@ export function addContext(
   place: number = (conversation?.opened ?? 0) + 1,
 ): RoutedText {
   if (conversation === undefined || text.embedding === null) return text;
-  if (!detectsShortMessages(tx)) return text;
+  const { defaults = getDefaults(tx.team()) } = text;
+  if (!detectsShortMessages(tx, defaults)) return text;
   const earlier = listRecentTasks(tx, conversation, place);
   if (earlier.length === 0) return text;
   const sentences = earlier.filter(({ id }) => tx.step(id, 1)?.routing.textKind !== "reply");
@@ -107,7 +108,7 @@ export function addContext(
   }
   const answer = earlier[0]?.output;
   if (typeof answer !== "string") return text;
-  if (getDefaults(tx.team()).readsClosings) return { ...text, follows: classifyAnswer(answer) };
+  if (defaults.readsClosings) return { ...text, follows: classifyAnswer(answer) };
   return { ...text, follows: QUESTION_MARK.test(answer) ? "question" : "statement" };
 }
 

@@ -3,11 +3,12 @@
  * that it names. Its id makes a repetition harmless.
  */
 
-import { getDefaults, isId, limits, utf8Length } from "@triad/protocol";
+import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf } from "../../api/access/owners.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
+import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
 import { listAnswerIds, listOpenQuestions } from "../parts/questions.ts";
@@ -100,7 +101,7 @@ export async function takeMessage(
     await describeReferences(session, message.referenceTaskIds ?? [], contextId),
     utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
     [],
-    getDefaults(state.team()).allowsLargeValues,
+    getRequestDefaults(state, where.conversation).allowsLargeValues,
   );
   // Only a message without anything else answers a question with `inChat`.
   const more =

@@ -1,9 +1,10 @@
 /** What an agent is told of the tasks in a message's `referenceTaskIds`. */
-import { type Body, getDefaults, isId, limits, toBody } from "@triad/protocol";
+import { type Body, isId, limits, toBody } from "@triad/protocol";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { markBeginning } from "../../api/views/whole-texts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
+import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { Said } from "../chats/chat-request.ts";
 import type { Session } from "../session/session.ts";
 
@@ -18,7 +19,9 @@ export async function describeReferences(
 ): Promise<readonly Said[]> {
   const { caller, ports } = session;
   const { state } = ports;
-  let room = getDefaults(state.team()).allowsLargeValues ? WHOLE_BYTES_MAX : 0;
+  let room = getRequestDefaults(state, contextId ?? undefined).allowsLargeValues
+    ? WHOLE_BYTES_MAX
+    : 0;
   async function read(body: Body): Promise<string> {
     if (typeof body === "string" || body.bytes > room) return markBeginning(body);
     room -= body.bytes;

@@ -136,7 +136,7 @@ async function readExchange(
     ...createNoticeParts(notice),
     ...(
       await collectItems(
-        hideStaffQuestions(readTaskParts(id, ports, choosePageDetail(ports.state))),
+        hideStaffQuestions(readTaskParts(id, ports, choosePageDetail(ports.state, id))),
       )
     ).map(asAsked),
   ];

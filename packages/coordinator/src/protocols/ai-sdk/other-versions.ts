@@ -1,11 +1,14 @@
 /** What a new message does about the tasks of other versions of its chat. */
-import { getDefaults, limits, type RequestSender } from "@triad/protocol";
+import { limits, type RequestSender } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import { hasActed } from "../chats/regenerated.ts";
 
 interface Choice {
+  /** The conversation of the chat's latest task, if it has one. */
+  readonly conversation: string | undefined;
   /** The message cancels this task. */
   isReplaced(task: TaskRecord): boolean;
 }
@@ -14,9 +17,9 @@ interface Choice {
 export async function chooseOtherVersions(
   state: StateReader,
   others: Iterable<TaskRecord>,
-  { isReplaced }: Choice,
+  { conversation, isReplaced }: Choice,
 ): Promise<RequestSender["otherVersions"]> {
-  if (!getDefaults(state.team()).editReplacesTasks) return undefined;
+  if (!getRequestDefaults(state, conversation).editReplacesTasks) return undefined;
   const replaced: string[] = [];
   const reported: string[] = [];
   const pace = new Pace();

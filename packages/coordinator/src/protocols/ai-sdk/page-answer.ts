@@ -2,7 +2,7 @@
  * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
  * questions count, so a page can neither make up a call nor change one.
  */
-import { cutWithMark, getDefaults, type Json, limits, TriadError } from "@triad/protocol";
+import { cutWithMark, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
 import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
@@ -10,6 +10,7 @@ import { waitsForPeople } from "../../rules/state/conversations/conversation-ord
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
@@ -230,6 +231,7 @@ function toAnswerValue(state: StateReader, question: Question, given: GivenAnswe
 /** A model reads the reason, so it must not get around the team's guardrails. */
 function takesReason(state: StateReader, { task, asked, member, n }: Question): boolean {
   const effect = state.effect(task, asked, member, n);
-  const isSafe = getDefaults(state.team()).checksReasons || !hasInputGuardrails(state);
+  const { checksReasons } = getTaskDefaults(state, state.task(task));
+  const isSafe = checksReasons || !hasInputGuardrails(state);
   return isSafe && effect !== undefined && approvesTool(effect);
 }

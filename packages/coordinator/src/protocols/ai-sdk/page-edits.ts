@@ -43,6 +43,7 @@ export class PageEdits {
     const from = this.findFirstReplaced(tasks);
     if (from === undefined) return undefined;
     return chooseOtherVersions(this.ports.state, tasks.toReversed(), {
+      conversation: tasks.at(-1)?.conversation,
       isReplaced: (task) => tasks.indexOf(task) >= from,
     });
   }

@@ -10,7 +10,7 @@
  * - H3: A call that Triad has recorded keeps its arguments and its result.
  */
 
-import { getDefaults, limits } from "@triad/protocol";
+import { limits } from "@triad/protocol";
 import { Pace } from "../../api/views/pace.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -128,7 +128,7 @@ export async function importLacking(
   return importMessages(corrected, {
     isFromRoute: true,
     userMessagesMax,
-    allowsLargeValues: getDefaults(ports.state.team()).allowsLargeValues,
+    allowsLargeValues: chat.defaults().allowsLargeValues,
   }).map(wrapImported);
 }
 

@@ -9,7 +9,10 @@ import type { Caller } from "../../api/access/guard.ts";
 import { anyJson } from "../../api/http/body-bounds.ts";
 import { messageSchema, parseBody, type UiRequest } from "./ui-messages.ts";
 
-export type ServerRequest = Pick<UiRequest, "page" | "facts" | "oldMessages" | "route">;
+export interface ServerRequest extends Pick<UiRequest, "page" | "facts" | "oldMessages" | "route"> {
+  /** The facts that the route has set to `undefined`, as the change that would remove them. */
+  readonly undefinedFacts?: Readonly<Record<string, null>>;
+}
 
 const id = z.string().min(1).max(limits.CHAT_ID_LENGTH_MAX);
 const schema = z.strictObject({
@@ -38,11 +41,7 @@ export function checkIsServer({ user, subject }: Caller): void {
 }
 
 /** @throws TriadError TRIAD_FORBIDDEN, TRIAD_BAD_REQUEST */
-export function readServerRequest(
-  caller: Caller,
-  body: unknown,
-  removesFacts: boolean,
-): ServerRequest {
+export function readServerRequest(caller: Caller, body: unknown): ServerRequest {
   const { user } = caller;
   checkIsServer(caller);
   const request = parseBody(schema, body);
@@ -54,11 +53,12 @@ export function readServerRequest(
   const details = route && parseBody(detailsSchema, request.page).routeDetails;
   if (route === undefined || details === undefined) return request;
   const removed = details.undefinedFacts.filter(
-    (name) => removesFacts && !name.startsWith(limits.USER_FACT_PREFIX),
+    (name) => !name.startsWith(limits.USER_FACT_PREFIX),
   );
   return {
     ...request,
     route: { ...route, wantsDetails: true },
-    facts: { ...Object.fromEntries(removed.map((name) => [name, null])), ...facts },
+    facts: facts ?? {},
+    undefinedFacts: Object.fromEntries(removed.map((name) => [name, null])),
   };
 }

@@ -2,7 +2,13 @@
  * Finds a stored chat by its id and its person, and the messages in its tree
  * (rules/state/conversations/chats.ts).
  */
-import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
+import {
+  type ChatReply,
+  chatTitleOf,
+  type Defaults,
+  encodeCanonical,
+  TriadError,
+} from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
 import { listOtherVersions } from "../../rules/state/conversations/chat-branches.ts";
@@ -14,6 +20,7 @@ import {
 } from "../../rules/state/conversations/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
 import { isSentAgain } from "./message-digest.ts";
@@ -125,6 +132,11 @@ export class StoredChat {
   head(): TaskRecord | undefined {
     const head = this.record()?.head;
     return head === undefined ? undefined : this.ports.state.task(head);
+  }
+
+  /** The defaults for the chat's next request. During a canary, they depend on the chat. */
+  defaults(): Defaults {
+    return getRequestDefaults(this.ports.state, this.head()?.conversation);
   }
 
   /** Undefined if it is a task of another chat. */

@@ -15,7 +15,7 @@
  * - S6: A route has the history itself. Its messages say what a task follows (the folder route).
  */
 
-import { type ChatPlace, type ChatReply, getDefaults, TriadError } from "@triad/protocol";
+import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -212,7 +212,7 @@ class StoredMessage {
     const { ports, chat, head, sent, asked } = this;
     const { state } = ports;
     const session = new Session(ports, this.caller);
-    const route = getDefaults(state.team()).routeOwnsHistory
+    const route = chat.defaults().routeOwnsHistory
       ? await findRoutePlace(ports, chat, asked.messages)
       : undefined;
     const { repeated, after, lacking, isEdit } =
@@ -327,7 +327,7 @@ class StoredMessage {
     );
     const replaced = importMessages(oldMessages.slice(kept.length));
     const imported = [
-      ...importMessages(kept, getDefaults(this.ports.state.team())),
+      ...importMessages(kept, this.chat.defaults()),
       ...noteReplacedCalls(replaced),
     ];
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
@@ -349,7 +349,7 @@ class StoredMessage {
   private async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
-    if (isEdit && getDefaults(this.ports.state.team()).editReplacesTasks) {
+    if (isEdit && this.chat.defaults().editReplacesTasks) {
       if (task.status === "cancelled" || task.undoing !== undefined)
         return this.open(this.position(), known.map(({ id }) => id).join());
       for (const id of this.chat.openElsewhere(task))
@@ -426,6 +426,7 @@ class StoredMessage {
         .map((one) => [one.id, listOpenAsked(state, one)]),
     );
     const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
+      conversation: this.head?.conversation,
       isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
     });
     const task = await this.request(earlier, place, otherVersions).submit(

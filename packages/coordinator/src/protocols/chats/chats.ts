@@ -16,10 +16,11 @@
  * - C6: A new conversation of a chat with an id inherits the idempotency keys of the earlier ones.
  *   So a client that shortens its history does not pay twice.
  */
-import { getDefaults, type RequestSender, TriadError, utf8Length } from "@triad/protocol";
+import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
@@ -338,7 +339,7 @@ export class ChatMessage {
       history,
       utf8Length(input),
       attached,
-      getDefaults(this.ports.state.team()).allowsLargeValues,
+      getRequestDefaults(this.ports.state, where.conversation).allowsLargeValues,
     );
     const order = {
       input,

@@ -1,9 +1,10 @@
 /** Failover in teams with `defaults` before "0.8": the most similar agent takes the step. */
-import { type AgentManifest, getDefaults, type RoutingDecision } from "@triad/protocol";
+import type { AgentManifest, RoutingDecision } from "@triad/protocol";
 import { listCapableAgents, listRequiredSkills } from "../../state/learning/candidates.ts";
 import { listAgentsWithoutTexts } from "../../state/learning/jobs.ts";
-import type { OpenStep } from "../../state/records/records.ts";
+import type { OpenStep, TaskRecord } from "../../state/records/records.ts";
 import type { StateReader } from "../../state/store/state-reader.ts";
+import { getTaskDefaults } from "../../state/store/task-defaults.ts";
 
 /** Similarities that differ by less than this fraction are equal. */
 const ROUNDING_TOLERANCE = 1e-9;
@@ -14,6 +15,7 @@ const ROUNDING_TOLERANCE = 1e-9;
  */
 export function findMostSimilarAgent(
   tx: StateReader,
+  task: TaskRecord,
   failed: AgentManifest,
   step: OpenStep,
   choice: RoutingDecision,
@@ -31,7 +33,7 @@ export function findMostSimilarAgent(
     const ranked = choice.candidates
       .map(({ agent }) => agent)
       .filter((name) => eligible.includes(name));
-    if (!getDefaults(tx.team()).drawsAmongAgents) return ranked[0];
+    if (!getTaskDefaults(tx, task).drawsAmongAgents) return ranked[0];
     // The failed agent may not have been the router's first choice, if a model or the user chose
     // it. So an agent with its description comes before the router's ranking.
     return (

@@ -10,7 +10,6 @@ import {
   ASK,
   type ConversationMessage,
   createToolOutput,
-  getDefaults,
   type Json,
   jsonBeginning,
   markPrivateParts,
@@ -20,7 +19,7 @@ import { nameCallee } from "../learning/jobs.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { chooseVersion, readTeamSettings } from "../store/version-choice.ts";
+import { getTaskDefaults } from "../store/task-defaults.ts";
 import { formatResult } from "../tasks/call-history/call-results.ts";
 import { type FoundCall, isAgentCall } from "../tasks/call-history/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
@@ -40,7 +39,7 @@ const WAITS = "The work on the message above waits, and goes on by itself.";
 const NO_RESULT = "It has no result, and may have happened.";
 
 export const reportsAllCalls = (tx: StateReader, task: TaskRecord): boolean =>
-  getDefaults(readTeamSettings(tx, chooseVersion(tx, task))).reportsAllCalls;
+  getTaskDefaults(tx, task).reportsAllCalls;
 
 /** Whether the conversation learns of the calls that this agent makes for the task. */
 export const tellsItsCalls = (tx: StateReader, task: TaskRecord, agent: string): boolean =>
@@ -83,8 +82,9 @@ export function toToolCall(
     return { toolName: name, input: beginning ?? {} };
   }
   const { call: calledTaskId = "" } = effect;
+  const called = tx.task(calledTaskId);
   return {
-    toolName: ASK + (nameCallee(tx, tx.task(calledTaskId)) ?? "agent"),
+    toolName: ASK + (nameCallee(tx, called, called) ?? "agent"),
     input: { input: truncateText(tx.input(calledTaskId)?.input ?? "", INPUT_LENGTH_MAX) },
   };
 }

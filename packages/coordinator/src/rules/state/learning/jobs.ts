@@ -2,17 +2,19 @@
  * A job is a declared skill, in teams with `jobsAreSkills`. This finds the agents that can take each
  * other's steps. The leader then chooses among them, by the capability matrix and the load.
  */
-import { type AgentManifest, getDefaults, ROUTING_AGENT, withoutTexts } from "@triad/protocol";
+import { type AgentManifest, ROUTING_AGENT, withoutTexts } from "@triad/protocol";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { getTaskDefaults } from "../store/task-defaults.ts";
 import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
 import { listCapableAgents, listRequiredSkills } from "./candidates.ts";
 
 /** A waiting step stores the names of so many agents that could take it. */
 const ALTERNATIVES_MAX = 32;
 
-const hasJobs = (tx: StateReader): boolean => getDefaults(tx.team()).jobsAreSkills;
+const hasJobs = (tx: StateReader, task: TaskRecord | undefined): boolean =>
+  getTaskDefaults(tx, task).jobsAreSkills;
 
 /** The agents that share this one's routed texts, and itself first. */
 export function listSameJob(tx: StateReader, name: string, most: number): readonly string[] {
@@ -32,7 +34,7 @@ export function listHandoffAlternatives(
   from: string,
   to: string,
 ): Member["alternatives"] {
-  if (!hasJobs(tx) || task.strategy.kind !== "single") return undefined;
+  if (!hasJobs(tx, task) || task.strategy.kind !== "single") return undefined;
   const { instructed, handoffs = [] } = readAgentManifest(tx, chooseVersion(tx, task), from) ?? {};
   const isTransfer = instructed === "rounds" && !handoffs.includes(to);
   if (from !== ROUTING_AGENT && !isTransfer) return undefined;
@@ -66,27 +68,37 @@ export function listAgentsWithoutTexts(tx: StateReader): readonly string[] {
 }
 
 /** Whether `handoffs` of an agent names the other one, or a skill of it. */
-export function declaresHandoff(tx: StateReader, from: AgentManifest, to: string): boolean {
-  const skills = hasJobs(tx) ? (tx.agent(to)?.manifest.capabilities ?? {}) : {};
+export function declaresHandoff(
+  tx: StateReader,
+  task: TaskRecord,
+  from: AgentManifest,
+  to: string,
+): boolean {
+  const skills = hasJobs(tx, task) ? (tx.agent(to)?.manifest.capabilities ?? {}) : {};
   return (from.handoffs ?? []).some((name) => name === to || Object.hasOwn(skills, name));
 }
 
-/** What a call has named, as `calls` does: an agent, or one skill. */
+/**
+ * What a call has named, as `calls` does: an agent, or one skill.
+ * @param task the caller or the subagent, which run on the same version
+ */
 export function nameCallee(
   tx: StateReader,
+  task: TaskRecord | undefined,
   call:
     | { readonly to?: string | undefined; readonly requires?: OpenStep["requires"] | undefined }
     | undefined,
 ): string | undefined {
-  const skills = hasJobs(tx) ? listRequiredSkills(call?.requires ?? {}) : [];
+  const skills = hasJobs(tx, task) ? listRequiredSkills(call?.requires ?? {}) : [];
   return call?.to ?? (skills.length === 1 ? skills[0] : undefined);
 }
 
 /** The agents that may get a step for these skills. Empty in a team without jobs. */
 export function listJobAgents(
   tx: StateReader,
+  task: TaskRecord,
   requires: OpenStep["requires"] | undefined,
 ): readonly string[] {
-  const skills = hasJobs(tx) ? listRequiredSkills(requires ?? {}) : [];
+  const skills = hasJobs(tx, task) ? listRequiredSkills(requires ?? {}) : [];
   return skills.length === 0 ? [] : listCapableAgents(tx, skills, "agent");
 }

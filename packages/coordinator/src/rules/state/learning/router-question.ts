@@ -3,17 +3,18 @@
  * about billing or shipping?". A user who writes something else instead will not answer any more.
  * This finds the tasks that still wait for such an answer, so that the caller can cancel them.
  */
-import { getDefaults, type OpenTask, ROUTING_AGENT } from "@triad/protocol";
+import { type OpenTask, ROUTING_AGENT } from "@triad/protocol";
 import { listRecentTasks } from "../conversations/recent-tasks.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { listOpenWaits } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { getRequestDefaults } from "../store/task-defaults.ts";
 import { readRoutingSettings } from "./lessons.ts";
 
 /** The tasks whose question this message ends. */
 export function listIgnoredQuestions(tx: StateReader, message: OpenTask): readonly TaskRecord[] {
-  if (!getDefaults(tx.team()).endsRouterQuestion || readRoutingSettings(tx) === undefined)
-    return [];
+  const { endsRouterQuestion } = getRequestDefaults(tx, message.conversation);
+  if (!endsRouterQuestion || readRoutingSettings(tx) === undefined) return [];
   const conversation = tx.conversation(message.conversation);
   if (conversation === undefined || message.startAt !== undefined) return [];
   return listRecentTasks(tx, conversation).filter(

@@ -37,7 +37,7 @@ export function countTransfers(tx: StateReader, task: TaskRecord): number | unde
     if (step.agent === ROUTING_AGENT) continue;
     const from = readAgentManifest(tx, version, step.agent);
     const to = tx.step(task.id, n + 1)?.agent ?? task.step?.members[0]?.agent ?? "";
-    if (from?.instructed !== "rounds" || declaresHandoff(tx, from, to)) return undefined;
+    if (from?.instructed !== "rounds" || declaresHandoff(tx, task, from, to)) return undefined;
     transfers++;
   }
   return transfers;

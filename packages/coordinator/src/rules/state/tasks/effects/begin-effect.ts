@@ -203,7 +203,7 @@ function createEffectRecord(
     startedAt: app.at,
     ...(doubt === undefined ? {} : { doubt }),
     ...(undoes === undefined ? {} : { undoes }),
-    ...(mayNeedRepair && addressRepairQuestion(app)),
+    ...(mayNeedRepair && addressRepairQuestion(app, command.task)),
     ...(like === undefined ? {} : { like }),
     ...(input === undefined ? {} : { input }),
     ...(answer === undefined ? {} : { answer }),

@@ -11,7 +11,6 @@ import {
   type BodyRef,
   type EffectOutcome,
   encodeCanonical,
-  getDefaults,
   limits,
   SEQS_APART,
   seqOfOthers,
@@ -30,6 +29,7 @@ import {
 } from "../../store/journal.ts";
 import { noteResult } from "../../store/journal-index.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 
 /**
  * A result in two forms. `whole` is used if it fits. Otherwise `value` stays inline, and `apart`
@@ -70,7 +70,8 @@ export function writeResult(
 ): void {
   const { task, step, member } = place;
   const journal = readJournal(app.tx, place);
-  const outcome = "kind" in result ? result : storeInlineOrAsChunk(app, effect, result, journal);
+  const outcome =
+    "kind" in result ? result : storeInlineOrAsChunk(app, task, effect, result, journal);
   const open = app.tx.task(task)?.step;
   // A subagent may end its undo while its caller undoes another step.
   const isOpen = open?.n === step && open.members.length - 1 === member;
@@ -107,6 +108,7 @@ function chooseSeq(
 
 function storeInlineOrAsChunk(
   app: Application,
+  task: string,
   { name, n, approves }: EffectRecord,
   { whole, value, apart, marks = {} }: EffectResult,
   journal: JournalRecord,
@@ -124,7 +126,7 @@ function storeInlineOrAsChunk(
   // The value has a called agent's facts, as JSON.
   const bytesMax = Math.min(
     bytesLeft,
-    getDefaults(app.tx.team()).allowsLargeValues
+    getTaskDefaults(app.tx, app.tx.task(task)).allowsLargeValues
       ? 2 * limits.FACTS_BYTES_MAX
       : limits.INLINE_BODY_BYTES_MAX,
   );

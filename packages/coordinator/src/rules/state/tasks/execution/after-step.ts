@@ -15,7 +15,6 @@ import type {
   Usage,
   Verdict,
 } from "@triad/protocol";
-import { getDefaults } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
 import { noteFileOwner } from "../../accounts/owners.ts";
 import { countCandidates, describeChatAgent } from "../../learning/candidates.ts";
@@ -32,6 +31,7 @@ import type {
   TaskRecord,
 } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { reuseStepRecords } from "../undo/undo.ts";
 import { assignPicks } from "./assignment.ts";
@@ -116,7 +116,7 @@ function createHandoffStep(
   const step = createStep(task.steps + 1, needed, to ?? null, joins ? 1 : countMembers(task));
   if (joins) return { ...step, joins };
   if (to === undefined)
-    return listJobAgents(tx, needed).length > 0 ? { ...step, askedBy: from } : step;
+    return listJobAgents(tx, task, needed).length > 0 ? { ...step, askedBy: from } : step;
   const alternatives = listHandoffAlternatives(tx, task, from, to);
   if (alternatives === undefined) return step;
   return { ...step, members: step.members.map((member) => ({ ...member, alternatives })) };
@@ -241,7 +241,7 @@ function inheritReceiver(
   if (tx.agent(next.named) === undefined) return {};
   // An agent that failover could have replaced in its next round can still be replaced.
   const isReplaceable = task.choice?.step === next.n - 1 && task.choice.routing !== null;
-  return isReplaceable && getDefaults(tx.team()).jobsAreSkills
+  return isReplaceable && getTaskDefaults(tx, task).jobsAreSkills
     ? { to: next.named, inheritedJob: getJob(next) }
     : { to: next.named };
 }

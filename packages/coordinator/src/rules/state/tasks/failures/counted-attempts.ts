@@ -3,9 +3,10 @@
  * stays. So each call of a long job has the step's attempts for itself. An attempt that no call has
  * ended always counts.
  */
-import { getDefaults, limits, type StepFailed } from "@triad/protocol";
+import { limits, type StepFailed } from "@triad/protocol";
 import type { Member } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 
 /** The numbers of the effects that have ended an attempt. */
 type Causes = readonly number[];
@@ -64,7 +65,7 @@ export function listCauses(
   tx: StateReader,
   { task, step, member, again = [] }: StepFailed,
 ): Causes {
-  if (getDefaults(tx.team()).keepsRejectedAnswer) return again;
+  if (getTaskDefaults(tx, tx.task(task)).keepsRejectedAnswer) return again;
   // An older team's step asks again for each verdict that it rejects, and must not get more chances.
   return again.filter((n) => tx.effect(task, step, member, n)?.state !== "done");
 }

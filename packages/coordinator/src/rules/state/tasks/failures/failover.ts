@@ -19,7 +19,6 @@
 import {
   CHECK_STEP,
   effectKind,
-  getDefaults,
   limits,
   type Outage,
   ROUTING_AGENT,
@@ -44,6 +43,7 @@ import type {
 } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { clearWaits } from "../execution/assignment.ts";
 import { createFirstStep } from "../lifecycle/first-step.ts";
 import { recordFailedAttempt } from "./failed-attempts.ts";
@@ -69,7 +69,7 @@ export function findReplacement(
   failed: Member,
   isCustomersFault = false,
 ): Replacement | undefined {
-  if (isCustomersFault && !getDefaults(tx.team()).failsOverForCustomersKey) return undefined; // R4
+  if (isCustomersFault && !getTaskDefaults(tx, task).failsOverForCustomersKey) return undefined; // R4
   const { step } = task;
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
   if (step === null || manifest?.failover !== true || task.strategy.kind !== "single")
@@ -82,8 +82,8 @@ export function findReplacement(
   ];
   if (replaces.length > REPLACEMENTS_MAX) return undefined;
   const routing = { ...failed.routing, replaces };
-  if (!getDefaults(tx.team()).jobsAreSkills) {
-    const agent = findMostSimilarAgent(tx, manifest, step, choice, replaces);
+  if (!getTaskDefaults(tx, task).jobsAreSkills) {
+    const agent = findMostSimilarAgent(tx, task, manifest, step, choice, replaces);
     return agent === undefined ? undefined : { agent, routing };
   }
   const alternatives = listReplacements(tx, step, manifest, replaces);
@@ -121,7 +121,7 @@ export function failOverAtOnce(
   const { tx } = app;
   // Only teams whose defaults spread work among agents with the same job get this. In others, the
   // agent uses up its attempts first, as in earlier releases.
-  const { drawsAmongAgents: failsOverEarly } = getDefaults(tx.team());
+  const { drawsAmongAgents: failsOverEarly } = getTaskDefaults(tx, task);
   const replacement = failsOverEarly
     ? findReplacement(tx, task, failed, isCustomersFault)
     : undefined;
@@ -137,7 +137,7 @@ export function failOverAtOnce(
     learnFailed(app, task, failedAgent.name, failed.requires);
     countReplaced(app, task, failedAgent.name);
   }
-  if (!getDefaults(tx.team()).jobsAreSkills) return replaceAgent(app, task, failed, replacement);
+  if (!getTaskDefaults(tx, task).jobsAreSkills) return replaceAgent(app, task, failed, replacement);
   const place = { task: task.id, step: task.step.n, member: failed.member };
   recordFailedAttempt(app, place, failed, {
     error: { code: "TRIAD_MODEL_FAILED", message: reason },
@@ -284,7 +284,8 @@ function findRoutingChoice(
     // `keepRoutingChoice` has stored the answer for all earlier rounds.
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const previousStep = tx.step(task.id, n - 1);
-    if (previousStep?.outcome !== "continue") return acceptRouterChoice(tx, routing, previousStep);
+    if (previousStep?.outcome !== "continue")
+      return acceptRouterChoice(tx, task, routing, previousStep);
     routing = previousStep.routing;
   }
   return undefined;
@@ -293,12 +294,13 @@ function findRoutingChoice(
 /** The routing of an agent's first round, or undefined if the router did not choose it (R1). */
 function acceptRouterChoice(
   tx: StateReader,
+  task: TaskRecord,
   routing: RoutingDecision | null,
   previousStep: StepRecord | undefined,
 ): RoutingDecision | undefined {
   if (routing === null || routing.reason === "fallback") return undefined;
   if (routing.reason !== "named") return routing;
-  if (routing.rule === "keeps" && getDefaults(tx.team()).jobsAreSkills) return routing;
+  if (routing.rule === "keeps" && getTaskDefaults(tx, task).jobsAreSkills) return routing;
   // The built-in routing agent hands off by name, but it chooses on the router's behalf.
   return previousStep?.agent === ROUTING_AGENT
     ? { ...routing, candidates: previousStep.routing.candidates }

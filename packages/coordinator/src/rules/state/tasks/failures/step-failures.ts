@@ -10,7 +10,6 @@
 
 import {
   type CommandResult,
-  getDefaults,
   limits,
   type StepFailed,
   type StepLost,
@@ -29,6 +28,7 @@ import {
   readJournal,
   writeEffect,
 } from "../../store/journal.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import {
   findVersionByWorkerId,
   getWorkerVersion,
@@ -200,7 +200,7 @@ function failMember(
   // A missing key for `runtimeContext` is the operator's fault. Nothing is undone, so that a retry
   // can continue when the key is back.
   const lacksKey =
-    error.code === "TRIAD_CONTEXT_KEY" && getDefaults(app.tx.team()).waitsForContextKey;
+    error.code === "TRIAD_CONTEXT_KEY" && getTaskDefaults(app.tx, task).waitsForContextKey;
   endTask(app, task, conversation, "failed", {
     error,
     picks,

@@ -3,7 +3,6 @@
  * would keep the chat for ever. So it is ended once it has waited for the chat's whole retention.
  * The chat is removed when such tasks have undone their work. From level 5 on.
  */
-import { getDefaults } from "@triad/protocol";
 import { listOtherVersions } from "../../conversations/chat-branches.ts";
 import { addRetention } from "../../conversations/chat-retention.ts";
 import { readChat, rescheduleChat } from "../../conversations/chat-store.ts";
@@ -11,6 +10,7 @@ import type { ChatRecord } from "../../records/chat-records.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask, getConversation } from "./task-lifecycle.ts";
 
 const EXPIRED = {
@@ -25,7 +25,7 @@ export function endAbandonedTasks(app: Application, key: string): void {
   const chat = readChat(tx, key);
   // This very command may have used the chat, and so renewed its retention.
   if (chat === undefined || chat.dueAt > app.at) return;
-  const open = getDefaults(tx.team()).userWaitsExpire ? listOpenTasks(tx, chat) : [];
+  const open = listOpenTasks(tx, chat).filter((task) => getTaskDefaults(tx, task).userWaitsExpire);
   const waits = open.map((task) => ({
     id: task.id,
     endsAt: addRetention(tx, findWaitForUser(tx, task) ?? app.at),

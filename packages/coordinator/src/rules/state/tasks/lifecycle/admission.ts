@@ -7,7 +7,7 @@
 import {
   aggregationOf,
   type CommandResult,
-  getDefaults,
+  type Defaults,
   limits,
   type OpenTask,
   type TaskOrder,
@@ -34,6 +34,7 @@ import { refuseCommand } from "../../store/application.ts";
 import { sumBodyBytes } from "../../store/bodies.ts";
 import { getSkillIndex } from "../../store/skill-index.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getRequestDefaults, getTaskDefaults } from "../../store/task-defaults.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
 export function findDuplicate(
@@ -93,6 +94,7 @@ export function validateTaskOrder(
   app: { readonly tx: StateReader },
   command: TaskOrder & Pick<OpenTask, "chatRequest">,
   asker: Asker = "user",
+  { allowsLargeValues }: Defaults = getRequestDefaults(app.tx),
 ): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "no team is registered yet");
@@ -133,7 +135,7 @@ export function validateTaskOrder(
   if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
     return refuseCommand("TRIAD_BODY_TOO_LARGE", FACTS_TOO_LARGE.message);
   // An imported chat has a limit of its own. With large values, so have the facts.
-  const facts = getDefaults(team).allowsLargeValues ? {} : command.facts;
+  const facts = allowsLargeValues ? {} : command.facts;
   const bytes = countRequestBytes({ ...command, facts, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
@@ -151,10 +153,15 @@ export function validateTaskOrder(
 export function checkAdmission(
   app: { readonly tx: StateReader },
   command: OpenTask,
-  asker: Asker,
+  caller: string | undefined,
 ): CommandResult | undefined {
+  const asker = caller === undefined ? "user" : "agent";
+  const defaults =
+    caller === undefined
+      ? getRequestDefaults(app.tx, command.conversation)
+      : getTaskDefaults(app.tx, app.tx.task(caller));
   const refusal =
-    validateTaskOrder(app, command, command.staffTry ? "agent" : asker) ??
+    validateTaskOrder(app, command, command.staffTry ? "agent" : asker, defaults) ??
     checkRequestFiles(app.tx, command);
   if (refusal !== undefined) return refusal;
   const { whenBusy } = command;

@@ -52,7 +52,7 @@ export function openTask(
     findDuplicate(app, command) ??
     checkRemoval(app.tx, command) ??
     spaceRefusal ??
-    checkAdmission(app, command, parent === undefined ? "user" : "agent");
+    checkAdmission(app, command, parent?.task);
   // Each check returns undefined if the task may open.
   return (
     duplicateOrRefusal ??

@@ -6,7 +6,6 @@
 import {
   type Assignment,
   type CommandResult,
-  getDefaults,
   limits,
   type RetryTask,
   type TaskStatus,
@@ -20,6 +19,7 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import { removeCancelMark } from "../../store/cancel-marks.ts";
 import { removeEndedTask } from "../../store/ended-tasks.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { NO_USAGE, refundTask, sumStepUsage } from "../../store/usage.ts";
 import { findRootTask } from "../../store/version-choice.ts";
 import { clearWaits } from "../execution/assignment.ts";
@@ -63,7 +63,7 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
 
   // If none of its calls stood at the time of an edit, the new branch does not watch the task yet.
   const conversation = tx.conversation(task.conversation);
-  if (conversation !== undefined && getDefaults(tx.team()).editReplacesTasks)
+  if (conversation !== undefined && getTaskDefaults(tx, task).editReplacesTasks)
     announceToOtherBranches(app, conversation, task);
 
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);

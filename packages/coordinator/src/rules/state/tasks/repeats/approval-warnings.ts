@@ -8,14 +8,15 @@
  * - W3: If a person had edited that earlier call, it proposes the edited arguments. The model may
  *   ask for 650 euros again, but the key belongs to the 65 that were approved.
  */
-import { approvedCall, calledName, getDefaults, kindOf } from "@triad/protocol";
+import { approvedCall, calledName, kindOf } from "@triad/protocol";
 import { writeApprovalQuestion } from "@triad/protocol/internal";
 import { truncateText } from "../../conversations/notes.ts";
 import type { EarlierCall, RecentCall } from "../../records/effect-records.ts";
 import type { EffectRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { chooseVersion, findRootTask, readTeamSettings } from "../../store/version-choice.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
+import { findRootTask } from "../../store/version-choice.ts";
 import {
   isSameEffect,
   isSameToolCall,
@@ -151,7 +152,7 @@ function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): E
   if (calls.length === 0) return approval;
 
   // The question of an older team keeps its words, unless something could be paid twice unnoticed.
-  const { listsRecentCalls } = getDefaults(readTeamSettings(tx, chooseVersion(tx, asked.task)));
+  const { listsRecentCalls } = getTaskDefaults(tx, asked.task);
   const isRisky = ({ state, effect }: ListedCall): boolean =>
     state === "unknown" || (state === "failed" && effect.writes !== undefined);
   return {

@@ -6,14 +6,7 @@
  * asked for.
  */
 
-import {
-  type CallOrder,
-  type FactsDelta,
-  getDefaults,
-  type Heard,
-  limits,
-  utf8Length,
-} from "@triad/protocol";
+import { type CallOrder, type FactsDelta, type Heard, limits, utf8Length } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../accounts/budget.ts";
 import { countDeltaBytes, countFactBytes } from "../../conversations/facts.ts";
 import { truncateText } from "../../conversations/notes.ts";
@@ -26,7 +19,7 @@ import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { JournalAddress } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { collectCallerMessages } from "./copied-context.ts";
 import { findEarlierCalls, recallEvents, recallFacts } from "./earlier-calls.ts";
 
@@ -53,7 +46,7 @@ export function collectCallContext(
   const view = getPinnedView(tx, caller, place.member);
   const earlierCalls = findEarlierCalls(tx, caller, place, view, order);
   const recalled = recallFacts(tx, earlierCalls);
-  if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).sharesCallerContext) {
+  if (!getTaskDefaults(tx, caller).sharesCallerContext) {
     const { facts, notes } = fitFacts(
       order.facts,
       readCallerFacts(tx, caller, view, recalled),

@@ -16,7 +16,6 @@ import {
   decodeEvent,
   encodeRound,
   type FactsDelta,
-  getDefaults,
   limits,
   type TranscriptEvent,
 } from "@triad/protocol";
@@ -33,7 +32,7 @@ import type { Application } from "../../store/application.ts";
 import { readCalledTaskFacts } from "../../store/called-facts.ts";
 import type { JournalAddress } from "../../store/journal.ts";
 import type { StateReader } from "../../store/state-reader.ts";
-import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 
 /**
  * A step with more recorded calls (effects) is taken for a fan-out of unrelated jobs, and is
@@ -56,9 +55,9 @@ export function findEarlierCalls(
   view: PinnedView,
   order: CallOrder,
 ): readonly TaskRecord[] {
-  if (!getDefaults(readTeamSettings(tx, chooseVersion(tx, caller))).calledAgentsRemember) return [];
-  const callee = nameCallee(tx, order);
-  const agents = order.to === undefined ? listJobAgents(tx, order.requires) : [order.to];
+  if (!getTaskDefaults(tx, caller).calledAgentsRemember) return [];
+  const callee = nameCallee(tx, caller, order);
+  const agents = order.to === undefined ? listJobAgents(tx, caller, order.requires) : [order.to];
   // Only an agent with instructions remembers. One with its own step code does not.
   const remembers = agents.every((agent) => tx.agent(agent)?.manifest.instructed !== undefined);
   if (callee === undefined || !remembers) return [];
@@ -71,7 +70,7 @@ export function findEarlierCalls(
       const called = calledTaskId === undefined ? undefined : tx.task(calledTaskId);
       // Only calls for the same user count (E2).
       if (
-        nameCallee(tx, called) === callee &&
+        nameCallee(tx, caller, called) === callee &&
         called?.phase === "ended" &&
         called.user === caller.user
       )

@@ -3,12 +3,13 @@
  * have left the team, or its code may crash each time. The question lists the calls and is added to
  * the step's journal. The step is suspended (parked) until somebody answers.
  */
-import { cutWithMark, getDefaults, limits, type TaskError } from "@triad/protocol";
+import { cutWithMark, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { putJournal, readJournal } from "../../store/journal.ts";
 import { noteAsked } from "../../store/journal-index.ts";
+import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { abortOtherMembers, replaceMember } from "../execution/assignment.ts";
 import { freeConversation } from "../lifecycle/task-lifecycle.ts";
 import { announceQuestion } from "../waits/announce-question.ts";
@@ -20,8 +21,12 @@ const WHY_LENGTH_MAX = 500;
 /**
  * A customer can neither undo a call nor know its outcome, and must not read the service's error.
  */
-export function addressRepairQuestion({ tx }: Application): Pick<EffectRecord, "answer"> {
-  return getDefaults(tx.team()).staffRepairsCalls ? { answer: { answeredBy: "staff" } } : {};
+export function addressRepairQuestion(
+  { tx }: Application,
+  task: string,
+): Pick<EffectRecord, "answer"> {
+  const { staffRepairsCalls } = getTaskDefaults(tx, tx.task(task));
+  return staffRepairsCalls ? { answer: { answeredBy: "staff" } } : {};
 }
 
 export function askIfAgentIsGone(app: Application, id: string): void {
@@ -83,7 +88,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     outcome: null,
     startedAt: app.at,
     undoes: "step",
-    ...addressRepairQuestion(app),
+    ...addressRepairQuestion(app, task.id),
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
   noteAsked(app, place, record.n);
