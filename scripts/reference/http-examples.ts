@@ -50,6 +50,7 @@ export const HTTP_EXAMPLES: Readonly<Record<string, string>> = {
   "GET /v1/schedules/{id}": `${AT}/v1/schedules/morning`,
   "DELETE /v1/schedules/{id}": `-X DELETE ${AT}/v1/schedules/morning`,
   "POST /v1/routing/explain": json("/v1/routing/explain", { input: "a book about bees" }),
+  "GET /v1/waiting-steps": `${AT}/v1/waiting-steps`,
   "GET /v1/cluster": `${AT}/v1/cluster`,
   "POST /v1/cluster/level": `-X POST ${AT}/v1/cluster/level`,
   "POST /v1/workers/{id}/drain": `-X POST ${AT}/v1/workers/w9/drain`,

@@ -44,7 +44,12 @@ export function deploySuite(shared: () => TestCluster, team: string): void {
     const first = (await cluster.view()).workers.find(({ state }) => state === "up");
     const { task } = await submit(4_000);
     writeFileSync(file, `export { default } from ${relay};\n`);
-    const next = current(await deploy(file));
+    const deployed = await deploy(file);
+    const next = current(deployed);
+    expect(JSON.parse(deployed.stdout).check).toMatchObject({
+      version: next,
+      counts: { stops: 0 },
+    });
     writeFileSync(
       file,
       `export { default } from ${relay};\nif (process.env.TRIAD_ROLE === "worker") throw new Error("no such table");\n`,

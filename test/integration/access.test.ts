@@ -224,7 +224,9 @@ describe("every route", () => {
         "GET /v1/metrics/targets",
         "GET /v1/variants",
         "GET /v1/versions",
+        "GET /v1/waiting-steps",
         "POST /v1/routing/explain",
+        "POST /v1/waiting-steps/read",
       ],
     ]);
   });

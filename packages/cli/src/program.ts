@@ -331,6 +331,11 @@ function addChangeCommands(program: Command, done: Done): void {
     )
     .option("--skip-model-check", "let the new version in without a test of its new models")
     .option("--back", "return to the previous version")
+    .option(
+      "--check",
+      "deploy nothing, but replay the waiting tasks with the new code, and exit with 1 if one would stop. No effect runs, but a step's code outside of effects does",
+    )
+    .option("--url <url>", "with --check: address of a coordinator, such as http://127.0.0.1:7070")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (team: string | undefined, options) =>
@@ -691,6 +696,15 @@ function addProcessCommands(program: Command, done: Done): void {
     .argument("<file>")
     .action(async (file: string) =>
       done(await (await import("./commands/check-team.ts")).runCheckTeam(file)),
+    );
+  program
+    .command("check-waiting-tasks", { hidden: true })
+    .argument("<file>")
+    .argument("<urls...>")
+    .action(async (file: string, urls: readonly string[]) =>
+      done(
+        await (await import("./commands/check-waiting-tasks.ts")).runCheckWaitingTasks(file, urls),
+      ),
     );
 }
 

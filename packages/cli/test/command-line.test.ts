@@ -153,7 +153,7 @@ describe("the commands", () => {
   it("have examples at the end of their help, and each example can be parsed", async () => {
     for (const path of commandPaths(buildProgram(() => undefined))) {
       const name = path.join(" ");
-      if (name === "" || name === "supervise" || name === "check-team") continue;
+      if (["", "supervise", "check-team", "check-waiting-tasks"].includes(name)) continue;
       const examples = EXAMPLES[name] ?? [];
       expect([name, examples.length > 0]).toEqual([name, true]);
       expect((await runHere([...path, "--help"])).out).toContain(`\nExamples:\n  ${examples[0]}`);

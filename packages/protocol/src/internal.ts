@@ -4,6 +4,12 @@
  */
 
 export {
+  type StepRead,
+  stepReadSchema,
+  type WaitingStep,
+  type WaitingStepPage,
+} from "./api/waiting-steps.ts";
+export {
   CHAT_ANSWER_NOTE,
   CHAT_APPROVALS_MAX,
   CHAT_PIECES_MAX,

@@ -1,4 +1,7 @@
-/** What `triad replay` needs of a worker: a team with its real models, and the replay itself. */
+/**
+ * What `triad replay` needs of a worker: a team with its real models, and the replay itself. Also the
+ * entry of `triad deploy --check`.
+ */
 import type { TeamDefinition } from "../authoring/define.ts";
 import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import { ProjectLoader } from "../process/loading/project-loader.ts";
@@ -7,6 +10,8 @@ import type { ReplaySetup } from "../replay/allowance.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
 import { TeamModels } from "./models/team-models.ts";
 
+export type { TaskForecast } from "../check/check-tasks.ts";
+export type { CheckVerdict } from "../check/forecast.ts";
 export { Allowance, modelsIn } from "../replay/allowance.ts";
 export { type ScoreChange, scoreChanges, withScores } from "../replay/replay-scores.ts";
 export { readRecording, replayRecording } from "../replay/replay-task.ts";
@@ -17,6 +22,7 @@ export {
   type ReplaySide,
   VERDICTS,
 } from "../replay/replay-types.ts";
+export { loadForCheck } from "./deploy-check.ts";
 
 /** @throws TriadError if the team can't be loaded */
 export async function loadForReplay(

@@ -370,6 +370,12 @@ export class EffectJournal implements StepJournal {
     return this.start.matcher.left;
   }
 
+  /** How far the replay has come, for `triad deploy --check`. */
+  get replayPosition(): { readonly isInPast: boolean; readonly blockingWrite: string | undefined } {
+    const { progress, guard } = this.start.edits;
+    return { isInPast: progress.isInPast, blockingWrite: guard?.blockingWrite?.name };
+  }
+
   /** The name of the oldest call that still runs. */
   get runningCall(): string | undefined {
     const [oldest] = this.maker.running;

@@ -26,9 +26,16 @@ interface LoadedTeam extends Omit<KeptVersion, "team"> {
 
 /** Prints the team's warnings. @throws TriadError with what is wrong with the team. */
 export async function checkTeam(team: string): Promise<KeptVersion> {
-  const { version, code, warnings } = await loadTeamApart(team);
+  return (await checkTeamWithDefaults(team)).kept;
+}
+
+/** Like `checkTeam`, and also returns the team's `defaults`. */
+export async function checkTeamWithDefaults(
+  team: string,
+): Promise<{ readonly kept: KeptVersion; readonly defaults: DefaultsVersion | undefined }> {
+  const { version, code, warnings, defaults } = await loadTeamApart(team);
   for (const line of warnings) note(line);
-  return { team, version, code };
+  return { kept: { team, version, code }, defaults };
 }
 
 /** @throws TriadError with what is wrong with the team. */

@@ -6,11 +6,22 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
+/** Undefined if the environment has a key. */
+function chooseKeyFile(dataDir: string): string | undefined {
+  if (process.env.TRIAD_CONTEXT_KEY || process.env.TRIAD_CONTEXT_KEY_FILE) return undefined;
+  return resolve(join(dataDir, "context.key"));
+}
+
+/** Returns the key's file if it exists, and the environment has no key. */
+export function findContextKey(dataDir: string): string | undefined {
+  const file = chooseKeyFile(dataDir);
+  return file !== undefined && existsSync(file) ? file : undefined;
+}
+
 /** Returns its file. Undefined if the environment has a key. */
 export function makeContextKey(dataDir: string): string | undefined {
-  if (process.env.TRIAD_CONTEXT_KEY || process.env.TRIAD_CONTEXT_KEY_FILE) return undefined;
-  const file = resolve(join(dataDir, "context.key"));
-  if (!existsSync(file)) {
+  const file = chooseKeyFile(dataDir);
+  if (file !== undefined && !existsSync(file)) {
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(`${file}.new`, randomBytes(32).toString("base64url"), {
       mode: 0o600,

@@ -33,10 +33,16 @@ export interface Deploying {
   readonly say: Say;
 }
 
-/** The state of the supervisor of this data directory. Throws if none runs. */
-export function supervisorOf(files: ClusterFiles): SupervisorState {
+/** The state of the supervisor of this data directory, if one runs. */
+export function findSupervisor(files: ClusterFiles): SupervisorState | undefined {
   const state = readState(files.stateFile);
-  if (state !== undefined && isAlive(state.supervisor)) return state;
+  return state !== undefined && isAlive(state.supervisor) ? state : undefined;
+}
+
+/** Like `findSupervisor`, but throws if none runs. */
+export function supervisorOf(files: ClusterFiles): SupervisorState {
+  const state = findSupervisor(files);
+  if (state !== undefined) return state;
   throw new TriadError(
     "TRIAD_CLUSTER_UNREACHABLE",
     `no cluster started by \`triad up\` is running in ${files.dataDir}`,

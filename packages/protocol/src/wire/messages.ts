@@ -440,7 +440,7 @@ const discovered = z.object({
 });
 export interface DiscoverReply extends Shape<typeof discovered> {}
 
-const readTranscript = z.object({
+export const readTranscript = z.object({
   kind: z.literal("readTranscript"),
   conversation: id,
   /** Number of the first event. */

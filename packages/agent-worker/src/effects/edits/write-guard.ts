@@ -52,6 +52,11 @@ export class WriteGuard {
     return this.dryRunCalls !== undefined;
   }
 
+  /** The recorded write for which a new write after the wait would stop the step. */
+  get blockingWrite(): RecordedEffect | undefined {
+    return this.parts.stopsAtNewWrites ? this.findUnclaimed() : undefined;
+  }
+
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
   holds(current: NewCall): boolean {
     return isWrite(current.call) && this.findObjection(current) !== undefined;

@@ -11,7 +11,7 @@ import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
 import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
-import type { Member } from "../../rules/state/records/records.ts";
+import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";
 import { readJournalChanges, readKnownEffects } from "../../rules/state/store/journal.ts";
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
@@ -37,6 +37,9 @@ import {
 import { readEndOfView } from "./end-of-view.ts";
 import { buildScoringFields } from "./scored-dispatch.ts";
 
+type BuiltDispatch = { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody };
+type TranscriptSource = (member: Member, view: PinnedView) => SentTranscript;
+
 /**
  * Undefined if the task has no such open step any more.
  * @param readTranscript may leave out what the worker has already
@@ -46,14 +49,25 @@ export function buildDispatch(
   tx: StateReader,
   id: string,
   memberIndex: number,
-  readTranscript: (member: Member, view: PinnedView) => SentTranscript = (_member, view) =>
-    readWholeTranscript(tx, view),
+  readTranscript?: TranscriptSource,
   mayResume = false,
-): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
+): BuiltDispatch | undefined {
   const task = tx.task(id);
-  const member = task?.step?.members[memberIndex];
+  return task && buildTaskDispatch(tx, task, memberIndex, readTranscript, mayResume);
+}
+
+/** The same for a task's record that need not be the stored one. */
+export function buildTaskDispatch(
+  tx: StateReader,
+  task: TaskRecord,
+  memberIndex: number,
+  readTranscript: TranscriptSource = (_member, view) => readWholeTranscript(tx, view),
+  mayResume = false,
+): BuiltDispatch | undefined {
+  const { id } = task;
+  const member = task.step?.members[memberIndex];
   const input = tx.input(id);
-  if (task?.step == null || member === undefined || input === undefined) return undefined;
+  if (task.step === null || member === undefined || input === undefined) return undefined;
   const step = task.step.n;
   const agent = member.agent ?? "";
   const view = getPinnedView(tx, task, memberIndex);

@@ -1,0 +1,36 @@
+/** What `triad deploy --check` needs of a worker: a team with its version, and the check itself. */
+import type { WaitingStep } from "@triad/protocol/internal";
+import { digestOf, manifestOf } from "../authoring/manifest.ts";
+import { checkTasks, type TaskForecast } from "../check/check-tasks.ts";
+import { createClusterReader, type ReadForStep } from "../check/cluster-reader.ts";
+import type { DryStartPorts } from "../check/dry-start.ts";
+import { watchTransientValues } from "../effects/guesses/transient-values.ts";
+import { loadTeam } from "../process/threads/load-team.ts";
+import { CodeKeeper, versionOf } from "../process/threads/team-code.ts";
+import { LAZY_SDK } from "./lazy-sdk.ts";
+import { TeamModels } from "./models/team-models.ts";
+import { openContext } from "./open-context.ts";
+
+export interface TeamCheck {
+  readonly version: string;
+  check(steps: readonly WaitingStep[]): Promise<readonly TaskForecast[]>;
+}
+
+/** Loads the team as a worker's thread does. @throws TriadError if it can't be loaded */
+export async function loadForCheck(teamUrl: string, read: ReadForStep): Promise<TeamCheck> {
+  watchTransientValues();
+  const keeper = new CodeKeeper(undefined);
+  const team = await loadTeam(teamUrl);
+  // The matcher tells by the version which records other code has made.
+  const version = versionOf(digestOf(manifestOf(team)), keeper.stop(), teamUrl);
+  const models = new TeamModels({ teamUrl, env: process.env });
+  const ports: DryStartPorts = {
+    team,
+    version,
+    reader: createClusterReader(read),
+    model: (agent, other) => models.of(agent, other),
+    sdk: LAZY_SDK,
+    openContext,
+  };
+  return { version, check: (steps) => checkTasks(steps, ports) };
+}

@@ -1,0 +1,173 @@
+/**
+ * Starts a waiting step with the worker's own runner and matcher, and observes how far it gets.
+ *
+ * A call runs only after the cluster has acknowledged its intent. This start acknowledges no intent,
+ * so no effect runs and no model is asked. The step's own code does run, within the seal of a replay.
+ */
+import {
+  type CommandResult,
+  type Dispatch,
+  type EffectIntended,
+  messageOf,
+  type RuntimeContext,
+} from "@triad/protocol";
+import pino from "pino";
+import type { TeamDefinition } from "../authoring/define.ts";
+import { isStop } from "../effects/edits/stop-question.ts";
+import { type JournalPorts, never } from "../effects/effect-call.ts";
+import { EffectJournal } from "../effects/effect-journal.ts";
+import type { EffectCommand, StepOutcome, TranscriptReader } from "../ports.ts";
+import { sealed, unsealed } from "../replay/seal.ts";
+import { sha256 } from "../sha256.ts";
+import { ConversationMemory } from "../steps/conversation-memory.ts";
+import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
+import { type StartSurroundings, startStep } from "../testing/step-start.ts";
+import { StaffTryJournal } from "../tools/staff-try-journal.ts";
+
+/** After a new call, parallel branches get this long to make theirs. */
+const BRANCHES_MS = 50;
+/** A replay that gets no result for this long awaits something that the check can't give it. */
+const SILENCE_MS = 10_000;
+const SILENT_LOG = pino({ level: "silent" });
+
+export interface DryStartPorts extends Pick<TurnSurroundings, "model" | "sdk"> {
+  readonly team: TeamDefinition;
+  readonly version: string;
+  readonly reader: TranscriptReader;
+  openContext(sealed: string): RuntimeContext;
+}
+
+/** What kept the check from replaying a step as a worker would. */
+export interface Obstacle {
+  readonly kind: "seal" | "contextKey" | "read" | "model" | "silence";
+  readonly detail: string;
+}
+
+export type DryEnd =
+  | { readonly kind: "obstacle"; readonly obstacle: Obstacle }
+  /** The code wants to make these calls, or to ask an operator because it has stopped. */
+  | { readonly kind: "calls"; readonly intents: readonly EffectIntended[] }
+  | { readonly kind: "outcome"; readonly outcome: StepOutcome };
+
+export interface DryResult {
+  readonly end: DryEnd;
+  /** Undefined if the code has made no call. */
+  readonly position: EffectJournal["replayPosition"] | undefined;
+}
+
+export class DryStart {
+  private readonly dispatch: Dispatch;
+  private readonly ports: DryStartPorts;
+  private readonly intents = new Map<number, EffectIntended>();
+  private readonly end: PromiseWithResolvers<DryEnd> = Promise.withResolvers();
+  /** That of the code's latest run. */
+  private journal: EffectJournal | undefined;
+  private silence: NodeJS.Timeout | undefined;
+
+  constructor(dispatch: Dispatch, ports: DryStartPorts) {
+    this.dispatch = holdWaits(dispatch);
+    this.ports = ports;
+  }
+
+  async run(): Promise<DryResult> {
+    this.silence = setTimeout(() => this.block("silence", `${SILENCE_MS / 1_000} s`), SILENCE_MS);
+    const seal = {
+      breach: (what: string) => this.block("seal", what),
+      nowMs: () => unsealed(() => Date.now()),
+    };
+    const start = sealed(seal, () =>
+      startStep(this.ports.team, this.dispatch, this.createSurroundings()),
+    );
+    void start.outcome.then((outcome) => this.end.resolve({ kind: "outcome", outcome }));
+
+    const end = await this.end.promise;
+    const position = this.journal?.replayPosition;
+    clearTimeout(this.silence);
+    this.silence = undefined;
+    // The unanswered calls reject, so that they free a limiter that other steps share.
+    sealed(seal, () => start.abort());
+    start.leave();
+    return { end, position };
+  }
+
+  private block(kind: Obstacle["kind"], detail: string): void {
+    this.end.resolve({ kind: "obstacle", obstacle: { kind, detail } });
+  }
+
+  private createSurroundings(): StartSurroundings {
+    const { reader, model, sdk, version } = this.ports;
+    const guardedReader: TranscriptReader = {
+      read: (...range) => this.guard("read", () => reader.read(...range)),
+      readBody: (body) => this.guard("read", () => reader.readBody(body)),
+      ask: (request) => this.guard("read", () => reader.ask(request)),
+    };
+    return {
+      version,
+      sdk,
+      log: SILENT_LOG,
+      memory: new ConversationMemory(guardedReader, sha256),
+      effects: { record: (command) => this.record(command) },
+      // A replay loads a model only to pass a recorded answer through it.
+      model: (agent, other) => this.guard("model", () => model(agent, other)),
+      openContext: (context) => this.openContext(context),
+      journalOf: (ports) => this.createJournal(ports),
+    };
+  }
+
+  /** The code never gets a failure that only the check has, because it would look like a misfit. */
+  private async guard<T>(kind: Obstacle["kind"], load: () => Promise<T>): Promise<T> {
+    try {
+      const loaded = await unsealed(load);
+      this.silence?.refresh();
+      return loaded;
+    } catch (error) {
+      this.block(kind, messageOf(error));
+      return never();
+    }
+  }
+
+  private openContext(context: string): RuntimeContext {
+    try {
+      return this.ports.openContext(context);
+    } catch (error) {
+      this.block("contextKey", messageOf(error));
+      throw error;
+    }
+  }
+
+  private createJournal(ports: JournalPorts): EffectJournal {
+    const Journal = this.dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
+    const onResult = (): void => {
+      this.silence?.refresh();
+      ports.onResult?.();
+    };
+    this.journal = new Journal(this.dispatch, { ...ports, onResult });
+    return this.journal;
+  }
+
+  private async record(command: EffectCommand): Promise<CommandResult> {
+    // A note, such as the value of `turn.now()`, sends its result right after its intent.
+    if (command.type === "EffectDone") this.intents.delete(command.n);
+    if (command.type !== "EffectIntended") return { outcome: "ok" };
+
+    this.intents.set(command.n, command);
+    setTimeout(() => {
+      if (this.intents.has(command.n))
+        this.end.resolve({ kind: "calls", intents: [...this.intents.values()] });
+    }, BRANCHES_MS);
+    return never();
+  }
+}
+
+/**
+ * No sleep ends during the check, because the code after a wait must not run early. And a task that
+ * has stopped is replayed as after a deployment, which closes its question to the operator.
+ */
+function holdWaits(dispatch: Dispatch): Dispatch {
+  const openEffects = (dispatch.openEffects ?? []).map((record) => {
+    const { isOpen: _, ...closed } = record;
+    if (isStop(record)) return closed;
+    return record.until === undefined ? record : { ...record, until: Number.MAX_SAFE_INTEGER };
+  });
+  return { ...dispatch, openEffects };
+}

@@ -1,0 +1,56 @@
+/** The two uses of the check of waiting tasks: alone with `--check`, and before a deployment. */
+import { plural, TriadError } from "@triad/protocol/words";
+import type { ClusterFiles } from "../cluster/cluster-files.ts";
+import { type ClusterFlags, clusterUrls } from "../connection/connect.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { data, json, note } from "../terminal/output.ts";
+import { checkWaitingTasks } from "./check-process.ts";
+import type { CheckReport } from "./check-report.ts";
+import { formatCheckReport } from "./report-text.ts";
+
+interface CheckFlags extends Pick<ClusterFlags, "url" | "dataDir"> {
+  readonly json?: boolean;
+}
+
+export async function runCheck(
+  team: string,
+  { dataDir }: ClusterFiles,
+  flags: CheckFlags,
+): Promise<number> {
+  const report = await checkWaitingTasks({ team, dataDir, urls: await clusterUrls(flags) });
+  if (flags.json === true) json(report);
+  else data(formatCheckReport(report));
+  return report.counts.stops === 0 ? EXIT.done : EXIT.failed;
+}
+
+/**
+ * Prints the result. Returns undefined if the check has failed, which must not hold back a fix.
+ * @throws TriadError TRIAD_USAGE if a person decides against the deployment
+ */
+export async function checkBeforeDeploying(
+  team: string,
+  { dataDir }: ClusterFiles,
+): Promise<CheckReport | undefined> {
+  let report: CheckReport;
+  try {
+    report = await checkWaitingTasks({ team, dataDir, urls: await clusterUrls({ dataDir }) });
+  } catch (error) {
+    if (!(error instanceof TriadError)) throw error;
+    note(`warning: the waiting tasks could not be checked: ${error.message}`);
+    await askToGoOn("Deploy without the check?");
+    return undefined;
+  }
+
+  note(formatCheckReport(report));
+  const { stops } = report.counts;
+  if (stops > 0) await askToGoOn(`${plural(stops, "task")} would stop. Deploy anyway?`);
+  return report;
+}
+
+/** A script is never asked, and goes on. */
+async function askToGoOn(question: string): Promise<void> {
+  const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
+  if (isTerminal && !(await confirm(question)))
+    throw new TriadError("TRIAD_USAGE", "nothing was deployed");
+}

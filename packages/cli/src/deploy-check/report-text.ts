@@ -1,0 +1,46 @@
+/** The result of `triad deploy --check`, for people. */
+import type { CheckVerdict } from "@triad/agent-worker/replay";
+import { plural, whole } from "@triad/protocol/words";
+import { clip } from "../terminal/output.ts";
+import type { CheckGroup, CheckReport } from "./check-report.ts";
+
+/** For each verdict. */
+const GROUPS_SHOWN = 10;
+const INPUT_COLUMNS = 300;
+
+/** The most serious verdict comes last, where a terminal still shows it. */
+const LABELS: readonly (readonly [CheckVerdict, string])[] = [
+  ["fits", "fits"],
+  ["unknown", "unknown"],
+  ["asksAgain", "asks again"],
+  ["stops", "stops"],
+];
+
+export function formatCheckReport({ version, checked, counts, groups }: CheckReport): string {
+  if (checked === 0) return "No task is waiting, so there is nothing to check.";
+
+  const sections = LABELS.flatMap(([verdict, label]) => {
+    const own = groups.filter((group) => group.verdict === verdict);
+    const shown = own.slice(0, GROUPS_SHOWN).map((group) => formatGroup(label, group));
+    const hidden = own.length - shown.length;
+    if (hidden === 0) return shown;
+    return [...shown, `${label}: ${plural(hidden, "smaller group")} more; --json lists them`];
+  });
+  const sums = LABELS.map(([verdict, label]) => `${label} ${whole(counts[verdict])}`).join(", ");
+  const summary = `Checked ${plural(checked, "waiting task")} against version ${version}:\n${sums}`;
+  return [...sections, summary].join("\n\n");
+}
+
+function formatGroup(label: string, group: CheckGroup): string {
+  const { verdict, count, agent, example, reason, recorded, call, remedy } = group;
+  const title = `${label}: ${plural(count, "task")} of ${agent}, such as ${example}`;
+  if (verdict === "fits") return title;
+
+  const details = [
+    reason,
+    recorded && `Recorded: ${recorded.name} (effect ${recorded.effect})`,
+    call && `Now: ${call.name} ${clip(call.input, INPUT_COLUMNS)}`,
+    remedy && `Remedy: ${remedy}`,
+  ];
+  return [title, ...details.flatMap((line) => (line ? `  ${line}` : []))].join("\n");
+}

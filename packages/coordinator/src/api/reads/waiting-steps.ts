@@ -1,0 +1,120 @@
+/**
+ * Serves `triad deploy --check`: the dispatches that the waiting steps would get at their next
+ * start, and what a replay of them reads. Nothing is assigned, and nothing is written.
+ */
+import {
+  encodeDispatchBody,
+  encodeMessage,
+  errorFromBody,
+  type Message,
+  type StoredBody,
+} from "@triad/protocol";
+import type { StepRead, WaitingStep, WaitingStepPage } from "@triad/protocol/internal";
+import { buildTaskDispatch } from "../../leader/dispatch/dispatch-body.ts";
+import type { OpenIndex } from "../../leader/live/open-index.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
+import { readJournal } from "../../rules/state/store/journal.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { readTranscript } from "../requests/message-handlers.ts";
+import type { StepRequests } from "../requests/step-requests.ts";
+import { Pace } from "../views/pace.ts";
+
+const PAGE_TASKS = 256;
+/** A page ends with the task that takes it beyond this length. */
+const PAGE_LENGTH = 768 * 1024;
+/** Building a dispatch takes about as long as so many plain reads. */
+const READS_PER_DISPATCH = 10;
+
+export interface WaitingStepPorts {
+  readonly state: StateReader;
+  readonly openTasks: Pick<OpenIndex, "size">;
+  readonly steps: Pick<StepRequests, "answer">;
+  readBody(body: StoredBody): Promise<string>;
+  /** Resolves when the state has all that the cluster has acknowledged. */
+  current(): Promise<unknown>;
+}
+
+export class WaitingSteps {
+  private readonly ports: WaitingStepPorts;
+
+  constructor(ports: WaitingStepPorts) {
+    this.ports = ports;
+  }
+
+  /** @param after the id of the last task that the previous page has covered */
+  async page(after: string): Promise<WaitingStepPage> {
+    const { state, openTasks, current } = this.ports;
+    await current();
+    const ids = listOpenTasks(state, after);
+    const steps: WaitingStep[] = [];
+    const pace = new Pace();
+    let covered = 0;
+    let length = 0;
+    for (const id of ids) {
+      if (covered === PAGE_TASKS || length > PAGE_LENGTH) break;
+      const own = listWaitingSteps(state, state.task(id));
+      const ownLength = own.reduce((sum, { body }) => sum + body.length, 0);
+      steps.push(...own);
+      covered++;
+      length += ownLength;
+      if (pace.took(ownLength, READS_PER_DISPATCH)) await pace.rest();
+    }
+    const next = covered < ids.length ? ids[covered - 1] : undefined;
+    return { steps, covered, total: openTasks.size, ...(next !== undefined && { next }) };
+  }
+
+  /**
+   * Returns the text of a body, and for any other request the encoded reply in base64.
+   * @throws TriadError as for the same request of a worker
+   */
+  async read(request: StepRead): Promise<string> {
+    const { state, steps, readBody, current } = this.ports;
+    if (request.kind === "readBody") return readBody(request.body);
+    if (request.kind !== "readTranscript") return encodeReply(await steps.answer(request));
+
+    // Another coordinator may have sent the dispatch.
+    await current();
+    const reply = readTranscript(state, request);
+    if (reply.kind === "refused") throw errorFromBody(reply);
+    return encodeReply(reply);
+  }
+}
+
+const encodeReply = (reply: Message): string =>
+  Buffer.from(encodeMessage(reply)).toString("base64");
+
+/**
+ * The ids of the next open tasks in order, more than a page if there are so many. A task moves
+ * between two lists when it is suspended or woken, so one cursor covers both.
+ */
+function listOpenTasks(state: StateReader, after: string): readonly string[] {
+  const ids = [keys.opens, keys.rests].flatMap((prefix) =>
+    [...state.first(prefix, PAGE_TASKS + 1, prefix + after).keys()].map((key) =>
+      key.slice(prefix.length),
+    ),
+  );
+  return ids.sort();
+}
+
+function listWaitingSteps(
+  state: StateReader,
+  task: TaskRecord | undefined,
+): readonly WaitingStep[] {
+  // An undo never stops at a code change.
+  if (task?.step == null || task.undoing !== undefined) return [];
+  const { step } = task;
+  const willReplay = ({ member, state: memberState }: Member): boolean =>
+    (memberState === "parked" || memberState === "waiting") &&
+    readJournal(state, { task: task.id, step: step.n, member }).count > 0;
+
+  // Only the next start gets the results that have arrived since the last one.
+  const members = step.members.map((member) => ({ ...member, start: member.start + 1 }));
+  const restarted = { ...task, step: { ...step, members } };
+  return step.members.filter(willReplay).flatMap(({ member }) => {
+    const dispatch = buildTaskDispatch(state, restarted, member);
+    if (dispatch === undefined) return [];
+    const body = Buffer.from(encodeDispatchBody(dispatch.body)).toString("base64");
+    return [{ head: dispatch.head, body }];
+  });
+}
