@@ -42,6 +42,17 @@ export default defineTeam({
       ${edit('await write(turn, "charge");', "")}
       await ask(turn);
     }),
+    job("reshaped", async (turn) => {
+      const schema = z.object({ text: z.string()${edit("", ", isUrgent: z.boolean()")} });
+      await turn.generate({ prompt: "Write a note.", schema });
+      await ask(turn);
+    }),
+    job("screened", async (turn) => {
+      const screening = { prompt: "Is a note needed?", schema: z.object({ isNeeded: z.boolean() }) };
+      if (${edit("true", "!(await turn.generate(screening)).output.isNeeded")})
+        await turn.generate({ prompt: "Write a note." });
+      await ask(turn);
+    }),
     job("reworded", (turn) => turn.ask("${edit("Pay 400 euros?", "May we send the parcel to Rome?")}")),
     job("reading", async (turn) => {
       ${edit("", 'await turn.effect("stock", {}, () => send("stock"), { readOnly: true });')}

@@ -32,9 +32,10 @@ const outside = createServer(async (request, response) => {
   const body = await text(request);
   requests.push(request.url ?? "");
   const call = { index: 0, id: "c1", function: { name: "refund", arguments: "{}" } };
+  const content = '{"text":"A note."}';
   const choice = body.includes('"tools"')
     ? { delta: { tool_calls: [call] }, finish_reason: "tool_calls" }
-    : { message: { content: "A note." }, delta: { content: "A note." }, finish_reason: "stop" };
+    : { message: { content }, delta: { content }, finish_reason: "stop" };
   const answer = JSON.stringify({ choices: [choice] });
   response.end(body.includes('"stream":true') ? `data: ${answer}\n\ndata: [DONE]\n\n` : answer);
 });
@@ -57,7 +58,8 @@ beforeAll(async () => {
   writeFileSync(after, writeTeam(url, "after"));
   triad = await start(before);
 
-  const plain = "unchanged renamed skipped reworded reading fetching signalled caller removed";
+  const plain =
+    "unchanged renamed skipped reworded reading fetching signalled caller removed reshaped screened";
   const orders: Record<string, Partial<SubmitRequest>> = {
     ...Object.fromEntries(plain.split(" ").map((to) => [to, { to }])),
     // More messages than a dispatch holds.
@@ -112,12 +114,14 @@ it("says what each task would do, without a call, a model request or a write", a
     big: "stops",
     ensemble: "stops",
     removed: "stops",
+    reshaped: "stops",
     reworded: "asksAgain",
     skipped: "unknown",
+    screened: "unknown",
     reading: "unknown",
     fetching: "unknown",
   });
-  expect(report.counts).toEqual({ fits: 7 + SLEEPERS, stops: 6, asksAgain: 1, unknown: 3 });
+  expect(report.counts).toEqual({ fits: 7 + SLEEPERS, stops: 7, asksAgain: 1, unknown: 4 });
   // The subagent of `caller` has the same cause.
   expect(report.groups.find(({ agent }) => agent === "renamed")).toMatchObject({
     count: 2,
@@ -143,7 +147,7 @@ it("prints the groups for a key that may only read, which can't decrypt a contex
   expect(out).toMatch(/unknown: 1 task of context.*\n.*decrypt.*\n.*TRIAD_CONTEXT_KEY/);
   expect(out).toMatch(/unknown: 1 task of fetching.*\n.*use the network/);
   expect(out).toMatch(
-    /Checked 317 waiting tasks .*\nfits 306, unknown 4, asks again 1, stops 6\n$/,
+    /Checked 319 waiting tasks .*\nfits 306, unknown 5, asks again 1, stops 7\n$/,
   );
   expect(out).not.toContain("must not reach");
 
@@ -171,9 +175,9 @@ it("reports code that ends its process, and flags that make no sense", async () 
 it("is right about a stop, and finds that the old code frees the stopped task", async () => {
   await triad.close();
   triad = await start(after);
-  for (const name of ["renamed", "big", "large"])
+  for (const name of ["renamed", "big", "reshaped", "large"])
     await triad.client.answer(tasks.get(name) ?? "", "yes");
-  await expect.poll(() => triad.client.cluster()).toMatchObject({ stoppedTasks: 2 });
+  await expect.poll(() => triad.client.cluster()).toMatchObject({ stoppedTasks: 3 });
   await expect
     .poll(() => triad.client.task(tasks.get("large") ?? ""))
     .toMatchObject({ output: "done" });

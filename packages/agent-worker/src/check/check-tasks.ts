@@ -4,6 +4,7 @@ import type { WaitingStep } from "@triad/protocol/internal";
 import { KeptTranscripts } from "../core/index.ts";
 import { DryStart, type DryStartPorts } from "./dry-start.ts";
 import { type Forecast, forecastStep, pickMostSerious } from "./forecast.ts";
+import { followReplacingCall } from "./replacing-call.ts";
 
 /** Each step counts with the large values that it will load, so that only few such steps run at once. */
 const BYTES_AT_ONCE = 64 * 1024 ** 2;
@@ -32,7 +33,9 @@ export async function checkTasks(
 
 async function checkStep(dispatch: Dispatch, ports: DryStartPorts): Promise<TaskForecast> {
   const { task, agent } = dispatch;
-  return { task, agent, ...forecastStep(dispatch, await new DryStart(dispatch, ports).run()) };
+  const first = await new DryStart(dispatch, ports).run();
+  const result = await followReplacingCall(first, dispatch, ports);
+  return { task, agent, ...forecastStep(dispatch, result) };
 }
 
 function toDispatch({ head, body }: WaitingStep): Dispatch {

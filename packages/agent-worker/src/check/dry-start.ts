@@ -2,7 +2,8 @@
  * Starts a waiting step with the worker's own runner and matcher, and observes how far it gets.
  *
  * A call runs only after the cluster has acknowledged its intent. This start acknowledges no intent,
- * so no effect runs and no model is asked. The step's own code does run, within the seal of a replay.
+ * so no effect runs and no model is asked. The only exception is a model call that a sample answers.
+ * The step's own code does run, within the seal of a replay.
  */
 import {
   type CommandResult,
@@ -23,6 +24,7 @@ import { ConversationMemory } from "../steps/conversation-memory.ts";
 import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
 import { type StartSurroundings, startStep } from "../testing/step-start.ts";
 import { StaffTryJournal } from "../tools/staff-try-journal.ts";
+import type { SampleAnswer } from "./sample-answers.ts";
 
 /** After a new call, parallel branches get this long to make theirs. */
 const BRANCHES_MS = 50;
@@ -58,13 +60,16 @@ export interface DryResult {
 export class DryStart {
   private readonly dispatch: Dispatch;
   private readonly ports: DryStartPorts;
+  private readonly sample: SampleAnswer | undefined;
   private readonly intents = new Map<number, EffectIntended>();
   private readonly end: PromiseWithResolvers<DryEnd> = Promise.withResolvers();
   /** That of the code's latest run. */
   private journal: EffectJournal | undefined;
   private silence: NodeJS.Timeout | undefined;
 
-  constructor(dispatch: Dispatch, ports: DryStartPorts) {
+  /** @param sample answers the first new model call */
+  constructor(dispatch: Dispatch, ports: DryStartPorts, sample?: SampleAnswer) {
+    this.sample = sample;
     this.dispatch = holdWaits(dispatch);
     this.ports = ports;
   }
@@ -108,7 +113,11 @@ export class DryStart {
       memory: new ConversationMemory(guardedReader, sha256),
       effects: { record: (command) => this.record(command) },
       // A replay loads a model only to pass a recorded answer through it.
-      model: (agent, other) => this.guard("model", () => model(agent, other)),
+      model: async (agent, other) => {
+        const loaded = await this.guard("model", () => model(agent, other));
+        return this.sample?.replace(loaded) ?? loaded;
+      },
+      hasModelScript: this.sample !== undefined,
       openContext: (context) => this.openContext(context),
       journalOf: (ports) => this.createJournal(ports),
     };
@@ -149,6 +158,8 @@ export class DryStart {
     // A note, such as the value of `turn.now()`, sends its result right after its intent.
     if (command.type === "EffectDone") this.intents.delete(command.n);
     if (command.type !== "EffectIntended") return { outcome: "ok" };
+
+    if (this.sample?.accepts(command) === true) return { outcome: "ok" };
 
     this.intents.set(command.n, command);
     setTimeout(() => {

@@ -52,7 +52,7 @@ function forecastArrival(blockingWrite: string | undefined): Forecast {
   if (blockingWrite === undefined) return FITS;
   return {
     verdict: "unknown",
-    reason: `The new code reaches the wait without the recorded "${blockingWrite}". Unless it makes that call after the wait, the task stops at its next write.`,
+    reason: `The task may stop: the new code reaches the wait without the recorded "${blockingWrite}". Unless it makes that call after the wait, the task stops at its next write.`,
     remedy: KEEP_OLD_PATH,
   };
 }
