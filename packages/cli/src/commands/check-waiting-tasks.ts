@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { loadForCheck } from "@triad/agent-worker/replay";
 import { TriadClient } from "@triad/client";
 import type { WaitingStepPage } from "@triad/protocol/internal";
-import { messageOf, plural, TriadError } from "@triad/protocol/words";
+import { messageOf, plural, TriadError, whole } from "@triad/protocol/words";
 import type { CheckMessage } from "../deploy-check/check-process.ts";
 import { type CheckReport, CheckReportBuilder } from "../deploy-check/check-report.ts";
 import { apiToken } from "../settings/configuration.ts";
@@ -58,7 +58,7 @@ async function check(team: string, urls: readonly string[], say: Say): Promise<C
     for (const forecast of await code.check(page.steps)) report.add(forecast);
     covered += page.covered;
     after = page.next;
-    say(`${covered} of ${plural(Math.max(covered, page.total), "open task")}`);
+    say(`${whole(covered)} of ${plural(Math.max(covered, page.total), "open task")}`);
   }
   return report.build(code.version);
 }
