@@ -1,4 +1,4 @@
-/** A backup of 0.8.0 is restored long after its team's retention. The clock is simulated. */
+/** A backup of 0.9.0 is restored long after its team's retention. The clock is simulated. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "triad-restored-"));
 const backup = join(folder, "old.triad");
 
 beforeAll(async () => {
-  using release = new Installation("8654363c");
+  using release = new Installation("b6b20b4d");
   await using old = await TestCluster.start({
     main: release.main,
     team: release.add(TEAM),

@@ -131,6 +131,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--last": [...NUMBERS, "0"],
   "--limit": [...NUMBERS, "0", "10001"],
   "--log-level": ENUMS,
+  "--match": "any",
   "--member": NUMBERS,
   "--model": "any",
   "--more-than": ["", "1", "-0.1", "1e-3", "half", "0,5", ".5", "50%", "NaN"],

@@ -259,7 +259,7 @@ describe("wrong usage of the command line", () => {
     ],
     [["coordinator", "--id", "c1"], /required option/],
     [["scale", "workers", "many"], /N must be a whole number/],
-    [["tasks", "resolve", "t-1", "1"], /--done VALUE .* or --repeat/],
+    [["tasks", "resolve", "t-1", "1"], /--done VALUE .* --repeat .* or --failed/],
     [["tasks", "resolve", "t-1", "1", "--done", "7", "--repeat"], /either --done VALUE/],
     [["tasks", "resolve", "t-1", "none", "--repeat"], /N must be a whole number/],
     [["tasks"], /^Usage: triad tasks/],
