@@ -429,6 +429,20 @@ describe("turn.patched", () => {
     expect([await order.signal(), order.done]).toEqual(["completed", ["row", "charge"]]);
   });
 
+  it("with a new name for the changed effect, stops after a rollback or an early removal", async () => {
+    const store = write("store", { does: ["row"] });
+    const later = [ifPatched("later", store, checkout), packed, ifPatched("later", charge)];
+    const [newer, older] = [await begin(...later), await begin(checkout, packed)];
+    newer.deploy(checkout, packed);
+    older.deploy(store, packed, charge);
+    for (const order of [newer, older]) await order.signal();
+    expect([newer.done, older.done]).toEqual([["row"], ["row", "charge"]]);
+    expect([newer.stop?.text, older.stop?.text]).toEqual([
+      expect.stringContaining("Recorded (effect 2): store"),
+      expect.stringContaining("Recorded (effect 1): checkout"),
+    ]);
+  });
+
   it("is false in the undo of a task that has never run it", async () => {
     const order = await begin(checkout, mail, packed);
     order.deploy(split, mail, packed);

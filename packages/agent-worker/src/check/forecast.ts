@@ -20,7 +20,7 @@ export interface Forecast {
 
 const FITS: Forecast = { verdict: "fits", reason: "The new code fits the recorded calls." };
 const KEEP_OLD_PATH =
-  'Before you deploy, keep the old code for these tasks with `turn.patched("name")`, or give a changed call an `id`.';
+  'Before you deploy, keep the old code for these tasks with `turn.patched("name")`.';
 
 /** @param forecasts at least one */
 export function pickMostSerious<T extends Forecast>(forecasts: readonly T[]): T {

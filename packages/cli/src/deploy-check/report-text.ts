@@ -24,7 +24,7 @@ export function formatCheckReport({ version, checked, counts, groups }: CheckRep
     const shown = own.slice(0, GROUPS_SHOWN).map((group) => formatGroup(label, group));
     const hidden = own.length - shown.length;
     if (hidden === 0) return shown;
-    return [...shown, `${label}: ${plural(hidden, "smaller group")} more; --json lists them`];
+    return [...shown, `${label}: ${plural(hidden, "more group")}; --json lists them`];
   });
   const sums = LABELS.map(([verdict, label]) => `${label} ${whole(counts[verdict])}`).join(", ");
   const summary = `Checked ${plural(checked, "waiting task")} against version ${version}:\n${sums}`;

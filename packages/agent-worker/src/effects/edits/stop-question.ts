@@ -11,8 +11,9 @@ import { hashJson } from "../input-digest.ts";
 
 const NAME = "code changed";
 const REDO_CALL =
-  "goes on with the new call or value. If it replaces a recorded write, that work is done a second time. Earlier approvals count for the new result";
-const REDO_END = "lets the step end here. Its recorded calls stay done";
+  "goes on with the new call or value, which is right for new work, and if you have removed the recorded call on purpose. If it replaces a recorded write, that work is done a second time. Earlier approvals count for the new result";
+const REDO_END =
+  "lets the step end here. Its recorded calls stay done, so an agent that it hands off to may do that work again";
 const REDO_ERROR =
   "lets the step fail. This code can't undo the calls that it does not reach, so roll back before that or a cancellation";
 const REASON_LENGTH = 1_000;
@@ -65,7 +66,9 @@ export function toStopQuestion(stop: Stop): EffectCall {
   const { reason, recorded, current, mayKeep, maySkip, end } = stop;
   const meanings: Partial<Record<StopAnswer, string>> = {
     retry: "replays the step, as each deployment does",
-    ...(mayKeep && { keep: "gives the new call the recorded result" }),
+    ...(mayKeep && {
+      keep: "gives the new call the recorded result instead of making it, which is right only if both do the same work",
+    }),
     ...(maySkip && { skip: "leaves the new call out, and returns `undefined` to the code" }),
     redo: end === undefined ? REDO_CALL : end === "result" ? REDO_END : REDO_ERROR,
   };

@@ -87,7 +87,7 @@ export class WriteGuard {
     if (same !== undefined && answers.covers("keep", current)) return this.keep(current, same);
     if (answers.covers("redo", current)) return this.redo(current);
 
-    const recorded = same ?? stop.recorded;
+    const recorded = same ?? stop.recorded ?? this.findRemoved();
     fit.stopDespiteRedo({ ...stop, recorded, current, mayKeep: same !== undefined, maySkip });
     return current.found;
   }
