@@ -156,7 +156,12 @@ it("a team that changes ten times under load runs every task exactly once, and a
   expect(new Set(booked()).size).toBe(tasks.length);
   expect(booked().length - tasks.length).toBeLessThan(CHANGES);
 
-  await client.resolveEffect(question.id, 1, { done: "yes" });
+  // The answer was given to the text of the first version, so the task asks again.
+  await client.resolveEffect(question.id, 1, { done: "no" });
+  await expect
+    .poll(async () => (await client.task(question.id)).waitingFor?.[0]?.question)
+    .toBe("Shall I send it?");
+  await client.answer(question.id, "yes");
   expect(await question.result()).toMatchObject({
     status: "completed",
     output: `version ${CHANGES}, yes`,
