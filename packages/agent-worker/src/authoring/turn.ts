@@ -321,7 +321,7 @@ export interface EffectOptions {
   readonly id?: string;
   /**
    * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it
-   * may have. By default, it may have happened after a time-out, an abort or a lost connection, and
+   * may have. By default, it may have happened after a timeout, an abort or a lost connection, and
    * if a writing HTTP request got no whole answer or a 5xx. With `onDoubt: "ask"`, it may have
    * happened after any error but a rejection (most HTTP 4xx) or a `NonRetryableError`.
    */
