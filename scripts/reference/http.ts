@@ -151,11 +151,11 @@ function needsOf({
 }: Operation): string | undefined {
   const more =
     inSpaces !== true
-      ? " and a key without a space"
+      ? " and a key without a tenant"
       : forUsers === true
         ? `, or ${code("chat")} for one person`
         : "";
-  return right === undefined ? undefined : `Needs the right ${code(right)}${more}.`;
+  return right === undefined ? undefined : `Needs the permission ${code(right)}${more}.`;
 }
 
 function schemaOf(content: Content | undefined): Schema | undefined {
