@@ -435,6 +435,16 @@ const ROWS = {
       'the step gets three quick attempts. With `"ask"`, `catch` or the model gets the error first, and an operator is asked only before the next attempt',
     ],
   }),
+  resumesChatWork: defineRow({
+    "1.0": [
+      true,
+      "a [chat agent](../connect/chat-agents.md) also records the calls inside its tools, and finishes a title and `turn.effect` after Stop. `chats.resume` returns a finished answer only with `answerTo`",
+    ],
+    without: [
+      false,
+      "a restart repeats all the work of an unfinished tool, Stop ends every call, and `chats.resume` also returns the last finished answer",
+    ],
+  }),
   keepsRejectedAnswer: defineRow({
     "0.9": [true, "a step's plain `Error` leaves a model's answer recorded"],
     without: [false, "the next attempt asks the model again"],
