@@ -9,6 +9,7 @@ export type ReleasedDefaults = Omit<
   | "keepsRejectedAnswer"
   | "overtakesWaitingCalls"
   | "releasesEndedStarts"
+  | "resumesChatWork"
   | "retriesInPlace"
   | "stopsAtNewWrites"
   | "stopsAtReplacedCalls"
