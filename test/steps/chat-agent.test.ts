@@ -1,5 +1,4 @@
 /** A chat agent in the test kit: what it refuses, and what a second start gets. */
-import { once } from "node:events";
 import {
   convertToModelMessages,
   createUIMessageStream,
@@ -80,19 +79,6 @@ it("plays approvals and the page's tools, with a model that uses its ids again",
     toolCalls: [{ name: "pay" }],
   });
   expect(chat.warnings).toEqual([]);
-});
-
-it("runs no effect after Stop, and warns of that", async () => {
-  const [bill, onError] = [vi.fn(), vi.fn()];
-  const chat = open(async ({ turn }) => {
-    await Promise.all([once(turn.signal, "abort"), chat.cancel()]);
-    await turn.effect("bill", {}, bill).catch(onError);
-    return createUIMessageStream({ execute: () => undefined });
-  });
-  expect((await chat.say("Hello")).status).toBe("cancelled");
-  await expect.poll(() => onError).toHaveBeenCalledOnce();
-  expect(bill).not.toHaveBeenCalled();
-  expect(chat.warnings.join()).toContain('the effect "bill" throws');
 });
 
 it("gives `ai` 6 the script's answers, and the agent its body", async () => {

@@ -49,7 +49,7 @@ export async function recordIntent(
   if (reply.outcome === "ok" || reply.outcome === "duplicate") return reply;
 
   // The step belongs to another worker now, or its task has ended.
-  if (phase.gate === undefined)
+  if (phase.gate === undefined && phase.is !== "suspended")
     throw new TriadError(
       "TRIAD_CANCELLED",
       "the cluster ended the step before an effect was called",

@@ -29,12 +29,20 @@ export function startStep(
 ): StepStart {
   watchTransientValues();
   let ending = Promise.withResolvers<StepOutcome>();
-  let tick: NodeJS.Timeout | undefined;
+  const timers = new Set<NodeJS.Timeout>();
+  const cancel = (timer: NodeJS.Timeout): void => {
+    clearTimeout(timer);
+    timers.delete(timer);
+  };
   const clock: Clock = {
     monotonicMs: () => performance.now(),
     schedule: (ms, run) => {
-      tick = setTimeout(run, ms);
-      return () => clearTimeout(tick);
+      const timer = setTimeout(() => {
+        timers.delete(timer);
+        run();
+      }, ms);
+      timers.add(timer);
+      return () => cancel(timer);
     },
     random: () => 0.5,
   };
@@ -53,7 +61,7 @@ export function startStep(
   const watchStart = ({ fence }: Dispatch): StepStart => ({
     outcome: ending.promise,
     abort: () => runner.abort(fence),
-    leave: () => clearTimeout(tick),
+    leave: () => timers.forEach(cancel),
     resume(next) {
       ending = Promise.withResolvers();
       return runner.resume(next) ? watchStart(next) : undefined;

@@ -249,7 +249,7 @@ describe("the pool of agents", () => {
     pool.ended(1, DONE);
     pool.abort([1, 2]);
     expect([abandoned, threads.aborted]).toEqual([[1, 2], [2]]);
-    pool.abortAll();
+    pool.abortAll("cluster");
     expect([abandoned, threads.aborted]).toEqual([[1, 2, 1], [2]]);
   });
 
@@ -318,8 +318,8 @@ describe("the pool of agents", () => {
     const { pool, commands } = bench();
     for (const fence of [1, 2, 3]) pool.deliver(itemOf(fence, "a", ""));
     pool.ended(1, DONE);
-    expect(pool.abortAll()).toBe(2);
-    expect(pool.abortAll()).toBe(0);
+    expect(pool.abortAll("cluster")).toBe(2);
+    expect(pool.abortAll("cluster")).toBe(0);
     expect(pool.fences).toEqual([1, 2, 3]);
     expect(commands.length).toBe(1);
   });

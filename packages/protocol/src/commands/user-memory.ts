@@ -86,6 +86,8 @@ export const memoryPage = z.object({
   isFree: optional(z.literal(true)),
   /** For `taskEnd`. */
   hasEnded: optional(z.boolean()),
+  /** For `taskEnd`, if the task was cancelled or has failed, and its work is being undone. */
+  isUndoing: optional(z.literal(true)),
   omittedCalls: optional(omittedCallsSchema),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

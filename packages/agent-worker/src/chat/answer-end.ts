@@ -1,0 +1,78 @@
+/** Why a start of a chat agent ends before its answer is complete, and what may still finish. */
+
+/**
+ * - "stop": the task was cancelled, so the answer will not start again.
+ * - "restart": another start will write the answer, after an outage or on another worker.
+ * - "failure": the answer has failed or timed out.
+ */
+export type EndCause = "stop" | "restart" | "failure";
+
+/** How long a model call such as that for a title may still take after Stop. */
+export const STOP_GRACE_MS = 10_000;
+
+export class AnswerEnd {
+  private readonly controller = new AbortController();
+  private readonly graceController = new AbortController();
+  private readonly graceBegan = Promise.withResolvers<void>();
+  private readonly hasGrace: boolean;
+  private cause: EndCause | undefined;
+
+  /** @param hasGrace whether titles and effects finish after Stop */
+  constructor(hasGrace: boolean) {
+    this.hasGrace = hasGrace;
+  }
+
+  /** `turn.signal` */
+  get signal(): AbortSignal {
+    return this.controller.signal;
+  }
+
+  /** Fires with `signal`, except that it waits for the grace period after Stop. */
+  get graceSignal(): AbortSignal {
+    return this.graceController.signal;
+  }
+
+  /** Only the first cause counts. */
+  abort(cause: EndCause): void {
+    if (this.cause !== undefined) {
+      return;
+    }
+    this.cause = cause;
+    // The AI SDK treats only an `AbortError` as an abort.
+    const error = new DOMException("This operation was aborted", "AbortError");
+    const reason = Object.assign(error, { isRestart: cause === "restart" });
+    if (this.allowsUnrecordedCalls()) {
+      this.graceBegan.resolve();
+      setTimeout(() => this.graceController.abort(reason), STOP_GRACE_MS).unref();
+    } else {
+      this.graceController.abort(reason);
+    }
+    this.controller.abort(reason);
+  }
+
+  /**
+   * Makes a call that Stop does not end. A cancelled task records nothing more, so after Stop
+   * `unrecorded` takes over. It must wait for the call if `recorded` has already begun it.
+   */
+  async finishDespiteStop<T>(recorded: () => Promise<T>, unrecorded: () => Promise<T>): Promise<T> {
+    if (this.allowsUnrecordedCalls()) {
+      return unrecorded();
+    }
+    try {
+      const call = recorded().then((value) => ({ value }));
+      const result = await Promise.race([call, this.graceBegan.promise]);
+      if (result !== undefined) {
+        return result.value;
+      }
+    } catch (error) {
+      if (!this.allowsUnrecordedCalls()) {
+        throw error;
+      }
+    }
+    return unrecorded();
+  }
+
+  private allowsUnrecordedCalls(): boolean {
+    return this.hasGrace && this.cause === "stop";
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * `turn.effect` of a chat agent. An application bills tokens and saves the answer in callbacks that
+ * also run after Stop. The cancelled task can't record such an effect, so it runs once without a
+ * record.
+ */
+import { createUnofferedError } from "../authoring/chat-agent.ts";
+import type { EffectOptions } from "../authoring/turn.ts";
+import { hashJson } from "../effects/input-digest.ts";
+import { within } from "../effects/within.ts";
+import type { ChatPorts } from "./chat-ports.ts";
+
+export class ChatEffects {
+  private readonly ports: ChatPorts;
+  /** How often this start has called each effect, by its name. */
+  private readonly counts = new Map<string, number>();
+
+  constructor(ports: ChatPorts) {
+    this.ports = ports;
+  }
+
+  run<T>(
+    name: string,
+    input: unknown,
+    run: (key: string) => T | Promise<T>,
+    options?: EffectOptions,
+  ): Promise<T> {
+    const { turn, journal, end, fail } = this.ports;
+    if (options?.undo !== undefined || options?.onDoubt === "ask") {
+      throw fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
+    }
+    // The journal explains the mistake in both cases.
+    if (within.getStore() === journal || typeof run !== "function") {
+      return turn.effect(name, input, run, options);
+    }
+
+    const count = (this.counts.get(name) ?? 0) + 1;
+    this.counts.set(name, count);
+    let latestTry: Promise<T> | undefined;
+    const runTry = (key: string): Promise<T> => {
+      latestTry = new Promise((resolve) => resolve(run(key)));
+      return latestTry;
+    };
+    // `turn.effect` reads from the number of parameters whether the code takes its key.
+    Object.defineProperty(runTry, "length", { value: run.length });
+
+    return end.finishDespiteStop(
+      () => {
+        this.warnIfEnded(name);
+        return turn.effect(name, input, runTry, options);
+      },
+      () => latestTry ?? runTry(this.createKeyAfterStop(name, count)),
+    );
+  }
+
+  private warnIfEnded(name: string): void {
+    const { signal, calls } = this.ports;
+    if (calls.signal().aborted && signal.reason.isRestart !== true) {
+      calls.warn(
+        `the effect "${name}" throws, because the answer was stopped; save the answer before it`,
+      );
+    }
+  }
+
+  /** @throws if an earlier start has made this call, because a new key would make it count twice */
+  private createKeyAfterStop(name: string, count: number): string {
+    const { dispatch, turn } = this.ports;
+    const records = [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])];
+    if (records.filter((record) => record.name === name).length >= count) {
+      throw new Error(
+        `The effect "${name}" was already called before a restart, so it does not run again after Stop.`,
+      );
+    }
+    return hashJson([turn.idempotencyKey, "after Stop", name, count]);
+  }
+}

@@ -1,0 +1,15 @@
+/** The reason of a step's signal when the cluster has taken the step from its worker. */
+import { TriadError } from "@triad/protocol";
+
+export class StepAborted extends TriadError {
+  /** Whether the step will start again. Only known for a chat agent (steps/chat-abort.ts). */
+  readonly isRestart: boolean | undefined;
+
+  constructor(isRestart?: boolean) {
+    super(
+      "TRIAD_CANCELLED",
+      "the cluster ended the step: its task was cancelled or expired, or another worker has the step now",
+    );
+    this.isRestart = isRestart;
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * Finds out why a chat agent's step was aborted: the user has pressed Stop, or the answer starts
+ * again elsewhere. The application saves a partial answer only in the first case.
+ *
+ * The worker can learn of an abort in several ways, and not all of them carry a reason. So it
+ * always asks a coordinator whether the task has ended.
+ */
+import { type Dispatch, messageOf } from "@triad/protocol";
+import type { Logger } from "pino";
+import { StepAborted } from "../effects/step-aborted.ts";
+import type { Clock, EffectRecorder } from "../ports.ts";
+import type { TurnSurroundings } from "./turn-surroundings.ts";
+
+/** Long enough for an election. The model keeps writing meanwhile. */
+const REPLY_TIMEOUT_MS = 5_000;
+
+export class ChatAbort {
+  /** Holds the cluster's replies back until the signal has fired, so no call fails before that. */
+  readonly recorder: EffectRecorder;
+  private readonly task: string;
+  private readonly surroundings: TurnSurroundings;
+  private readonly clock: Clock;
+  private aborting: Promise<void> | undefined;
+
+  constructor({ task }: Dispatch, surroundings: TurnSurroundings, clock: Clock) {
+    this.task = task;
+    this.surroundings = surroundings;
+    this.clock = clock;
+    this.recorder = {
+      record: (...command) =>
+        surroundings.effects
+          .record(...command)
+          .then((reply) => this.aborting?.then(() => reply) ?? reply),
+    };
+  }
+
+  /** Calls `abort` once, as soon as the reason is known. */
+  begin(log: Logger, abort: (reason: StepAborted) => void): void {
+    this.aborting ??= this.willRestart()
+      .catch((error: unknown) => {
+        // If it was Stop, a partial answer is lost. That is better than overwriting a whole one.
+        log.warn(`the aborted answer counts as restarted: ${messageOf(error)}`);
+        return true;
+      })
+      .then((isRestart) => abort(new StepAborted(isRestart)));
+  }
+
+  private async willRestart(): Promise<boolean> {
+    const { task, surroundings, clock } = this;
+    const request = { kind: "readMemory", task, before: 0, most: 0, taskEnd: true } as const;
+    const timeout = Promise.withResolvers<never>();
+    const cancelTimeout = clock.schedule(REPLY_TIMEOUT_MS, () =>
+      timeout.reject(new Error("no coordinator has said whether its task has ended")),
+    );
+    try {
+      const reply = await Promise.race([surroundings.memory.reader.ask(request), timeout.promise]);
+      return reply.kind !== "memory" || (reply.hasEnded !== true && reply.isUndoing !== true);
+    } finally {
+      cancelTimeout();
+    }
+  }
+}

@@ -1,0 +1,240 @@
+/** What a chat agent can still do after Stop, and how it tells Stop from a restart. */
+import { once } from "node:events";
+import {
+  convertToModelMessages,
+  createUIMessageStream,
+  generateText,
+  streamText,
+  type ToolSet,
+  type UIMessage,
+} from "ai";
+import { MockLanguageModelV3 } from "ai/test";
+import { type ChatAgentOptions, type ChatTurn, defineAgent, defineChatAgent } from "triad";
+import { type ConversationGiven, testConversation } from "triad/testing";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { z } from "zod";
+import { defineTestTeam } from "../test-team.ts";
+
+const NO_ANSWER = (): ReadableStream => createUIMessageStream({ execute: () => undefined });
+const USAGE = {
+  inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
+  outputTokens: { total: 1, text: 1, reasoning: 0 },
+};
+
+const clerk = defineAgent({
+  name: "clerk",
+  internal: true,
+  async step(turn) {
+    await turn.effect("book", {}, () => "booked", { undo: () => undefined });
+    return turn.finish({ output: "Booked." });
+  },
+});
+
+interface Setup extends Pick<ConversationGiven, "model"> {
+  readonly defaults?: "0.9";
+}
+
+function open(chat: ChatAgentOptions["chat"], { defaults, ...given }: Setup = {}) {
+  const agents = [defineChatAgent({ name: "assistant", chat }), clerk];
+  return testConversation(
+    defineTestTeam({ name: "shop", agents, ...(defaults && { defaults }) }),
+    given,
+  );
+}
+
+/** Runs `code` as a chat agent, and returns its result. `stop` resolves when the signal has fired. */
+async function runUntilStop<T>(
+  code: (turn: ChatTurn, stop: () => Promise<void>) => Promise<T>,
+  setup?: Setup,
+): Promise<{ readonly result: T; readonly warnings: readonly string[] }> {
+  const done = Promise.withResolvers<T>();
+  const chat = open(async ({ turn }) => {
+    const stop = async (): Promise<void> => {
+      void chat.cancel();
+      await once(turn.signal, "abort");
+    };
+    await code(turn, stop).then(done.resolve, done.reject);
+    return NO_ANSWER();
+  }, setup);
+  const [reply, result] = await Promise.all([chat.say("Hello"), done.promise]);
+  expect(reply.status).toBe("cancelled");
+  return { result, warnings: chat.warnings };
+}
+
+/** A model that answers when the test says so, unless its request is aborted first. */
+function createSlowModel() {
+  const [asked, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
+  const model = new MockLanguageModelV3({
+    async doGenerate({ abortSignal }) {
+      abortSignal?.throwIfAborted();
+      abortSignal?.addEventListener("abort", () => answer.reject(abortSignal.reason));
+      asked.resolve();
+      const content = [{ type: "text", text: await answer.promise } as const];
+      return { content, finishReason: { unified: "stop", raw: "" }, usage: USAGE, warnings: [] };
+    },
+  });
+  return { model, asked: asked.promise, answer: answer.resolve };
+}
+
+const readOutcome = (call: Promise<{ readonly text: string }>): Promise<string> =>
+  call.then(
+    ({ text }) => text,
+    ({ name }) => name,
+  );
+
+describe("after Stop, an effect", () => {
+  it("runs once, and each has its own key", async () => {
+    const { result, warnings } = await runUntilStop(async (turn, stop) => {
+      const bill = (): Promise<string> => turn.effect("bill", {}, (key) => key);
+      const before = await bill();
+      await stop();
+      return [before, await bill(), await bill()];
+    });
+    expect(new Set(result).size).toBe(3);
+    expect(warnings).toEqual([]);
+  });
+
+  it("gives its error to the code, and is not retried", async () => {
+    const bill = vi.fn(() => Promise.reject(new Error("No credit.")));
+    const { result } = await runUntilStop(async (turn, stop) => {
+      await stop();
+      return turn.effect("bill", {}, bill, { retry: { attempts: 3 } }).catch(String);
+    });
+    expect([result, bill.mock.calls.length]).toEqual(["Error: No credit.", 1]);
+  });
+
+  it.each(["is running", "has not begun"])("that %s runs once, and returns", async (moment) => {
+    const [begun, receipt] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
+    const bill = vi.fn(() => {
+      begun.resolve();
+      return receipt.promise;
+    });
+    const { result } = await runUntilStop(async (turn, stop) => {
+      const billing = turn.effect("bill", {}, bill);
+      if (moment === "is running") await begun.promise;
+      await stop();
+      receipt.resolve("receipt");
+      return billing;
+    });
+    expect([result, bill.mock.calls.length]).toEqual(["receipt", 1]);
+  });
+
+  it("does not run if an earlier start has made it", async () => {
+    const bill = vi.fn();
+    let starts = 0;
+    const { result } = await runUntilStop(async (turn, stop) => {
+      if (++starts === 2) await stop();
+      await turn.effect("bill", {}, bill);
+      // The step waits for the subagent, and then starts again.
+      return turn.call("clerk", { input: "Book." });
+    }).catch((error: unknown) => ({ result: String(error) }));
+    expect(result).toContain("already called before a restart");
+    expect(bill).toHaveBeenCalledOnce();
+  });
+
+  it('throws with `defaults: "0.9"`, and the log warns', async () => {
+    const bill = vi.fn();
+    const { result, warnings } = await runUntilStop(
+      async (turn, stop) => {
+        await stop();
+        return turn.effect("bill", {}, bill).catch(({ code }) => code);
+      },
+      { defaults: "0.9" },
+    );
+    expect([result, bill.mock.calls.length]).toEqual(["TRIAD_CANCELLED", 0]);
+    expect(warnings.join()).toContain('the effect "bill" throws');
+  });
+});
+
+describe("after Stop, a model call", () => {
+  const tools = { search: { inputSchema: z.object({}) } };
+  it.each<[string, string, (turn: ChatTurn) => object, Setup?]>([
+    ["with an id is finished", "Holiday", () => ({ id: "title" })],
+    ["with its own timeout is finished", "Holiday", () => ({ id: "title", timeout: 60_000 })],
+    ["with `turn.signal` ends", "AbortError", (turn) => ({ id: "a", abortSignal: turn.signal })],
+    ["with tools ends", "AbortError", () => ({ id: "planner", tools })],
+    ["without an id ends", "AbortError", () => ({})],
+    ['ends with "0.9"', "AbortError", () => ({ id: "title" }), { defaults: "0.9" }],
+  ])("%s", async (_what, expected, describeCall, setup) => {
+    for (const beginsAfterStop of [false, true]) {
+      const slow = createSlowModel();
+      const { result } = await runUntilStop(async (turn, stop) => {
+        const { id, ...settings } = describeCall(turn) as { readonly id?: string };
+        const model = turn.model(slow.model, { id });
+        if (beginsAfterStop) await stop();
+        const outcome = readOutcome(generateText({ model, prompt: "Name it.", ...settings }));
+        if (!beginsAfterStop) await slow.asked.then(stop);
+        slow.answer("Holiday");
+        return outcome;
+      }, setup);
+      expect(result).toBe(expected);
+      expect(slow.model.doGenerateCalls.length).toBeLessThan(2);
+    }
+  });
+
+  it("with an id ends after ten seconds", async () => {
+    onTestFinished(() => void vi.useRealTimers());
+    const slow = createSlowModel();
+    const { result } = await runUntilStop(async (turn, stop) => {
+      const model = turn.model(slow.model, { id: "title" });
+      const outcome = readOutcome(generateText({ model, prompt: "Name it." }));
+      await slow.asked;
+      vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+      await stop();
+      await vi.advanceTimersByTimeAsync(10_000);
+      return outcome;
+    });
+    expect(result).toBe("AbortError");
+  });
+});
+
+describe("`turn.signal.reason.isRestart`", () => {
+  it("is false after Stop, also while a subagent's work is undone", async () => {
+    let isStopped = false;
+    const { result } = await runUntilStop(async (turn, stop) => {
+      // The undo replays this code.
+      if (isStopped) await new Promise(() => undefined);
+      await turn.call("clerk", { input: "Book." });
+      isStopped = true;
+      await stop();
+      return turn.signal.reason;
+    });
+    expect(result).toMatchObject({ name: "AbortError", isRestart: false });
+  });
+});
+
+it("tells the model about a call that Stop has interrupted, and about no other", async () => {
+  const keys: string[] = [];
+  const inputSchema = z.object({});
+  const chat = open(
+    async ({ turn, messages }) => {
+      const pay = async (_input: object, call: object): Promise<string> => {
+        if (keys.push(Object(call).key) === 1) await chat.cancel();
+        return "paid";
+      };
+      const tools = turn.tools<ToolSet>({ pay: { inputSchema, execute: pay } });
+      const history = await convertToModelMessages(messages, { ignoreIncompleteToolCalls: true });
+      return streamText({
+        model: turn.model(new MockLanguageModelV3()),
+        tools,
+        messages: history,
+        abortSignal: turn.signal,
+      }).toUIMessageStream();
+    },
+    { model: () => ({ calls: [{ id: "call_1", name: "pay" }] }) },
+  );
+  expect((await chat.say("Pay.")).status).toBe("cancelled");
+
+  const unfinished = { toolCallId: "call_1", state: "input-available", input: {} } as const;
+  const messages: UIMessage[] = [
+    { id: "1", role: "user", parts: [{ type: "text", text: "Pay." }] },
+    { id: "2", role: "assistant", parts: [{ type: "tool-pay", ...unfinished }] },
+    { id: "3", role: "assistant", parts: [{ type: "tool-askUser", ...unfinished }] },
+  ];
+  await chat.say("Did it work?", { messages });
+  const prompt = JSON.stringify(chat.modelRequests.at(-1));
+  expect(prompt).toContain("the call may have happened");
+  expect(prompt).not.toContain("askUser");
+  // If the model repeats the payment, the service can tell that it is the same one.
+  expect(keys).toEqual([keys[0], keys[0]]);
+});
