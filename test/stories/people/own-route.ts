@@ -17,9 +17,11 @@ export function createOwnRoute({
   async function openAnswer(request: Request): Promise<ReadableStream | undefined> {
     const options = { user: USER, signal: request.signal, onError: String };
     if (request.method === "GET") {
+      const answerTo = originalMessages.findLast(({ role }) => role === "user")?.id;
+      const ofChatAgent = defaults.resumesChatWork ? { answerTo } : { wholeMessage: true };
       return client.chats.resume(CHAT, {
         ...options,
-        ...(story.hasOwnLoop ? { wholeMessage: true } : { messageId }),
+        ...(story.hasOwnLoop ? ofChatAgent : { messageId }),
       });
     }
     if (request.url.endsWith("/stop")) return void (await client.chats.stop(CHAT, { user: USER }));
@@ -31,6 +33,7 @@ export function createOwnRoute({
         id: CHAT,
         messages: originalMessages,
         body: { messageId },
+        whenBusy: story.interrupts && "interrupt",
         ...options,
       });
     }

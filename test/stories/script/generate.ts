@@ -128,7 +128,8 @@ class Generator {
       tools,
       actions,
     };
-    return tidy(this.flip(isPage(channel) ? 0.2 : 0) ? moveToOwnLoop(story) : story);
+    if (!this.flip(isPage(channel) ? 0.2 : 0)) return tidy(story);
+    return tidy({ ...moveToOwnLoop(story), interrupts: this.flip(0.5) });
   }
 
   private addAction(): void {

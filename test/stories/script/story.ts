@@ -137,6 +137,8 @@ export interface Story
     isHandWritten: true;
     /** A route of its own calls a chat agent. */
     hasOwnLoop: true;
+    /** That route lets a new message interrupt the running answer. */
+    interrupts: true;
     /** What a route of its own does to the history. */
     shape: "onlyTexts" | "withNotes" | "window" | "summarized";
     /** Messages, arguments, questions, signals and facts are too large for the log. */

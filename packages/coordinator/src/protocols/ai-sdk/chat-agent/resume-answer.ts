@@ -1,0 +1,61 @@
+/** `chats.resume` for a chat agent: chooses the request whose answer the page gets again. */
+import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
+import type { PartPorts } from "../../parts/task-parts.ts";
+import type { StoredChat } from "../stored-chat.ts";
+import { sendAnswer } from "./answer-events.ts";
+import { replayContinuedMessage } from "./continued-message.ts";
+import { readMessagesBackwards } from "./request-messages.ts";
+
+/**
+ * After a click or the result of a page's tool, the answer to a question goes on in a later request.
+ * Returns the newest such request, or undefined if there is none.
+ * @param asked the request that ended with the question. Triad may have got only a click, for
+ * example in a chat that began before the application moved to Triad
+ */
+export async function findContinuation(
+  ports: PartPorts,
+  chat: StoredChat,
+  question: string,
+  asked: TaskRecord | undefined,
+): Promise<TaskRecord | undefined> {
+  const latest = chat.latest();
+  const later = asked ? latest.filter(({ place }) => place > asked.place) : latest.slice(-1);
+  for (const task of later.toReversed()) {
+    if (task.isForChatAgent && (await readQuestionId(ports, task)) === question) {
+      return task;
+    }
+  }
+  return undefined;
+}
+
+async function readQuestionId(ports: PartPorts, task: TaskRecord): Promise<string | undefined> {
+  for await (const { id, role } of readMessagesBackwards(ports, task)) {
+    if (role === "user") {
+      return id;
+    }
+  }
+  return undefined;
+}
+
+/** @param isNamed whether the page has asked for this answer with `answerTo` */
+export async function resumeAnswer(
+  ports: PartPorts,
+  call: AdapterCall,
+  task: TaskRecord,
+  isNamed: boolean,
+): Promise<void> {
+  const { resumesChatWork } = getTaskDefaults(ports.state, task);
+  // A page that names no question may already show a finished answer, or wait for a later one.
+  const isUnwanted = resumesChatWork && task.phase === "ended" && !isNamed;
+  // A stopped answer has no record of its chunks.
+  if (isUnwanted || task.status === "cancelled") {
+    await call.reply.code(204).send();
+    return;
+  }
+  if (resumesChatWork) {
+    call.reply.raw.setHeader("triad-whole-message", "true");
+  }
+  await sendAnswer(ports, call, task.id, await replayContinuedMessage(ports, task));
+}
