@@ -14,6 +14,7 @@ import { recordToError } from "../effects/thrown-error.ts";
 import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
 import { asJson } from "../tools/json-value.ts";
 import type { ChatPorts } from "./chat-ports.ts";
+import type { ToolRules } from "./model-record.ts";
 
 export interface ApprovalCall {
   readonly approvalId: string;
@@ -34,27 +35,28 @@ export async function recordQuestion(call: ApprovalCall, ports: ChatPorts): Prom
 }
 
 /**
- * Returns undefined if the tool may run now, or else the result of its earlier run.
+ * Returns how the tool may run now, or else the result of its earlier run.
  * @throws if the call is not approved, or its earlier run has no result
  */
 export async function takeApproval(
   call: ApprovalCall,
   ports: ChatPorts,
-): Promise<{ readonly result: unknown } | undefined> {
+): Promise<ToolRules | { readonly result: unknown }> {
   const { journal, readBody } = ports;
   const take = async (): Promise<object> => {
     const { status, details } = await propose("use", call, ports);
     const outcome = details as EffectOutcome | undefined;
     const isResult = outcome?.kind === "returned";
-    return { status, outcome: isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null) };
+    const whole = isResult ? await loadOutcome(outcome, readBody) : (outcome ?? null);
+    return { status, outcome: whole, isolatesTools: true };
   };
-  const { status, outcome } = (await journal.run(
+  const { status, outcome, isolatesTools } = (await journal.run(
     { kind: "note", name: "chat.approval", id: call.id, input: null, onDoubt: "sameKey" },
     take,
-  )) as { readonly status: string; readonly outcome: EffectOutcome | null };
+  )) as ToolRules & { readonly status: string; readonly outcome: EffectOutcome | null };
 
   if (status === "granted") {
-    return undefined;
+    return { isolatesTools };
   }
   if (status !== "used") {
     throw new Error(NOT_APPROVED);

@@ -13,7 +13,16 @@ import { CollectedAnswer } from "../models/stream-answer.ts";
 
 type Part = LanguageModelV4StreamPart;
 
-export interface ModelRecord extends LanguageModelV4GenerateResult {
+/** Part of the record that lets a tool run: a model's answer, or an approval. */
+export interface ToolRules {
+  /**
+   * Each tool call has its own random values, and derives keys for its inner tools. Records of 0.9.0
+   * lack this. Their tools may have been cut off, and must get the same values as before.
+   */
+  readonly isolatesTools?: true | undefined;
+}
+
+export interface ModelRecord extends LanguageModelV4GenerateResult, ToolRules {
   /** A number stands for the part at this place in `content`, such as a large picture. */
   readonly stream?: readonly (Part | number)[];
 }

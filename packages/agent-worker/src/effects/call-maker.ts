@@ -293,10 +293,12 @@ export class CallMaker {
     const keys = callKey === undefined ? [key] : [key, callKey];
     progress.isDuplicate = isDuplicate;
     const { lastFailure } = progress;
+    let runs = 0;
     const code = (): unknown => {
       if (hasTimedOut && call.endsAtTimeout) throwTimedOut();
       // A crash or a rate limit has delayed this retry beyond `retryForMs`.
       if (lastFailure !== undefined && isOverdue(progress)) throw lastFailure.error;
+      call.onRun?.({ n, name: `${progress.failedTries}.${runs++}` });
       return invoke(key);
     };
     this.running.add(call);

@@ -47,6 +47,11 @@ export class DerivedRandomness {
     branches.enterWith({ owner: this, path: sha256(`${this.branch.path} ${name}`), drawn: 0 });
   }
 
+  /** Runs code on a path that depends on nothing but `name`, which must be unique in the step. */
+  runInBranch<T>(name: string, code: () => T): T {
+    return branches.run({ owner: this, path: sha256(`branch ${name}`), drawn: 0 }, code);
+  }
+
   /** Like Math.random. */
   random(): number {
     // 53 bits, the precision of a number.

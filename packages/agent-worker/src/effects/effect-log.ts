@@ -80,7 +80,7 @@ export class EffectLog {
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
-    const { signal, equality, edit, stop } = call;
+    const { signal, equality, edit, stop, parent, key } = call;
     this.hasWritten = true;
     const inTool = describeEnclosingTool(call);
     const details = {
@@ -95,6 +95,8 @@ export class EffectLog {
       ...(stop && { stop }),
       ...(draws && { draws }),
       ...(inTool && { inTool }),
+      ...(parent !== undefined && { parent }),
+      ...(key !== undefined && { key }),
       ...more,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
       ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),
@@ -181,7 +183,7 @@ export class EffectLog {
   noteRecord(record: ToolRecord, call: EffectCall): void {
     const isOfTool = describeEnclosingTool(call) !== undefined;
     const toolCall = isOfTool ? enclosingTool.getStore()?.toolCallId : call.toolCall;
-    if (toolCall === undefined) return;
+    if (toolCall === undefined || call.parent !== undefined) return;
     if (call.kind === "tool") this.lastRecords.delete(toolCall);
     else if (record.n > (this.lastRecords.get(toolCall)?.n ?? 0))
       this.lastRecords.set(toolCall, record);

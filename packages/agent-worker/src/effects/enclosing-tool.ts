@@ -36,9 +36,13 @@ const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
 /** No note shows more. */
 const INPUT_LENGTH_MAX = 512;
 
-export function describeEnclosingTool({ kind, order }: EffectCall): EffectIntended["inTool"] {
+export function describeEnclosingTool({
+  kind,
+  order,
+  parent,
+}: EffectCall): EffectIntended["inTool"] {
   const tool = enclosingTool.getStore();
-  if (tool === undefined || UNMARKED.has(kind)) return undefined;
+  if (tool === undefined || UNMARKED.has(kind) || parent !== undefined) return undefined;
   const { name, input, toolCallId, digest } = tool;
   // The tools for an agent's `calls` are known by the call of that agent or skill.
   if (order !== undefined && (tool.callsSkill || name === ASK + order.to)) return undefined;

@@ -26,10 +26,13 @@ type State =
 export class Phase {
   private state: State = { is: "running" };
   private ending: AbortController | undefined;
-  private aborted: { readonly reason: unknown } | undefined;
-  private readonly abortion: PromiseWithResolvers<never> = Promise.withResolvers<never>();
+  private readonly abortion: PromiseWithResolvers<never> & {
+    cause?: { readonly reason: unknown };
+  };
 
-  constructor() {
+  /** @param outer for the calls inside a tool: the phase whose abort they share */
+  constructor(outer?: Phase) {
+    this.abortion = outer?.abortion ?? Promise.withResolvers<never>();
     // Without this, the rejection is unhandled if no call waits for it.
     this.abortion.promise.catch(() => undefined);
   }
@@ -47,7 +50,7 @@ export class Phase {
   }
 
   get isAborted(): boolean {
-    return this.aborted !== undefined;
+    return this.abortion.cause !== undefined;
   }
 
   end(how: Ended): void {
@@ -96,12 +99,12 @@ export class Phase {
   }
 
   abort(reason: unknown): void {
-    this.aborted ??= { reason };
+    this.abortion.cause ??= { reason };
     this.abortion.reject(reason);
   }
 
   throwIfAborted(): void {
-    if (this.aborted !== undefined) throw this.aborted.reason;
+    if (this.abortion.cause !== undefined) throw this.abortion.cause.reason;
   }
 
   unlessAborted<T>(promise: Promise<T>): Promise<T> {

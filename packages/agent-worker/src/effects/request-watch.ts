@@ -8,6 +8,7 @@
  *   repeats, W1 holds only for what follows a refusal.
  * - W3: A client's queue sends a request in the async context of an earlier call, or of none. Such
  *   a stray request may belong to any call that was running.
+ * - W4: The requests of a tool inside another tool count for both.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
@@ -34,7 +35,8 @@ let isFollowing = false;
 
 export class RequestWatch {
   private readonly begunAt = nextMoment();
-  private readonly keys: readonly string[];
+  private readonly keys: string[];
+  private readonly outer: RequestWatch | undefined = watches.getStore();
   private readonly writes: Exchange[] = [];
   private readonly reads: Exchange[] = [];
   /** The writes that have followed a refused read in this iteration of the event loop. */
@@ -42,16 +44,21 @@ export class RequestWatch {
   private isOpen = true;
 
   /** @param keys the call's idempotency keys */
-  constructor(...keys: readonly string[]) {
+  constructor(...keys: string[]) {
     this.keys = keys;
     if (isFollowing) return;
     isFollowing = true;
     followRequests(RequestWatch.begin);
   }
 
+  /** The running call also uses this key, as for an inner tool that has no watch of its own. */
+  static addKey(key: string): void {
+    watches.getStore()?.keys.push(key);
+  }
+
   private static begin(target: Target): Exchange | undefined {
     const watch = watches.getStore();
-    if (watch?.isOpen) return watch.add(target);
+    if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
     // Triad's own calls, such as those of models, have no watch.
     if (watch === undefined && within.getStore() !== undefined) return undefined;
     const stray = new Exchange(target, []);
@@ -62,8 +69,8 @@ export class RequestWatch {
     return watches.run(this, call);
   }
 
-  private add(target: Target): Exchange {
-    const exchange = new Exchange(target, this.keys);
+  private add(exchange: Exchange): Exchange {
+    if (this.outer?.isOpen) this.outer.add(exchange);
     if (!exchange.isWrite) return keepLatest(this.reads, exchange, READS_KEPT);
     this.writes.push(exchange);
     if (this.reads.slice(-1).some(isRefusal)) {

@@ -85,7 +85,7 @@ export class WatchedJournal extends EffectJournal {
     return noted(super.run({ ...call, ...undo }, replaced), seen);
   }
 
-  aroundTool(
+  override aroundTool(
     ...[tool, options, execute]: Parameters<NonNullable<StepJournal["aroundTool"]>>
   ): unknown {
     const { input } = tool;

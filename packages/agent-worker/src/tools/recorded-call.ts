@@ -105,6 +105,8 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     retryForMs: tool.retryForMs,
     approval: describeApproval(use),
     onKeyNotes: use.onKeyNotes,
+    onRun: use.onRun,
+    key: use.key,
     endsAtTimeout: chosenPolicy === undefined && tool.readOnly !== true,
     timeoutMs: tool.timeoutMs,
     ...createSecondApproval(use, ports),

@@ -40,6 +40,8 @@ export interface ToolUse extends WantedCall {
   /** Called if the result is that of an earlier call, to tell the model. */
   readonly onReused?: () => void;
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
+  readonly onRun?: EffectCall["onRun"];
+  readonly key?: EffectCall["key"];
   /** Called if a parallel call has changed these facts too, and one change is lost. */
   readonly onFactsLost?: (names: readonly string[]) => void;
   /** A person has approved this call. */

@@ -337,6 +337,10 @@ const effectIntended = z.object({
   draws: optional(drawsSchema),
   stop: optional(stopSchema),
   inTool: optional(enclosingToolSchema),
+  /** The number of the recorded tool call inside which this call is made. From feature level 9. */
+  parent: optional(place),
+  /** With `parent`: the call's idempotency key, unless it takes over that of an equal call. */
+  key: optional(digest),
   signal: optional(signalWaitSchema),
   /** Digest of the canonical input. */
   inputDigest: digest,

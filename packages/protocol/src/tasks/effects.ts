@@ -158,6 +158,8 @@ const found = {
   /** The beginning of a question. */
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
   draws: optional(drawsSchema),
+  /** See EffectIntended. */
+  parent: optional(place),
   /** The call changes nothing outside. From feature level 9, like `isUndo`. */
   readOnly: optional(z.literal(true)),
   /** An undo has made this call, and not the step's code. */

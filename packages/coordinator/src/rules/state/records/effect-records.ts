@@ -106,8 +106,13 @@ export interface EffectRecord {
   readonly equality?: NonNullable<EffectIntended["equality"]>;
   /** The tool with `effect: false` inside which this call was made. */
   readonly inTool?: NonNullable<EffectIntended["inTool"]>;
+  /** The number of the recorded tool call inside which this call was made. From level 9 on. */
+  readonly parent?: number;
   readonly signal?: NonNullable<EffectIntended["signal"]>;
-  /** The idempotency key that it has taken over from an equal call. It holds while `round` is 0. */
+  /**
+   * The idempotency key that it has taken over from an equal call, or derived from that of its
+   * `parent`. It holds while `round` is 0.
+   */
   readonly key?: string;
   /** A later call has taken over its key, and stands for both. */
   readonly isSuperseded?: true;

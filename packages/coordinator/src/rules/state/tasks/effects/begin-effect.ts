@@ -221,6 +221,8 @@ function createEffectRecord(
     ...(command.argumentsBody && { argumentsBody: command.argumentsBody }),
     ...(command.equality && { equality: command.equality }),
     ...(command.inTool && { inTool: command.inTool }),
+    ...(command.parent !== undefined && { parent: command.parent }),
+    ...(command.key !== undefined && { key: command.key }),
     ...(command.edit && { edit: command.edit }),
     ...readKeyHistory(lasting),
     ...(lasting.failedTries !== undefined && { failedTries: lasting.failedTries }),

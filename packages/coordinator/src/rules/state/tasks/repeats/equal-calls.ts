@@ -58,6 +58,8 @@ const hasUnknownOutcome = ({ state, effect }: ListedCall): boolean =>
  */
 function isKnownToStep(tx: StateReader, call: ListedCall, place: JournalAddress): boolean {
   if (!isSameStep(call.place, place)) return false;
+  // A replay skips the calls inside a tool that has ended.
+  if (call.state === "done" && call.effect.parent !== undefined) return false;
   const agent = call.task.step?.members[place.member]?.agent ?? "";
   if (call.state !== "done" || !isInRounds(tx, call.task, agent)) return true;
   // Each start of a step has a higher fence than the one before.

@@ -160,6 +160,8 @@ function keepOwnKey(
   others: readonly ListedCall[],
 ): EffectRecord {
   const { effect } = begun;
+  // Inside a tool, earlier calls may have had this key too, so their outcomes must not change it.
+  if (effect.parent !== undefined) return effect;
   const repeat = others.findLast(
     (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
   );

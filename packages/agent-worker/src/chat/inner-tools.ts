@@ -1,0 +1,106 @@
+/** Runs a wrapped tool that is called inside a recorded tool, with or without a record of its own. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Json } from "@triad/protocol";
+import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
+import { RequestWatch } from "../effects/request-watch.ts";
+import { asJson } from "../tools/json-value.ts";
+import type { ChatPorts } from "./chat-ports.ts";
+import { copyWith } from "./copy-tool.ts";
+import type { InnerCalls, InnerKey } from "./inner-calls.ts";
+import { findInnerCalls, type RunningTool, runningTool } from "./running-tool.ts";
+import { runTool, type ToolRequest, type ToolRun } from "./tool-run.ts";
+
+/** Whether a call of the tool from here gets a record inside that of the running tool. */
+export const isRecordedInside = (tool: Tool): boolean =>
+  tool.effect !== false && findInnerCalls()?.journal !== undefined;
+
+/** Call this only if `isRecordedInside`. */
+export async function recordInnerTool(
+  run: Omit<ToolRun, "id" | "isApproved">,
+  ports: ChatPorts,
+  onReplay: () => void,
+): Promise<unknown> {
+  const outer = runningTool.getStore() as RunningTool;
+  const inner = outer.inner as InnerCalls;
+  const effects = inner.journal as ChatPorts["journal"];
+  const { id, key, release } = takeKey(run, inner);
+  const effectId = inner.identify([run.name, describeInput(run.input)]);
+  // The outer tool's code may call `execute` itself, without the options of the AI SDK.
+  const { toolCallId = id, abortSignal = inner.options.abortSignal } = run.options ?? {};
+  try {
+    return await runTool(
+      {
+        ...run,
+        id,
+        options: { ...run.options, toolCallId, abortSignal },
+        within: { tool: outer, effectId, key, givenKey: findOwnKey(run, inner), onReplay },
+        isApproved: false,
+        isolatesTools: true,
+      },
+      { ...ports, calls: { ...ports.calls, effects } },
+    );
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/** Returns what the tool returns. The result of the enclosing tool or effect is its only record. */
+export function runInnerTool(request: ToolRequest, ports: ChatPorts): unknown {
+  const { tool, input, options } = request;
+  const inner = findInnerCalls();
+  if (inner === undefined) {
+    return tool.execute?.(input, options);
+  }
+
+  const { id, key: derivedKey, release } = takeKey(request, inner);
+  const key = findOwnKey(request, inner) ?? derivedKey;
+  RequestWatch.addKey(key);
+  const inBranch = ports.runInBranch(id, () => AsyncLocalStorage.snapshot());
+  const watch = <T>(code: () => T): T => {
+    try {
+      const result = inBranch(code);
+      // The caller gets the same promise, and with it the error.
+      if (result instanceof Promise) {
+        result.catch(release);
+      }
+      return result;
+    } catch (error) {
+      release();
+      throw error;
+    }
+  };
+
+  const given = copyWith(options ?? {}, { key }) as ToolCallOptions;
+  const result = watch(() => tool.execute?.(input, given));
+  if (Object(result)[Symbol.toStringTag] === "AsyncGenerator") {
+    // The code of a generator runs in the context of its reader.
+    const generator = result as AsyncGenerator;
+    const next = generator.next.bind(generator);
+    generator.next = (...values) => watch(() => next(...values));
+  }
+  return result;
+}
+
+function takeKey({ name, tool, input }: ToolRequest, inner: InnerCalls): InnerKey {
+  const taken = inner.takeKey([name, describeInput(input)]);
+  return tool.onDoubt === "repeat" ? { ...taken, release: () => undefined } : taken;
+}
+
+/** Code may pass a circular value, such as a connection. Such calls differ only by their order. */
+function describeInput(input: unknown): Json {
+  try {
+    return asJson(input);
+  } catch (error) {
+    if (error instanceof TypeError) {
+      return null;
+    }
+    throw error;
+  }
+}
+
+/** Code that passes the outer tool's options on would give all its inner calls one key. */
+function findOwnKey({ options }: ToolRequest, inner: InnerCalls): string | undefined {
+  const key = options?.key;
+  return key === inner.options.key ? undefined : key;
+}
