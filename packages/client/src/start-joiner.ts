@@ -4,12 +4,15 @@
  *
  * - The page gets nothing twice. A text that has only grown goes on where it broke off.
  * - A text or a call that the new start lacks is closed, and its second try follows.
+ * - Tools write at the same time, and a subagent's stream has steps of its own. So a later start may
+ *   have the same chunks in another order.
  */
 import { getDeltaField, type UiChunk } from "@triad/protocol/words";
 
 /** A text, a thought or a call's input, as the page has it. */
 interface SentPart {
   readonly start: UiChunk;
+  readonly description: string;
   readonly step: number;
   text: string;
   isOpen: boolean;
@@ -18,6 +21,7 @@ interface SentPart {
 /** The same in the current start. It has no `sent` as long as it may be a repetition. */
 interface IncomingPart {
   readonly start: UiChunk;
+  readonly description: string;
   sent?: SentPart;
   /** What is held back until then. */
   text: string;
@@ -45,6 +49,10 @@ export class StartJoiner {
   /** How often the page has got each other chunk, and how often this start has had it. */
   private readonly sent = new Map<string, number>();
   private readonly seen = new Map<string, number>();
+  /** The data parts with an id that this start has changed. All its later values replace them. */
+  private readonly changedData = new Set<string>();
+  /** The calls that the page has without a result. */
+  private readonly runningCalls = new Set<unknown>();
   private step = 0;
   /** Of the latest step. */
   private calls = { whole: 0, broken: 0 };
@@ -64,6 +72,7 @@ export class StartJoiner {
     this.unmatched = [...this.parts];
     this.incoming.clear();
     this.seen.clear();
+    this.changedData.clear();
     this.step = 0;
   }
 
@@ -95,7 +104,13 @@ export class StartJoiner {
     this.send({ type: "abort" });
   }
 
-  private noteSent({ type }: UiChunk): void {
+  private noteSent({ type, toolCallId, preliminary, providerExecuted }: UiChunk): void {
+    if (type === "tool-input-available" && providerExecuted !== true) {
+      this.runningCalls.add(toolCallId);
+    } else if (CALL_ENDS.test(type) && preliminary !== true) {
+      this.runningCalls.delete(toolCallId);
+    }
+
     if (type === "start-step") {
       this.isStepEmpty = true;
     } else if (CALL_ENDS.test(type)) {
@@ -114,18 +129,18 @@ export class StartJoiner {
   }
 
   private begin(start: UiChunk): IncomingPart {
-    const part: IncomingPart = { start, text: "" };
+    // Some providers draw the id of a text. Its metadata may name the provider's own response.
+    const { id: _, ...fields } = start;
+    const part: IncomingPart = { start, description: JSON.stringify(fields), text: "" };
     if (this.listCandidates(part).length === 0) {
       this.release(part, undefined);
     }
     return part;
   }
 
-  /** Some providers draw the id of a text. Its metadata may name the provider's own response. */
-  private listCandidates({ start }: IncomingPart): readonly SentPart[] {
-    const describe = ({ id: _, ...rest }: UiChunk): string => JSON.stringify(rest);
+  private listCandidates({ description }: IncomingPart): readonly SentPart[] {
     return this.unmatched.filter(
-      (one) => one.step === this.step && describe(one.start) === describe(start),
+      (one) => one.description === description && (one.step === this.step || !one.isOpen),
     );
   }
 
@@ -162,8 +177,8 @@ export class StartJoiner {
 
   /** Sends what the page lacks of a part. Without `earlier`, it is a new one. */
   private release(part: IncomingPart, earlier: SentPart | undefined): SentPart {
-    const { start, text, delta } = part;
-    const sent = earlier ?? { start, step: this.step, text: "", isOpen: true };
+    const { start, description, text, delta } = part;
+    const sent = earlier ?? { start, description, step: this.step, text: "", isOpen: true };
     if (earlier === undefined) {
       this.closeBroken(start["toolCallId"]);
       this.parts.push(sent);
@@ -209,10 +224,8 @@ export class StartJoiner {
 
     if (type === "start-step") {
       this.calls = { whole: 0, broken: 0 };
-      // The page has nothing of this step, so all that follows is new.
-      this.sent.clear();
-      for (const [key, count] of this.seen) {
-        this.sent.set(key, count);
+      if (this.runningCalls.size === 0) {
+        this.forgetEarlierStarts();
       }
     } else if (type === "tool-input-available") {
       this.calls.whole++;
@@ -227,6 +240,14 @@ export class StartJoiner {
     this.send(chunk);
   }
 
+  /** The page has nothing of a new step of the answer, so all that follows is new. */
+  private forgetEarlierStarts(): void {
+    this.sent.clear();
+    for (const [key, count] of this.seen) {
+      this.sent.set(key, count);
+    }
+  }
+
   /** Returns whether the page lacks the chunk. */
   private count(chunk: UiChunk): boolean {
     const key = identify(chunk);
@@ -237,7 +258,15 @@ export class StartJoiner {
       this.seen.set(key, count);
       this.sent.set(key, Math.max(count, this.sent.get(key) ?? 0));
     }
-    return isNew;
+    if (!chunk.type.startsWith("data-") || chunk["id"] === undefined) {
+      return isNew;
+    }
+
+    const part = `${chunk.type} ${chunk["id"]}`;
+    if (isNew) {
+      this.changedData.add(part);
+    }
+    return this.changedData.has(part);
   }
 }
 

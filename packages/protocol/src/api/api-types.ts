@@ -517,6 +517,8 @@ export type ExportLine = {
   readonly task: string;
   /** ISO 8601, by the leader's clock. */
   readonly at: string;
+  /** The `id` of the tool call inside which this call was made. */
+  readonly parent?: string;
   readonly agent: string | null;
   /** Such as `model`, `tool`, `agent` or `approval`. */
   readonly kind: string;

@@ -92,7 +92,7 @@ export interface ProgressPart extends InStep {
   readonly output: Json;
 }
 
-/** One whole step of a subagent, if its caller shows that. */
+/** One whole step of a subagent, if its caller shows that. Or the calls inside a chat agent's tool. */
 export interface CalledPart extends InStep {
   readonly type: "called";
   /** Unique within the task. */

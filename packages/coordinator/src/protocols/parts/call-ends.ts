@@ -3,6 +3,8 @@ import type { ResultPart } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { Call } from "../../rules/state/tasks/call-history/call-states.ts";
 
+export const STOPPED_CALL = "The call was stopped. Its outcome is unknown.";
+
 export type CallEnd = Pick<ResultPart, "output" | "error" | "refused">;
 
 /** Whether nothing more comes of this record: its step is committed, or its task has stopped. */
@@ -21,7 +23,5 @@ export function describeEnd({ state, effect }: Call): CallEnd {
   if (state === "failed") return { error: "The call has no result." };
   const hasReturned =
     state === "done" || (state !== "unknown" && effect.outcome?.kind === "returned");
-  return hasReturned
-    ? { output: null }
-    : { error: "The call was stopped. Its outcome is unknown." };
+  return hasReturned ? { output: null } : { error: STOPPED_CALL };
 }

@@ -45,6 +45,7 @@ export const exportLine = z
     z.object({
       type: z.literal("call"),
       ...ofTask,
+      parent: optional(text).describe("The `id` of the tool call inside which this call was made."),
       agent: text.nullable(),
       kind: text.describe("Such as `model`, `tool`, `agent` or `approval`."),
       name: text,

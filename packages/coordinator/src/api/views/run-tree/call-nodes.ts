@@ -85,6 +85,7 @@ function createPlainNode(
     state,
     place: part.place,
     effect: effect.n,
+    parent: effect.parent,
     startedAt,
     endedAt: isOpen ? undefined : (effect.endedAt ?? part.endedAt ?? startedAt),
     usage,

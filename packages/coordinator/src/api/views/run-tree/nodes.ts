@@ -9,6 +9,8 @@ export type Place = Pick<TreeRow, "task" | "step" | "member" | "inCheck">;
 export interface TreeNode extends Pick<TreeRow, "kind" | "name" | "text" | "state"> {
   readonly place: Place;
   readonly effect?: number;
+  /** The `effect` of the tool inside which the call was made. */
+  readonly parent?: number | undefined;
   readonly startedAt: number;
   readonly endedAt: number | undefined;
   readonly usage?: Usage | undefined;
