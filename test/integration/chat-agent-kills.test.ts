@@ -1,9 +1,11 @@
 /** Kills real processes during the answers of a chat agent. One kill hits many pages. */
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
+import fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { OWNER_TOKEN, startCluster, startServer } from "../stories/deployments.ts";
 import { AppPage } from "./chat-agent/app-page.ts";
+import { holdNestedLoops, nestedScene } from "./chat-agent/nested-kills.ts";
 import { serveWorlds } from "./chat-agent/world.ts";
 import { PROVIDERS } from "./teams/chat-app.ts";
 
@@ -82,11 +84,17 @@ it.each([
   const client = await TriadClient.connect({ urls: deployment.urls, token: OWNER_TOKEN });
 
   const checks: (() => Promise<void>)[] = [];
+  const count = Number(process.env["COUNT"] ?? 4);
+  const nestedScenes = fc.sample(nestedScene, 2 * PROVIDERS.length * count);
   for (const version of [6, 7] as const) {
     for (const provider of PROVIDERS) {
       const open = (): AppPage =>
         new AppPage(client, { version, provider, has: ["database", "saves"] });
       checks.push(...(await Promise.all(SCENES.map((scene) => scene(open())))));
+      const holding = nestedScenes
+        .splice(0, count)
+        .map((scene) => holdNestedLoops(client, { version, provider }, scene));
+      checks.push(...(await Promise.all(holding)));
     }
   }
   for (const kill of kills) {

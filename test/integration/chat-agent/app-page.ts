@@ -6,10 +6,16 @@ import { createChatState } from "../protocols/route-page.ts";
 import { chat, SDKS, type Settings } from "../teams/chat-app.ts";
 import { World } from "./world.ts";
 
-const WITHOUT_TRIAD = {
-  model: (model: unknown) => model,
-  tools: (tools: unknown) => tools,
-} as ChatTurn;
+function createTurnWithoutTriad(): ChatTurn {
+  const turn = {
+    model: (model: unknown) => model,
+    tools: (tools: unknown, options?: object) => {
+      Object.assign(turn, options);
+      return tools;
+    },
+  };
+  return turn as ChatTurn;
+}
 
 export class AppPage {
   readonly world = new World();
@@ -78,7 +84,7 @@ export class AppPage {
 
   private async route(messages: UIMessage[]): Promise<Response> {
     const answer = await (this.client?.runChat(this.describe(messages)) ??
-      chat({ id: this.chat.id, messages, body: this.body, turn: WITHOUT_TRIAD }));
+      chat({ id: this.chat.id, messages, body: this.body, turn: createTurnWithoutTriad() }));
     return answer instanceof Response
       ? answer
       : SDKS[this.body.version].createUIMessageStreamResponse({ stream: answer as ReadableStream });

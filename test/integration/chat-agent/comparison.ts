@@ -1,8 +1,10 @@
 /** A person uses the same application with and without Triad. Providers and pages must get the same. */
 import type { TriadClient } from "@triad/client";
+import type { UIMessageChunk } from "ai";
 import fc from "fast-check";
 import { expect, onTestFinished, vi } from "vitest";
 import { FEATURES, type Settings } from "../teams/chat-app.ts";
+import { SUBAGENTS } from "../teams/chat-subagents.ts";
 import { AppPage } from "./app-page.ts";
 
 const PICTURE = `data:image/png;base64,iVBORw0KGgoA${"AAAA".repeat(9_000)}`;
@@ -39,6 +41,9 @@ const ANSWERS = [
   "fails",
   "yields",
   "unfit",
+  "unfit+draw",
+  ...SUBAGENTS,
+  "research+pay",
   400,
   429,
 ];
@@ -59,7 +64,7 @@ export async function compareWithSdk(
   onTestFinished(() => printing.mockRestore());
   const acts = fc.array(act, { minLength: 3, maxLength: 5 });
   const property = fc.asyncProperty(fc.subarray([...FEATURES]), acts, async (has, drawn) => {
-    const play = async (page: AppPage): Promise<unknown> => {
+    const play = async (page: AppPage): Promise<AppPage> => {
       await page.say();
       expect(page.texts.join()).toContain("is here");
       for (const { does, plan, reloads, click } of drawn) {
@@ -73,19 +78,57 @@ export async function compareWithSdk(
           await page.chat.sendMessage();
         }
       }
-      return describe(page);
+      return page;
     };
     const plain = await play(new AppPage(undefined, { ...settings, has }));
-    expect(await play(new AppPage(client, { ...settings, has }))).toEqual(plain);
+    const page = await play(new AppPage(client, { ...settings, has }));
+    expect(describe(page.chunks, page)).toEqual(describe(moveInputsAhead(plain.chunks), plain));
   });
   await fc.assert(property, { numRuns: Number(process.env["COUNT"] ?? 4), endOnFailure: true });
 }
 
+const STREAMED_INPUT = /^tool-input-(start|delta)$/;
+/** The AI SDK sends these as soon as a model's call is complete, before any tool runs. */
+const COMPLETE_CALL = /^tool-(input-available|input-error|approval-request)$/;
+
+/**
+ * Makes the only change of order that Triad may make: a complete call waits for the record of its
+ * answer, so the inputs of the calls that directly follow it come first.
+ */
+function moveInputsAhead(chunks: readonly UIMessageChunk[]): UIMessageChunk[] {
+  const ordered: UIMessageChunk[] = [];
+  const waiting: UIMessageChunk[] = [];
+  for (const chunk of chunks) {
+    const last = waiting.at(-1);
+    const rejectsInput =
+      chunk.type === "tool-output-error" &&
+      last?.type === "tool-input-error" &&
+      last.toolCallId === chunk.toolCallId;
+    if (COMPLETE_CALL.test(chunk.type) || rejectsInput) {
+      waiting.push(chunk);
+    } else if (STREAMED_INPUT.test(chunk.type)) {
+      ordered.push(chunk);
+    } else {
+      ordered.push(...waiting.splice(0), chunk);
+    }
+  }
+  return [...ordered, ...waiting];
+}
+
 /** The SDK draws some ids. They are numbered in the order in which the page got them. */
-function describe({ chunks, world }: AppPage): unknown {
-  const runs = world.runs.map(({ name, n }) => `${name} ${n}`);
-  let text = JSON.stringify({ chunks, bodies: world.bodies, runs });
-  const drawn = text.matchAll(/"(?:id|approvalId|toolCallId|messageId)":"([\w-]{16,})"/g);
+function describe(chunks: readonly UIMessageChunk[], { world, chat }: AppPage): unknown {
+  const listRuns = (runs: typeof world.runs): string[] => runs.map(({ name, n }) => `${name} ${n}`);
+  const { bodies, innerBodies } = world;
+  let text = JSON.stringify({
+    chunks,
+    parts: chat.messages.map(({ parts }) => parts),
+    bodies,
+    innerBodies,
+    runs: listRuns(world.runs),
+    // The research tool has parallel calls.
+    innerRuns: listRuns(world.innerRuns).sort(),
+  });
+  const drawn = text.matchAll(/"(?:id|approvalId|toolCallId|messageId)\\?":\\?"([\w-]{16,})\\?"/g);
   for (const [n, id] of [...new Set([...drawn].map(([, id]) => id as string))].entries()) {
     text = text.replaceAll(id, `drawn-${n}`);
   }

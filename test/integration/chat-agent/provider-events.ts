@@ -98,3 +98,73 @@ function* responses({ id, words, calls }: Said): Generator<object> {
 }
 
 export const FORMATS = { anthropic, google, openai, responses };
+
+/** The same as one response, for `generateText`. */
+export const WHOLE_FORMATS: Record<keyof typeof FORMATS, (said: Said) => object> = {
+  anthropic: ({ id, words, calls }) => ({
+    type: "message",
+    id: `msg_${id}`,
+    content: [
+      { type: "text", text: words.join("") },
+      ...calls.map((call, n) => ({ type: "tool_use", id: `toolu_${id}_${n}`, ...call })),
+    ],
+    stop_reason: calls.length > 0 ? "tool_use" : "end_turn",
+    usage,
+  }),
+  google: ({ id, words, calls }) => ({
+    candidates: [
+      {
+        content: {
+          role: "model",
+          parts: [
+            { text: words.join("") },
+            ...calls.map(({ name, input: args }) => ({
+              functionCall: { name, args },
+              thoughtSignature: `signed${id}`,
+            })),
+          ],
+        },
+        finishReason: "STOP",
+      },
+    ],
+    usageMetadata: { promptTokenCount: 100, candidatesTokenCount: 10 },
+  }),
+  openai: ({ id, words, calls }) => ({
+    choices: [
+      {
+        index: 0,
+        message: {
+          role: "assistant",
+          content: words.join(""),
+          tool_calls: calls.map(({ name, input }, n) => ({
+            id: `call_${id}_${n}`,
+            type: "function",
+            function: { name, arguments: JSON.stringify(input) },
+          })),
+        },
+        finish_reason: calls.length > 0 ? "tool_calls" : "stop",
+      },
+    ],
+    usage: { prompt_tokens: 100, completion_tokens: 10 },
+  }),
+  responses: ({ id, words, calls }) => ({
+    id: `resp_${id}`,
+    created_at: 0,
+    output: [
+      {
+        type: "message",
+        role: "assistant",
+        id: `msg_${id}`,
+        content: [{ type: "output_text", text: words.join(""), annotations: [] }],
+      },
+      ...calls.map(({ name, input }, n) => ({
+        type: "function_call",
+        id: `fc_${id}_${n}`,
+        call_id: `call_${id}_${n}`,
+        name,
+        arguments: JSON.stringify(input),
+      })),
+    ],
+    usage,
+  }),
+};

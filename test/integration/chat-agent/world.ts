@@ -5,7 +5,8 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import type { UIMessage } from "ai";
 import { afterAll, beforeAll } from "vitest";
-import { FORMATS } from "./provider-events.ts";
+import { answerInnerLoop } from "./inner-script.ts";
+import { FORMATS, WHOLE_FORMATS } from "./provider-events.ts";
 
 const worlds: World[] = [];
 const server = createServer(async (request, response) => {
@@ -27,16 +28,24 @@ export class World {
   /** Of the requests to models. */
   readonly bodies: string[] = [];
   readonly runs: { readonly name: string; readonly n: number; readonly key?: string }[] = [];
+  /** The same for the loops inside tools. */
+  readonly innerBodies: string[] = [];
+  readonly innerRuns: World["runs"] = [];
+  /** The bodies of the requests that `hold` has left unfinished. */
+  readonly held: string[] = [];
   readonly saved: (UIMessage & { readonly isAborted: boolean })[] = [];
-  private holding: { readonly moment: string; reach(response: ServerResponse): void } | undefined;
+  private holding:
+    | { readonly moment: string; left: number; reach(response: ServerResponse): void }
+    | undefined;
 
   /**
-   * Leaves one response unfinished, and returns it then.
-   * @param moment a tool's name, "save", or "text N" for the middle of the N-th answer
+   * Leaves `count` responses unfinished, and then returns the last one.
+   * @param moment a tool's name, "save", "text N" for the middle of the N-th answer, or one of
+   *   `INNER_MOMENTS`
    */
-  hold(moment: string): Promise<ServerResponse> {
+  hold(moment: string, count = 1): Promise<ServerResponse> {
     return new Promise((reach) => {
-      this.holding = { moment, reach };
+      this.holding = { moment, left: count, reach };
     });
   }
 
@@ -45,10 +54,8 @@ export class World {
       return this.answerAsModel(what as keyof typeof FORMATS, body, response);
     }
     const sent = JSON.parse(body);
-    if (what !== "look") {
-      (what === "save" ? this.saved : this.runs).push(sent);
-    }
-    if (!this.holds(sent.name ?? what, response)) {
+    ({ save: this.saved, run: this.runs, inner: this.innerRuns })[what]?.push(sent);
+    if (!this.holds(sent.name ?? what, body, response)) {
       response.end(`receipt ${sent.n}`);
     }
   }
@@ -58,6 +65,22 @@ export class World {
     body: string,
     response: ServerResponse,
   ): void {
+    const inner = answerInnerLoop(body);
+    if (inner !== undefined) {
+      this.innerBodies.push(body);
+      if (this.holds(inner.moment, body, response)) {
+        return;
+      }
+      if (body.includes("topic")) {
+        const events = [...FORMATS[format](inner)];
+        response.writeHead(200, { "content-type": "text/event-stream" });
+        response.end(events.map((one) => `data: ${JSON.stringify(one)}\n\n`).join(""));
+      } else {
+        response.end(JSON.stringify(WHOLE_FORMATS[format](inner)));
+      }
+      return;
+    }
+
     const id = this.bodies.push(body);
     const next = (JSON.parse(body).tools && this.plan.shift()) ?? "";
     if (typeof next === "number") {
@@ -84,7 +107,7 @@ export class World {
     response.writeHead(200, { "content-type": "text/event-stream" });
     for (const event of FORMATS[format]({ id, words, calls })) {
       const data = JSON.stringify(event);
-      if (data.includes("here") && this.holds(`text ${id}`, response)) {
+      if (data.includes("here") && this.holds(`text ${id}`, body, response)) {
         return;
       }
       response.write(`data: ${data}\n\n`);
@@ -92,12 +115,15 @@ export class World {
     response.end();
   }
 
-  private holds(moment: string, response: ServerResponse): boolean {
+  private holds(moment: string, body: string, response: ServerResponse): boolean {
     if (this.holding?.moment !== moment) {
       return false;
     }
-    this.holding.reach(response);
-    this.holding = undefined;
+    this.held.push(body);
+    if (--this.holding.left === 0) {
+      this.holding.reach(response);
+      this.holding = undefined;
+    }
     return true;
   }
 }

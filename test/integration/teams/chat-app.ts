@@ -8,6 +8,7 @@ import { createOpenAI } from "@ai-sdk/openai";
 import {
   type ChatAnswer,
   type ChatRequest,
+  type ChatToolsOptions,
   defineAgent,
   defineChatAgent,
 } from "@triad/agent-worker";
@@ -18,6 +19,7 @@ import * as google6 from "ai-6-google";
 import * as openai6 from "ai-6-openai";
 import { z } from "zod";
 import { defineTestTeam } from "../../test-team.ts";
+import { createSubagents } from "./chat-subagents.ts";
 
 const SEVEN = { ...ai7, createAnthropic, createGoogleGenerativeAI, createOpenAI };
 const SIX = { ...ai6, ...anthropic6, ...google6, ...openai6 } as unknown as typeof SEVEN;
@@ -25,14 +27,31 @@ export const SDKS = { 6: SIX, 7: SEVEN };
 
 export const PROVIDERS = ["anthropic", "google", "openai", "responses"] as const;
 /** A comparison may draw these. */
-export const FEATURES = ["agent", "response", "title", "smooth", "think", "prepare"] as const;
+export const FEATURES = [
+  "agent",
+  "response",
+  "title",
+  "smooth",
+  "think",
+  "prepare",
+  "writer",
+] as const;
 
 export interface Settings {
   readonly url: string;
   readonly version: 6 | 7;
   readonly provider: (typeof PROVIDERS)[number];
-  /** `database` reads a value that always changes into the prompt. `saves` reports the answer. */
-  readonly has: readonly ((typeof FEATURES)[number] | "database" | "saves" | "status")[];
+  /**
+   * `database` reads a value that always changes into the prompt. `saves` reports the answer.
+   * Subagents write to the application's `writer`, or with `pageWriter` straight to the page.
+   */
+  readonly has: readonly (
+    | (typeof FEATURES)[number]
+    | "database"
+    | "saves"
+    | "status"
+    | "pageWriter"
+  )[];
 }
 
 class ShopError extends Error {}
@@ -57,7 +76,8 @@ function createModel({ url, version, provider }: Settings) {
 const tell = async (url: string, what: string, body: unknown): Promise<string> =>
   (await fetch(`${url}/${what}`, { method: "POST", body: JSON.stringify(body) })).text();
 
-function createTools({ turn, body: { url } }: ChatRequest<ai7.UIMessage, Settings>): ai7.ToolSet {
+function createTools({ turn, body }: ChatRequest<ai7.UIMessage, Settings>): ai7.ToolSet {
+  const { url, has } = body;
   const inputSchema = z.object({ n: z.number() });
   const acts = (name: string) => ({
     inputSchema,
@@ -94,15 +114,49 @@ function createTools({ turn, body: { url } }: ChatRequest<ai7.UIMessage, Setting
       effect: false,
       execute: async () => (await turn.call("expert", { input: "Why?" })).output,
     },
+    ...createSubagents({
+      sdk: SDKS[body.version],
+      turn,
+      model: createModel(body),
+      writesToPage: has.includes("writer") || has.includes("pageWriter"),
+      tell: (what, sent) => tell(url, what, sent),
+    }),
   };
   return tools;
 }
 
 export async function chat(request: ChatRequest<ai7.UIMessage, Settings>): Promise<ChatAnswer> {
+  const { has, version } = request.body;
+  const sdk = SDKS[version];
+  const options = createStreamOptions(request);
+  if (!has.includes("writer")) {
+    const result = await streamAnswer(request, {});
+    return has.includes("response")
+      ? result.toUIMessageStreamResponse(options)
+      : result.toUIMessageStream(options);
+  }
+
+  const { onFinish, onError, ...ownOptions } = options;
+  const stream = sdk.createUIMessageStream({
+    originalMessages: request.messages,
+    onFinish,
+    onError,
+    async execute({ writer }) {
+      const result = await streamAnswer(request, { writer });
+      writer.merge(result.toUIMessageStream({ ...ownOptions, onError }));
+    },
+  });
+  return has.includes("response") ? sdk.createUIMessageStreamResponse({ stream }) : stream;
+}
+
+async function streamAnswer(
+  request: ChatRequest<ai7.UIMessage, Settings>,
+  toolOptions: ChatToolsOptions,
+) {
   const { messages, body, turn } = request;
-  const { has, url } = body;
+  const { has } = body;
   const sdk = SDKS[body.version];
-  const tools = turn.tools(createTools(request));
+  const tools = turn.tools(createTools(request), toolOptions);
   if (has.includes("status")) {
     turn.writer.write({ type: "data-status", data: "working" });
   }
@@ -136,11 +190,15 @@ export async function chat(request: ChatRequest<ai7.UIMessage, Settings>): Promi
     onError: () => undefined,
     experimental_transform: has.includes("smooth") ? sdk.smoothStream({ delayInMs: null }) : [],
   };
-  const result = has.includes("agent")
+  return has.includes("agent")
     ? await new sdk.ToolLoopAgent({ ...settings, instructions: system }).stream(call)
     : sdk.streamText({ ...settings, ...call, system });
+}
 
-  const options: ai7.UIMessageStreamOptions<ai7.UIMessage> = {
+function createStreamOptions({ messages, body }: ChatRequest<ai7.UIMessage, Settings>) {
+  const { has, url } = body;
+  const sdk = SDKS[body.version];
+  return {
     originalMessages: messages,
     messageMetadata: ({ part }) => (part.type === "finish" ? part.totalUsage : undefined),
     onError(error) {
@@ -156,10 +214,7 @@ export async function chat(request: ChatRequest<ai7.UIMessage, Settings>): Promi
         await tell(url, "save", { ...responseMessage, isAborted });
       }
     },
-  };
-  return has.includes("response")
-    ? result.toUIMessageStreamResponse(options)
-    : result.toUIMessageStream(options);
+  } satisfies ai7.UIMessageStreamOptions<ai7.UIMessage>;
 }
 
 export default defineTestTeam({
