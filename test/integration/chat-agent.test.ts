@@ -1,6 +1,7 @@
 /** A chat agent behind `client.runChat`, with real provider packages and simulated providers. */
 import { once } from "node:events";
-import { TriadClient } from "@triad/client";
+import { type ResumeChatOptions, TriadClient } from "@triad/client";
+import type { RunTree } from "@triad/protocol";
 import {
   isToolUIPart,
   lastAssistantMessageIsCompleteWithApprovalResponses,
@@ -24,7 +25,8 @@ const connect = (token: string): Promise<TriadClient> =>
   TriadClient.connect({ url: house.url, token });
 const listTasks = async ({ user }: AppPage) => (await house.owner.tasks({ user })).tasks;
 const stop = ({ chat, user }: AppPage): Promise<void> => house.owner.chats.stop(chat.id, { user });
-const resume = ({ chat, user }: AppPage) => house.owner.chats.resume(chat.id, { user });
+const resume = ({ chat, user }: AppPage, options: ResumeChatOptions = {}) =>
+  house.owner.chats.resume(chat.id, { user, answerTo: chat.messages[0]?.id, ...options });
 const readResult = (chunks: UIMessageChunk[]): string =>
   JSON.stringify(chunks.find(({ type }) => type.startsWith("tool-output")));
 const hello: UIMessage[] = [{ id: "m", role: "user", parts: [{ type: "text", text: "Hello." }] }];
@@ -205,7 +207,7 @@ it("keeps an answer for resume, export and the run's tree, until its user is era
   const page = new AppPage(house.owner);
   await page.say("write");
   expect(await Array.fromAsync((await resume(page)) ?? [])).toEqual(page.chunks);
-  expect(await house.owner.chats.resume(page.chat.id, { user: "bob" })).toBeUndefined();
+  expect(await resume(page, { user: "bob" })).toBeUndefined();
   const [{ task = "" } = {}] = await listTasks(page);
   const exported = (await Array.fromAsync(house.owner.chats.export())).filter(
     (line) => Object(line).task === task,
@@ -233,6 +235,56 @@ it("keeps an answer for resume, export and the run's tree, until its user is era
   expect([await resume(page), await listTasks(page)]).toEqual([undefined, []]);
 });
 
+it("nests inner calls in the run's tree, the export and the stored chat", async () => {
+  const page = new AppPage(house.owner);
+  await page.say("narrate");
+  const [{ task = "" } = {}] = await listTasks(page);
+
+  const { rows } = await house.get<RunTree>(`/v1/tasks/${task}/tree`);
+  const calls = rows.filter(({ effect }) => effect !== undefined);
+  expect(calls.map(({ depth, kind, name }) => `${depth} ${kind === "tool" ? name : kind}`)).toEqual(
+    "2 model,2 narrate,3 model,3 search,3 model,3 soldOut,3 model,3 digest,4 model,3 model,2 model".split(
+      ",",
+    ),
+  );
+  expect([calls[1]?.usage?.tokensOut, calls[1]?.failures, rows[0]?.failures]).toEqual([50, 1, 1]);
+
+  const lines = (await Array.fromAsync(house.owner.chats.export())).flatMap((line) =>
+    line.type === "call" && line.task === task ? line : [],
+  );
+  const parents = lines.map(({ parent }) => lines.find(({ id }) => id === parent)?.name ?? "-");
+  expect(parents.join(" ")).toBe(`- - ${"narrate ".repeat(6)}digest narrate -`);
+
+  const stored = await house.owner.chats.get(page.chat.id, { user: page.user });
+  const parts = (stored?.messages.at(-1)?.parts ?? []) as UIMessage["parts"];
+  const [outer, ...others] = parts.filter(isToolUIPart);
+  expect([outer?.type, others]).toEqual(["tool-narrate", []]);
+  expect(parts.find(({ type }) => type === "data-agent")).toMatchObject({
+    data: {
+      toolCallId: outer?.toolCallId,
+      agent: "assistant",
+      parts: [
+        { type: "call", tool: "search", input: { n: 1 } },
+        { type: "result", output: { receipt: "receipt 1" } },
+        { type: "call", tool: "soldOut" },
+        { type: "result", error: expect.any(String) },
+        { type: "call", tool: "digest" },
+        { type: "result", output: "digested" },
+      ],
+    },
+  });
+});
+
+it("asks no inner model once the budget is spent", async () => {
+  const page = new AppPage(house.owner);
+  page.options = { budgetUsd: 0.25 };
+  await page.say("research");
+  expect([page.chat.error?.message, page.world.innerBodies.length]).toEqual([
+    expect.stringContaining("budget"),
+    2,
+  ]);
+});
+
 it.each(PROVIDERS)("resumes the whole message of %s after a no and a yes", async (provider) => {
   const page = new AppPage(house.owner, { version: 7, provider });
   await page.say("card+write", "pay", "refund");
@@ -245,10 +297,7 @@ it.each(PROVIDERS)("resumes the whole message of %s after a no and a yes", async
     "output-available",
   ]);
 
-  const stream = await house.owner.chats.resume(page.chat.id, {
-    user: page.user,
-    wholeMessage: true,
-  });
+  const stream = await resume(page, { wholeMessage: true });
   const states = await Array.fromAsync(
     readUIMessageStream({ stream: stream!, terminateOnError: true }),
   );
@@ -260,10 +309,7 @@ it("resumes a whole message with the parts that came before its start", async ()
   await page.say();
   const [status, start, ...rest] = page.chunks;
   expect([status?.type, start?.type]).toEqual(["data-status", "start"]);
-  const stream = await house.owner.chats.resume(page.chat.id, {
-    user: page.user,
-    wholeMessage: true,
-  });
+  const stream = await resume(page, { wholeMessage: true });
   expect(await Array.fromAsync(stream ?? [])).toEqual([start, status, ...rest]);
 });
 

@@ -64,6 +64,25 @@ it("gives the page the same message, wherever the starts break off", async () =>
   );
 });
 
+it("shows nothing twice when running tools write in another order", async () => {
+  const outer = answer(call("c")).slice(0, 6);
+  const step = (...chunks: UiChunk[]) => answer(chunks).slice(1, -1);
+  const [found, progress] = [step(...text("0", "Found.")), { type: "data-progress", data: 1 }];
+  const next = step(...text("0", "More."));
+  const first = [...outer, progress, ...text("1", "Noted."), ...found];
+  const second = [...outer, ...found, ...next, progress, ...text("1", "Noted.")];
+  expect(join(first, second)).toEqual([...first, ...next]);
+});
+
+it("gives a data part its last value when an earlier one has changed", () => {
+  const status = (data: string): UiChunk => ({ type: "data-status", id: "s", data });
+  const sent = join(
+    [status("since 10:00"), status("done")],
+    [status("since 10:01"), status("done")],
+  );
+  expect(sent.at(-1)).toEqual(status("done"));
+});
+
 it("closes a broken text, and repeats its second try no more", async () => {
   const second = answer(text("0", "One ", "cat"));
   expect(

@@ -265,7 +265,8 @@ function createStepRecord(
     routing,
     agreement: options.share ?? null,
     terms: buildNegotiationTerms(team, app.tx.agent(agent)),
-    usage: partial.usage,
+    // After a restart, a chat agent's worker has skipped the model calls inside finished tools.
+    usage: (task.isForChatAgent && sumStepUsage(app.tx, task.id, task.step)) || partial.usage,
     view: partial.view,
     startedAt: member.assignedAt,
     finishedAt: app.at,
