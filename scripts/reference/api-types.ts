@@ -26,8 +26,8 @@ import type { Json } from "../text/json.ts";`;
 
 /** Requests, with the fields whose types in a program are not those that are sent. */
 const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  submitFields: { strategy: "How", startAt: "Start", to: "AgentName" },
-  scheduleFields: { strategy: "How", to: "AgentName" },
+  submitFields: { input: "string", strategy: "How", startAt: "Start", to: "AgentName" },
+  scheduleFields: { input: "string", strategy: "How", to: "AgentName" },
   taskFilter: {
     status: "readonly TaskStatus[]",
     limit: "number",
@@ -40,6 +40,11 @@ const REQUESTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   questionFilter: { limit: "number" },
   usageFilter: { days: "number" },
 };
+/**
+ * Up to 0.8.0, a usage had only numbers, and programs sum them by `keyof`. Programs of 0.9.0 read
+ * its new flag. Only `any` compiles for both.
+ */
+const UNTYPED_FIELD = "lacksPrices";
 const PARAMETERS: Readonly<Record<string, string>> = {
   submitFields: "<How, Start>",
   scheduleFields: "<How>",
@@ -153,6 +158,11 @@ function writer(given: Readonly<Record<string, string>> | undefined) {
       innerType === undefined || (names.has(definitionOf(innerType)) && given === undefined)
         ? undefined
         : innerType.description;
+    if (name === UNTYPED_FIELD) {
+      const ignore =
+        "// biome-ignore lint/suspicious/noExplicitAny: see scripts/reference/api-types.ts";
+      return `${indent}${ignore}\n${commentOf(field.description, indent)}${indent}readonly ${name}?: any;\n`;
+    }
     return `${commentOf(field.description ?? inner, indent)}${indent}readonly ${name}${isOptional ? "?" : ""}: ${given?.[name] ?? typeOf(field, indent)};\n`;
   };
   return { own, fields };

@@ -10,7 +10,7 @@ import * as nodeModule from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SubmitOptions, SubmitRequest, Task, TriadClient } from "@triad/client";
-import { TriadError, type WithObjectInput } from "@triad/protocol/words";
+import { type TextOrObject, TriadError, type WithObjectInput } from "@triad/protocol/words";
 import type { OneProcess, OneProcessOptions } from "./cluster/one-process.ts";
 import { type Parsed, parseAgeMs, parseOrigins, parseToken } from "./settings/values.ts";
 
@@ -83,10 +83,10 @@ export class Triad implements AsyncDisposable {
    * Submits a task. Resolves when the task is on disk.
    * @example const task = await triad.submit({ input: "Where is order 7?" });
    */
-  submit(request: WithObjectInput<SubmitRequest>, options?: SubmitOptions): Promise<Task>;
-  /** @hidden Released programs read the last overload with `Parameters`. */
-  submit(request: SubmitRequest, options?: SubmitOptions): Promise<Task>;
-  async submit(request: WithObjectInput<SubmitRequest>, options?: SubmitOptions): Promise<Task> {
+  async submit<Kind extends "text" = TextOrObject>(
+    request: WithObjectInput<SubmitRequest, Kind>,
+    options?: SubmitOptions,
+  ): Promise<Task> {
     const cause = this.#failure();
     if (cause === undefined) return this.client.submit(request, options);
     throw cause instanceof TriadError

@@ -59,6 +59,12 @@ export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/ef
 export { type ErrorKind, FAILED_VERDICT, isFailedVerdict, UNDO_BY_HAND } from "./tasks/effects.ts";
 export { blamesCustomer, forbidsRetry } from "./tasks/error-marks.ts";
 export {
+  HANDOFF_INPUT_NOTE,
+  type InputSource,
+  isInputNote,
+  PARSED_INPUT_NOTE,
+} from "./tasks/input-notes.ts";
+export {
   addTry,
   type FailedTry,
   hasUnclearRequest,

@@ -197,8 +197,8 @@ export interface StepAgentOptions<
   Input extends AnswerSchema<unknown> = never,
 > extends CommonAgentOptions {
   /**
-   * The schema of the task's input. `step` gets the parsed value, and an input that does not fit
-   * fails at once. The router gives such an agent no texts by their meaning. Default: any text.
+   * The schema of the task's input. `step` gets the parsed value, which is recorded for all replays.
+   * An input that does not fit fails at once. The router gives such an agent no texts by their meaning. Default: any text.
    * @example input: z.object({ guests: z.array(z.string()) })
    */
   readonly input?: Input;

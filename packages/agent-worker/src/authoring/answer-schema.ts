@@ -47,7 +47,6 @@ export function toClosedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | und
 
 /**
  * Describes the schema of a tool, a typed answer or a question. A date is described as a text.
- * `z.coerce.date()` reads it.
  */
 export function zodAsJson(
   schema: ZodType,
@@ -64,7 +63,10 @@ export function zodAsJson(
   });
 }
 
-export type Checked = { readonly value: unknown } | { readonly problem: string };
+export type Checked =
+  | { readonly value: unknown }
+  /** `fields` are the outermost fields that have a problem. */
+  | { readonly problem: string; readonly fields?: readonly string[] };
 
 export async function checkBySchema(
   given: unknown,
@@ -72,9 +74,12 @@ export async function checkBySchema(
 ): Promise<Checked> {
   const result = await schema["~standard"].validate(given);
   if (result.issues === undefined) return { value: result.value };
-  const problems = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => {
-    const place = path.map((part) => String(typeof part === "object" ? part.key : part)).join(".");
-    return place === "" ? message : `${place}: ${message}`;
-  });
-  return { problem: problems.join("; ") };
+  const issues = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => ({
+    path: path.map((part) => String(typeof part === "object" ? part.key : part)),
+    message,
+  }));
+  const problems = issues.map(({ path, message }) =>
+    path.length === 0 ? message : `${path.join(".")}: ${message}`,
+  );
+  return { problem: problems.join("; "), fields: issues.flatMap(({ path }) => path.slice(0, 1)) };
 }

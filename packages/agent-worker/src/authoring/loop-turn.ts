@@ -1,8 +1,15 @@
 /** What the loop and the guardrails need of a step's turn, besides what every step has. */
 import type { Defaults, Dispatch } from "@triad/protocol";
-import type { StepResult, Turn } from "./turn.ts";
+import type { AnswerSchema, StepResult, Turn } from "./turn.ts";
 
 export type Message = Pick<Turn, "input" | "files">;
+
+export interface OpenInput {
+  /** @throws TriadError TRIAD_INPUT_INVALID */
+  read(): Promise<unknown>;
+  /** The step's code has returned `turn.finish(…)`. */
+  noteFinish(): void;
+}
 
 export interface LoopTurn extends Turn {
   /**
@@ -22,6 +29,8 @@ export interface LoopTurn extends Turn {
   readonly defaults: Defaults;
   /** Runs the input guardrails on what a user has typed while the step waited. */
   checkTyped(text: string): Promise<string>;
+  /** For an agent with an `input` schema. */
+  openInput(schema: AnswerSchema<unknown>): OpenInput;
   /** The step of an agent that has no code of its own. */
   round(): Promise<StepResult>;
 }

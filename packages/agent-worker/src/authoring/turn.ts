@@ -39,6 +39,8 @@ export interface HandoffResult {
   readonly to?: string;
   /** The skills by which the router chooses, with their weights. */
   readonly requires?: Requirements;
+  /** The next agent's input, as a text. Absent if the hand-off passes none. */
+  readonly input?: string;
   /** The text that the next agent reads. It may be empty. */
   readonly output: string;
   /** Only the changes. `null` removes a fact. */
@@ -73,6 +75,12 @@ export interface HandoffOptions extends ResultOptions {
   readonly to?: AgentName;
   /** What the next agent must be good at: skill → weight. Default: none. */
   readonly requires?: Readonly<Record<string, number>>;
+  /**
+   * The input of the next agent, which must have a `step`. An object is passed as JSON. Default: an
+   * agent with an `input` schema keeps the input that it had in this task, or gets the task's input.
+   * @example turn.handoff({ to: "refund", input: { order, percent: 20 } })
+   */
+  readonly input?: string | object;
 }
 
 export interface PromptOptions {

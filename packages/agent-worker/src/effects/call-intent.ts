@@ -26,7 +26,7 @@ export async function recordIntent(
   phase.throwIfAborted();
   if (log.broken !== undefined) throw log.broken;
   if (call.order !== undefined) agentCalls.add(place.n);
-  checkCount(place.n, dispatch, delivered);
+  checkCount(place.n - start.inputNotes.count, dispatch, delivered);
 
   const proposal = log.propose(place, call, input, {
     after: delivered.lastSeq,

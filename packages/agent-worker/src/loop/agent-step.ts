@@ -64,8 +64,7 @@ function toStepResult(
     case "handoff": {
       const isSkill = context.agent.handoffSkills?.has(next.to) === true;
       const receiver = isSkill ? { requires: { [next.to]: 1 } } : { to: next.to };
-      // A hand-written step gets the input as the text that was handed on.
-      return withExtras(createHandoffResult({ ...receiver, output: next.input }), { round });
+      return withExtras(createHandoffResult({ ...receiver, ...next.passed }), { round });
     }
     case "finish": {
       const result = createFinishResult({ output: next.output });

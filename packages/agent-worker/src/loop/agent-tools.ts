@@ -27,6 +27,7 @@ import { fitHistory } from "./fit.ts";
 import type { History } from "./history.ts";
 import type { ToolSet } from "./round-context.ts";
 import { describeRequest } from "./subagent-request.ts";
+import { findTransferSchema, type TransferContext } from "./transfer-input.ts";
 
 const NOTHING = z.object({});
 
@@ -42,14 +43,13 @@ function describeAgent(team: Team, name: string, skills: NamedSkills | undefined
 }
 
 /** They never run: `splitHandoffs` answers their calls. */
-export function createHandoffTools(
-  { handoffs: names = [], handoffInputs = {}, handoffSkills }: AgentDefinition,
-  team: Team,
-): ToolSet {
+export function createHandoffTools(context: TransferContext): ToolSet {
+  const { agent, team } = context;
+  const { handoffs: names = [], handoffSkills } = agent;
   const tools = names.map((to) => {
     const description =
       `Hands the conversation over to the agent ${to}. ${describeAgent(team, to, handoffSkills)}`.trim();
-    const inputSchema = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : NOTHING;
+    const inputSchema = findTransferSchema(context, to) ?? NOTHING;
     return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
   return Object.fromEntries(tools);
@@ -140,28 +140,26 @@ export function omitPageTools(tools: ToolSet): ToolSet {
 
 interface SplitCalls {
   /** The first valid hand-off. */
-  handoff?: { readonly to: string; readonly input: Json | undefined };
+  handoff?: { readonly to: string; readonly input: Json };
   readonly handoffResults: ToolResult[];
   readonly otherCalls: ToolCall[];
 }
 
-export function splitHandoffs(
-  { handoffs = [], handoffInputs = {} }: AgentDefinition,
-  calls: readonly ToolCall[],
-): SplitCalls {
+export function splitHandoffs(context: TransferContext, calls: readonly ToolCall[]): SplitCalls {
+  const { handoffs = [] } = context.agent;
   const split: SplitCalls = { handoffResults: [], otherCalls: [] };
   for (const call of calls) {
     const { id, name, input, problem, isVoid } = call;
     // A team's own tool may be named `transfer_to_human_agents`.
     const to = handoffs.find((agent) => name === TRANSFER + agent);
-    const hasInput = to !== undefined && Object.hasOwn(handoffInputs, to);
+    const hasInput = to !== undefined && findTransferSchema(context, to) !== undefined;
     if (to === undefined || isVoid === true || (hasInput && problem !== undefined)) {
       split.otherCalls.push(call);
       continue;
     }
     const value =
       split.handoff === undefined ? { assistant: to } : { error: "only the first transfer counts" };
-    split.handoff ??= { to, input: hasInput ? input : undefined };
+    split.handoff ??= { to, input };
     split.handoffResults.push({
       call: { name, input, result: value },
       toolCallId: id,

@@ -22,7 +22,7 @@ import {
   textOf,
 } from "@triad/protocol";
 import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
-import type { Turn } from "../authoring/turn.ts";
+import type { HandoffOptions, Turn } from "../authoring/turn.ts";
 import { assertHasText, describeCutShort } from "../models/early-end.ts";
 import { addFileReader } from "../models/file-reader.ts";
 import { runTools } from "../models/run-tools.ts";
@@ -54,6 +54,7 @@ import {
   requireAnswer,
 } from "./round-messages.ts";
 import { joinServerInstructions } from "./server-notes.ts";
+import { readTransferArguments } from "./transfer-input.ts";
 import { describeHandoff } from "./transfers.ts";
 
 export interface RoundResult {
@@ -65,7 +66,11 @@ export interface RoundResult {
    */
   readonly next:
     | { readonly kind: "round" | "summary" }
-    | { readonly kind: "handoff"; readonly to: string; readonly input: Json | undefined }
+    | {
+        readonly kind: "handoff";
+        readonly to: string;
+        readonly passed: Pick<HandoffOptions, "input" | "output">;
+      }
     | { readonly kind: "finish"; readonly output: unknown };
 }
 
@@ -76,7 +81,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   const tools: ToolSet = {
     ...bindToolSearch(shortenToolNames(ownTools), () => record.searchable),
     ...createAgentTools(agent, team, turn, (id) => getEffectId(modelCall, id)),
-    ...createHandoffTools(agent, team),
+    ...createHandoffTools(context),
   };
 
   // 1. Build the request. This runs only if no response is recorded.
@@ -152,7 +157,8 @@ async function finishWithTools(
   const history = await loadHistory();
 
   // 4. Run the tools. A hand-off is a call too, but nothing runs for it.
-  const { handoff, handoffResults, otherCalls } = splitHandoffs(agent, response.toolCalls);
+  const transfers = { agent, team, dispatch };
+  const { handoff, handoffResults, otherCalls } = splitHandoffs(transfers, response.toolCalls);
   const toolResults = await runTools(
     otherCalls,
     {
@@ -184,7 +190,8 @@ async function finishWithTools(
   //    met.
   if (handoff !== undefined) {
     messages.push(createTriadMessage(agent.name, describeHandoff(agent, team, handoff.to)));
-    return { messages, next: { kind: "handoff", ...handoff } };
+    const passed = await readTransferArguments(transfers, handoff.to, handoff.input);
+    return { messages, next: { kind: "handoff", to: handoff.to, passed } };
   }
   const stop =
     agent.stopWhen &&

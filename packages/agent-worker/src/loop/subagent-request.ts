@@ -1,6 +1,6 @@
 /** What a model passes to the tool `ask_NAME`: a text, or the typed input of that agent. */
 import { z } from "zod";
-import { stringifySchema } from "../authoring/answer-schema.ts";
+import { describeInputSchema } from "../authoring/input/input-schema.ts";
 import type { AnswerCheck, AnswerSchema } from "../authoring/turn.ts";
 
 interface SubagentRequest {
@@ -27,7 +27,7 @@ export function describeRequest(input: AnswerSchema<unknown> | undefined): Subag
 }
 
 function createTypedRequest(input: AnswerSchema<unknown>): SubagentRequest {
-  const { $schema: _, $defs, ...own } = JSON.parse(stringifySchema(input) ?? "{}");
+  const { $schema: _, $defs, ...own } = describeInputSchema(input).jsonSchema ?? {};
   // Providers take only an object as a tool's arguments.
   const isObject = own.type === "object";
   const shown = isObject
@@ -41,7 +41,7 @@ function createTypedRequest(input: AnswerSchema<unknown>): SubagentRequest {
     return checked.issues === undefined ? { value: given } : checked;
   };
   const jsonSchema = {
-    input: (): unknown => structuredClone({ ...shown, ...($defs && { $defs }) }),
+    input: (): unknown => structuredClone({ ...shown, ...($defs !== undefined && { $defs }) }),
   };
   return {
     schema: { "~standard": { version: 1, vendor: "triad", validate, jsonSchema } },

@@ -1,6 +1,7 @@
 /** Puts steps behind both walls of a replay: the journal, and the seal. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { StepReply, StepRequest } from "@triad/protocol";
+import { PARSED_INPUT_NOTE } from "@triad/protocol/internal";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
@@ -136,6 +137,7 @@ export class Walls implements JournalOwner {
       sleep: (ms, signal) => pause(ms, undefined, { signal }),
       waitsForServices: false,
       journalOf: (ports) => new ReplayJournal(dispatch, ports, this),
+      findPastInput: () => this.record.noted(PARSED_INPUT_NOTE, dispatch),
     };
   }
 }

@@ -3,16 +3,30 @@
 import type { Dispatch } from "@triad/protocol";
 import type { ConversationMemory } from "./conversation-memory.ts";
 
+/** The inputs of hand-offs as they were sent. The code of one dispatch may run several times. */
+const sentInputs = new WeakMap<Dispatch, string>();
+
+/** A hand-off passes a text in quotes (effects/input-notes.ts). */
+function setInput(dispatch: Dispatch, text: string): void {
+  if (dispatch.inputFromStep === undefined) {
+    Object.assign(dispatch, { input: text });
+    return;
+  }
+  const sent = sentInputs.get(dispatch) ?? text;
+  sentInputs.set(dispatch, sent);
+  Object.assign(dispatch, { input: sent.startsWith('"') ? JSON.parse(sent) : sent });
+}
+
 /** Puts the whole texts into the dispatch, which all parts of the turn share. Undefined if it has them. */
 export function loadRequest(
   dispatch: Dispatch,
   memory: Pick<ConversationMemory, "readBody">,
 ): Promise<void> | undefined {
   const { inputBody, check } = dispatch;
+  if (inputBody === undefined) setInput(dispatch, dispatch.input);
   if (inputBody === undefined && !check?.observations.some(({ body }) => body)) return undefined;
   const load = async (): Promise<void> => {
-    if (inputBody !== undefined)
-      Object.assign(dispatch, { input: await memory.readBody(inputBody) });
+    if (inputBody !== undefined) setInput(dispatch, await memory.readBody(inputBody));
     if (check === undefined) return;
     const observations = await Promise.all(
       check.observations.map(async ({ by, text, body }) => ({

@@ -15,7 +15,7 @@ import { isTypo } from "../core/index.ts";
 
 type Names<T> = Readonly<Record<keyof Required<T>, true>>;
 const RESULT: Names<ResultOptions> = { output: true, facts: true, quality: true };
-const HANDOFF: Names<HandoffOptions> = { ...RESULT, to: true, requires: true };
+const HANDOFF: Names<HandoffOptions> = { ...RESULT, to: true, requires: true, input: true };
 const ASK: Names<AskOptions> = {
   schema: true,
   choices: true,

@@ -16,8 +16,7 @@ import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { findRetryProblem } from "../authoring/retry-options.ts";
 import { BAD_TIME_LIMIT, isTimeLimit } from "../authoring/tool-fields.ts";
-import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
-import { hasAcceptedInput } from "../authoring/typed-input.ts";
+import type { AnswerSchema, AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { CallClocks } from "../effects/call-clocks.ts";
 import { markKeyRead } from "../effects/call-marks.ts";
@@ -39,6 +38,7 @@ import { waitForSignal } from "../tools/wait-for-signal.ts";
 import { orderEventFields } from "./event-order.ts";
 import { findMisspeltOptions } from "./misspelt-options.ts";
 import { freezeFacts } from "./plain-facts.ts";
+import { hasAcceptedInput, StepInput } from "./step-input.ts";
 import { StepTraps } from "./step-traps.ts";
 import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
@@ -110,6 +110,13 @@ export abstract class TurnBase {
   get input(): string {
     this.traps.read("message");
     return this.dispatch.input;
+  }
+
+  openInput(schema: AnswerSchema<unknown>): StepInput {
+    const { dispatch, surroundings } = this;
+    const warn = (message: string): void => this.log.warn(message);
+    this.traps.read("message");
+    return new StepInput({ dispatch, schema, surroundings, warn, notes: this.effects.inputNotes });
   }
 
   get isCalled(): boolean {

@@ -52,6 +52,8 @@ export interface TurnSurroundings {
   readonly releasesCalls?: boolean;
   /** Makes the journal of a step. Tests set it, for their stand-ins. */
   readonly journalOf?: (ports: JournalPorts) => EffectJournal;
+  /** For `triad replay`: what the past step has recorded of its typed input. */
+  readonly findPastInput?: () => string | undefined;
   /** Version of the team's code. */
   readonly version?: string;
 }

@@ -10,6 +10,7 @@ import type {
   TranscriptEvent,
   WhenBusy,
 } from "@triad/protocol";
+import type { TaskInput, TextOrObject } from "@triad/protocol/words";
 import type { Scored } from "../authoring/scores/score-types.ts";
 import type { PageChunk } from "../authoring/show-options.ts";
 import type { ModelRequest } from "../model.ts";
@@ -105,9 +106,10 @@ export interface TestConversation {
    * const reply = await chat.say("Where is order 7?");
    * assert.equal(reply.output, "It is on its way.");
    */
-  say(input: string | object, options?: MessageOptions): Promise<Reply>;
-  /** @hidden Released programs read the last overload with `Parameters`. */
-  say(input: string, options?: MessageOptions): Promise<Reply>;
+  say<Kind extends "text" = TextOrObject>(
+    input: TaskInput<Kind>,
+    options?: MessageOptions,
+  ): Promise<Reply>;
   /**
    * Answers a question or an approval.
    * @param to the reply that asked. Default: the newest one that waits

@@ -12,12 +12,14 @@ import {
   type Dispatch,
   type ErrorCode,
   type JournalEntry,
+  type Json,
   limits,
   listOutcomeBodies,
   type NegotiationManifest,
   releasedText,
   restoreOutcome,
 } from "@triad/protocol";
+import { isInputNote } from "@triad/protocol/internal";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
@@ -63,15 +65,17 @@ export async function runStepWith(
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
   attempt.test.reportStandIns();
   const ended = { ...NOTHING, ...endOf(checkedHandoff(team, outcome), attempt.question) };
+  const journal = effects.map((entry) => withWholeText(cluster, entry));
   const run: StepRun = {
+    ...readHandoffInput(outcome, journal),
     ...withRounds(ended, attempt.rounds),
     ...attempt.seen,
     warnings: [...warnings],
     unusedStandIns: standIns.unused,
-    journal: effects.map((entry) => withWholeText(cluster, entry)),
+    journal,
     openEffects,
   };
-  if (given.secondRun === false || effects.length === 0) return run;
+  if (given.secondRun === false || effects.every(isInputNote)) return run;
   // A call that has ended this attempt is made again only in the next one.
   const second = await replayed(cluster, {
     ...dispatch,
@@ -217,6 +221,16 @@ function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntr
   if (outcome.kind !== "returned") return entry;
   const texts = listOutcomeBodies(outcome).map((body) => cluster.textOf(body));
   return { ...entry, outcome: restoreOutcome(outcome, texts, call !== undefined) };
+}
+
+function readHandoffInput(
+  outcome: StepOutcome,
+  journal: readonly JournalEntry[],
+): Pick<StepRun, "input"> {
+  if (outcome.kind !== "finished" || outcome.next.kind !== "handoff") return {};
+  const { inputEffect } = outcome.next;
+  const note = journal.find(({ n }) => n === inputEffect)?.outcome;
+  return note?.kind === "returned" ? { input: JSON.parse(note.value) as Json } : {};
 }
 
 /** Facts and usage are those of all rounds. */

@@ -163,6 +163,8 @@ export interface StepRun {
   readonly to: string | undefined;
   /** The skills that a hand-off asks for. */
   readonly requires: Requirements | undefined;
+  /** The input that a hand-off passes, as JSON reads it. Absent if it passes none. */
+  readonly input?: Json;
   /** Why the step failed. `terminal`: it would not be tried again. */
   readonly error:
     | {

@@ -1,8 +1,6 @@
 /** Refuses a tool's input with an integer that has lost digits. A rounded id names another thing. */
 import { longNumberIn, longNumberProblem } from "@triad/protocol";
-
-/** An amount such as 25e17 has fewer significant digits, and a rounded id has more. */
-const ROUND_DIGITS_MAX = 12;
+import { ROUND_DIGITS_MAX } from "../authoring/input/long-integers.ts";
 
 const isUnsafe = (value: number): boolean => Math.abs(value) > Number.MAX_SAFE_INTEGER;
 

@@ -43,6 +43,28 @@ const stepTeam = (step: (turn: Turn) => unknown): TeamDefinition =>
     ],
   });
 
+it("a typed input keeps its defaults, and gets the new transforms", async () => {
+  const createTeam = (factor: number): TeamDefinition => {
+    const job = defineAgent({
+      name: "job",
+      input: z.object({
+        seat: z.number().default(() => process.hrtime()[1]),
+        euros: z.number().transform((euros) => euros * factor),
+      }),
+      async step(turn, order) {
+        await turn.effect("pay", order, () => "paid");
+        return turn.finish({ output: order });
+      },
+    });
+    return defineTestTeam({ name: "jobs", agents: [job] });
+  };
+  const chat = testConversation(createTeam(1));
+  await chat.say({ euros: 5 });
+  const past = await recorded(chat);
+  expect(await replayTask(createTeam(1), past)).toMatchObject(EXACT);
+  expect(await replayTask(createTeam(100), past)).toMatchObject({ verdict: "other actions" });
+});
+
 describe("a worker that has crashed", () => {
   let chat: TestConversation;
   /** The first call ends its worker. */

@@ -10,6 +10,7 @@ import type {
   StepView,
   TaskView,
 } from "@triad/client";
+import { PARSED_INPUT_NOTE } from "@triad/protocol/internal";
 import {
   answererOf,
   costWords,
@@ -47,7 +48,9 @@ interface Part {
 /** Empty if the step has ended, made no outside call and never failed. */
 export function stepLines(step: ShownStep, columns: number): readonly string[] {
   const room = (Number.isFinite(columns) ? columns : TEXT_COLUMNS) - INDENT.length;
-  const { effects: called = [], failedAttempts = [] } = step;
+  const { failedAttempts = [] } = step;
+  // The task's input is shown already, and only workers can read this record of it.
+  const called = (step.effects ?? []).filter(({ name }) => name !== PARSED_INPUT_NOTE);
   const isEnsemble = [...called, ...failedAttempts].some(({ member }) => member > 0);
   const by = (member: number, [first = "", ...more]: readonly string[]): readonly string[] => [
     isEnsemble ? `member ${member + 1}: ${first}` : first,

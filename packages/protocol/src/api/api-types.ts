@@ -983,7 +983,7 @@ export interface ScheduleFields<How> {
   /** Take the place of a schedule with the same id. A time that has come meanwhile opens one task, the new one. Default: false. */
   readonly replace?: boolean;
   readonly task: {
-    /** What the team should do, as text. */
+    /** What the team should do, as text. For an agent with a typed input it may be an object or an array, which is stored as JSON text. */
     readonly input: string;
     /** Tasks of one conversation run one after another and share its facts. Default: a new conversation. */
     readonly conversation?: string;
@@ -1033,6 +1033,8 @@ export interface ScheduleView {
     readonly at: string;
     readonly task: string;
   };
+  /** Why the task in `last` has failed, for example because its input does not fit. Absent once retention has removed that task, or the schedule was replaced. */
+  readonly lastError?: TaskError;
   /** How often it should have opened a task, but did not. */
   readonly missed: number;
   readonly lastMissed?: {
@@ -1304,7 +1306,7 @@ export type Strategy = {
 };
 
 export interface SubmitFields<How, Start> {
-  /** What the team should do, as text. */
+  /** What the team should do, as text. For an agent with a typed input it may be an object or an array, which is stored as JSON text. */
   readonly input: string;
   /** Tasks of one conversation run one after another and share its facts. Default: a new conversation. */
   readonly conversation?: string;
@@ -1819,8 +1821,9 @@ export interface Usage {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
-  /** `costUsd` leaves out some of the tokens, because their model has no price. */
-  readonly lacksPrices?: true;
+  // biome-ignore lint/suspicious/noExplicitAny: see scripts/reference/api-types.ts
+  /** `true` if `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: any;
 }
 
 export interface UsageFilter {
@@ -1860,8 +1863,9 @@ export interface UsageRow {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
-  /** `costUsd` leaves out some of the tokens, because their model has no price. */
-  readonly lacksPrices?: true;
+  // biome-ignore lint/suspicious/noExplicitAny: see scripts/reference/api-types.ts
+  /** `true` if `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: any;
 }
 
 export interface UsageSums {
@@ -1874,8 +1878,9 @@ export interface UsageSums {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
-  /** `costUsd` leaves out some of the tokens, because their model has no price. */
-  readonly lacksPrices?: true;
+  // biome-ignore lint/suspicious/noExplicitAny: see scripts/reference/api-types.ts
+  /** `true` if `costUsd` leaves out some of the tokens, because their model has no price. */
+  readonly lacksPrices?: any;
 }
 
 export interface UserConversations {

@@ -1,8 +1,26 @@
 /** A task's input is a text. Clients and tests may pass an object, which becomes its JSON text. */
 import { messageOf, TriadError } from "../errors.ts";
 
+/** An input whose names all begin with this is a row of a table, and its values are the cells. */
+export const INPUT_COLUMN_PREFIX = "input.";
+
+/** Makes {@link TaskInput} a text or an object. You never need to name it. */
+// biome-ignore lint/suspicious/noExplicitAny: only `any` selects both branches of a condition
+export type TextOrObject = any;
+
+/**
+ * The input of a task: `string | object` for a caller. A mock of the method sees a `string`, so
+ * that mocks compile which were written before objects were allowed.
+ */
+export type TaskInput<Kind extends "text" = TextOrObject> = Kind extends "text"
+  ? string
+  : string | object;
+
 /** A request whose `input` may also be an object or a list. */
-export type WithObjectInput<Request> = Omit<Request, "input"> & { readonly input: string | object };
+export type WithObjectInput<Request, Kind extends "text" = TextOrObject> = Omit<
+  Request,
+  "input"
+> & { readonly input: TaskInput<Kind> };
 
 /** Anything else stays as it is, for the check of the request. @throws TriadError TRIAD_BAD_REQUEST */
 export function toInputText(input: string | object): string {

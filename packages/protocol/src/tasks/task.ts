@@ -182,6 +182,8 @@ export const nextSchema = z.discriminatedUnion("kind", [
     kind: z.literal("handoff"),
     to: optional(name),
     requires: optional(requirementsSchema),
+    /** The number of the step's note that has the next agent's input. From feature level 9. */
+    inputEffect: optional(whole),
   }),
 ]);
 export type NextMove = Shape<typeof nextSchema>;

@@ -22,7 +22,7 @@ import { memoryPage, type ReadMemory, readMemory } from "../commands/user-memory
 import { checkSchema } from "../conversation/message-check.ts";
 import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
-import { journalEntrySchema, openEffectSchema } from "../tasks/effects.ts";
+import { journalEntrySchema, openEffectSchema, outcomeSchema } from "../tasks/effects.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
 import { staffTrySchema } from "../tasks/staff-try.ts";
 import { aggregateSchema, costUsd, requirementsSchema } from "../tasks/task.ts";
@@ -112,6 +112,10 @@ export const dispatchBodySchema = z.object({
   input: inline.default(""),
   /** In place of `input`. The step loads it before its code runs. From feature level 7. */
   inputBody: optional(storedBodySchema),
+  /** The hand-off of this step has passed the input, which is then JSON. From feature level 9. */
+  inputFromStep: optional(whole),
+  /** What the same agent has recorded of this input in an earlier step. Absent up to 0.9.0. */
+  parsedInput: optional(outcomeSchema),
   requires: requirementsSchema,
   /**
    * 0: `facts` and `events` are complete. Otherwise they continue what this actor received before,

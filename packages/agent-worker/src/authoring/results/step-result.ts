@@ -6,6 +6,7 @@
 import {
   type Canonical,
   canonicalFacts,
+  checkValueSize,
   encodeCanonical,
   FACTS_ADVICE,
   type FactsDelta,
@@ -13,12 +14,14 @@ import {
   isFactValue,
   isJson,
   limits,
+  messageOf,
   type NextMove,
   type Requirements,
   type StepFinished,
   TriadError,
   utf8Length,
 } from "@triad/protocol";
+import { toInputText } from "@triad/protocol/words";
 import { wholeCharacters } from "../../core/index.ts";
 import type {
   FinishResult,
@@ -37,6 +40,9 @@ export const DROPPED_RESULT: string =
   "a result of turn.handoff or turn.finish counts only if the step returns it, so this one was dropped; " +
   "to let a model hand off, give the agent `instructions` and `handoffs`";
 
+/** From this feature level on, a hand-off can pass an input. */
+export const HANDOFF_INPUT_LEVEL = 9;
+
 export interface CheckedResult {
   readonly extras: Extras;
   readonly output: string;
@@ -52,13 +58,27 @@ export function createFinishResult(options: ResultOptions): FinishResult {
 }
 
 export function createHandoffResult(options: HandoffOptions): HandoffResult {
-  const { to, requires } = options;
+  const { to, requires, input } = options;
   return brand({
     kind: "handoff",
     ...readResultOptions(options),
     ...(to === undefined ? {} : { to }),
     ...(requires === undefined ? {} : { requires: { ...requires } }),
+    ...(input === undefined ? {} : { input: serializeInput(input) }),
   });
+}
+
+function serializeInput(input: string | object): string {
+  let text: string;
+  try {
+    text = toInputText(input);
+  } catch (error) {
+    throw invalid(`handoff: ${messageOf(error)}`);
+  }
+  // A schema may be one for numbers.
+  if (typeof text !== "string") text = String(text);
+  checkValueSize("The input of the hand-off has", utf8Length(text));
+  return wholeCharacters(text);
 }
 
 export function withExtras(result: StepResult, extras: Extras): StepResult {

@@ -164,11 +164,6 @@ export class CodeChanges {
     this.fit.giveBackOrStop({ reason, recorded, end: error });
   }
 
-  /** The task's input was accepted, and no longer fits. */
-  stopForInput(error: TaskError): void {
-    if (this.mayStop) this.fit.stop({ reason: error.message, end: error });
-  }
-
   /** Shows something to readers, but not while it may come from another call's result. */
   whenFitting(show: () => void): void {
     if (this.fit.hasLoans || this.fit.misfit !== undefined) this.held ??= [];

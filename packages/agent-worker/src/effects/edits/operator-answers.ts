@@ -11,6 +11,7 @@ import {
   type CurrentCall,
   identifyCall,
   isAboutCall,
+  isAboutInput,
   isAboutName,
   isStop,
   type StopAnswer,
@@ -51,9 +52,18 @@ export class OperatorAnswers {
       for (const decision of (readValue(note) ?? []) as readonly Decision[]) this.apply(decision);
   }
 
-  /** Whether any stop of this version has got the answer. */
+  /** Whether any stop of this version has got the answer. Keeping the input keeps no call. */
   has(answer: StopAnswer): boolean {
-    return this.list(answer).some((stop) => this.isOfThisVersion(stop));
+    return this.list(answer).some(
+      (stop) => this.isOfThisVersion(stop) && !(answer === "keep" && isAboutInput(stop)),
+    );
+  }
+
+  /** What an operator has decided about the task's input under this version. */
+  findInputAnswer(): "keep" | "redo" | undefined {
+    return (["redo", "keep"] as const).find((answer) =>
+      this.list(answer).some((stop) => this.isOfThisVersion(stop) && isAboutInput(stop)),
+    );
   }
 
   covers(answer: StopAnswer, current: CurrentCall): boolean {

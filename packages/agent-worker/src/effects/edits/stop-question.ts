@@ -16,6 +16,13 @@ const REDO_END =
   "lets the step end here. Its recorded calls stay done, so an agent that it hands off to may do that work again";
 const REDO_ERROR =
   "lets the step fail. This code can't undo the calls that it does not reach, so roll back before that or a cancellation";
+const KEEP_CALL =
+  "gives the new call the recorded result instead of making it, which is right only if both do the same work";
+const KEEP_INPUT =
+  "goes on with the recorded input, which is right only if the new code can work with that value";
+const REDO_INPUT =
+  "goes on with the new value. The calls that were made with the old one stay done";
+const INPUT_STOP_ID = "input";
 const REASON_LENGTH = 1_000;
 const IDENTITY_LENGTH = 16;
 
@@ -37,6 +44,8 @@ export interface Stop {
   readonly mayKeep?: boolean;
   /** The current call could be left out. */
   readonly maySkip?: boolean;
+  /** The agent's `input` schema does not fit the task. `mayKeep` then means the recorded input. */
+  readonly isAboutInput?: boolean;
   /** How the step ends if an operator lets it go on: with its result, or with this error. */
   readonly end?: "result" | TaskError;
 }
@@ -59,18 +68,20 @@ const toStopId = (name: string | undefined): string =>
 export const isAboutName = ({ inputDigest }: RecordedEffect, name?: string): boolean =>
   inputDigest === hashJson({ id: toStopId(name) });
 
+export const isAboutInput = ({ inputDigest }: RecordedEffect): boolean =>
+  inputDigest === hashJson({ id: INPUT_STOP_ID });
+
 export const isAboutCall = ({ like }: RecordedEffect, current: CurrentCall): boolean =>
   hasLikeDigest(like, hashJson(identifyCall(current)));
 
 export function toStopQuestion(stop: Stop): EffectCall {
   const { reason, recorded, current, mayKeep, maySkip, end } = stop;
+  const [keep, redo] = stop.isAboutInput ? [KEEP_INPUT, REDO_INPUT] : [KEEP_CALL, REDO_CALL];
   const meanings: Partial<Record<StopAnswer, string>> = {
     retry: "replays the step, as each deployment does",
-    ...(mayKeep && {
-      keep: "gives the new call the recorded result instead of making it, which is right only if both do the same work",
-    }),
+    ...(mayKeep && { keep }),
     ...(maySkip && { skip: "leaves the new call out, and returns `undefined` to the code" }),
-    redo: end === undefined ? REDO_CALL : end === "result" ? REDO_END : REDO_ERROR,
+    redo: end === undefined ? redo : end === "result" ? REDO_END : REDO_ERROR,
   };
   const question = [
     `The code no longer fits this task: ${reason.slice(0, REASON_LENGTH).toWellFormed()}.`,
@@ -82,6 +93,7 @@ export function toStopQuestion(stop: Stop): EffectCall {
     kind: "question",
     name: NAME,
     ...((current !== undefined || end === "result") && { id: toStopId(current?.call.name) }),
+    ...(stop.isAboutInput && { id: INPUT_STOP_ID }),
     ...(current && { lasting: identifyCall(current) }),
     input: question,
     words: question,

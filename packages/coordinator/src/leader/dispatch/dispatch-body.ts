@@ -18,11 +18,11 @@ import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isResumed } from "../../rules/state/tasks/waits/kept-steps.ts";
 import { describeChoice } from "../router/doubt.ts";
+import { buildAgentInputFields } from "./agent-input.ts";
 import {
   buildBudgetFields,
   buildChatFields,
   buildGuardrailFields,
-  buildInputFields,
   buildJoinFields,
   buildMemoryFields,
   buildOutageFields,
@@ -96,7 +96,7 @@ export function buildTaskDispatch(
 
   const body: DispatchBody = {
     // The request and the conversation.
-    ...buildInputFields(input),
+    ...buildAgentInputFields(tx, { task, step, agent }, input),
     requires: member.requires,
     ...readTranscript(member, view),
     ...readEndOfView(tx, view),

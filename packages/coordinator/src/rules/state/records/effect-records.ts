@@ -266,6 +266,8 @@ export interface JournalRecord {
   readonly redone?: number;
   /** How many of its effects are parts of an undo, from level 3 on. */
   readonly undos?: number;
+  /** How many of its other effects only record an input. From level 9 on. */
+  readonly inputNotes?: number;
   /** Its undo needs a person, and was put off after this start (undo-passes.ts). From level 8 on. */
   readonly putOffStart?: number;
   /**

@@ -53,14 +53,16 @@ export function addStep(
     output,
     members,
     verdict,
+    inputEffect,
   } = step;
   const rare: RareParts | null =
-    output === event.text && members === null && verdict === undefined
+    output === event.text && members === null && verdict === undefined && inputEffect === undefined
       ? null
       : {
           ...(output === event.text ? {} : { output }),
           members,
           ...(verdict === undefined ? {} : { verdict }),
+          ...(inputEffect === undefined ? {} : { inputEffect }),
         };
   const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
   const { startedAt, finishedAt, version = null, terms = null } = step;

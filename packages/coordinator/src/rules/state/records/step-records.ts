@@ -66,11 +66,13 @@ export interface StepRecord {
   readonly verdict?: Verdict;
   /** The version of the team that ran it. From level 1 on. */
   readonly version?: string;
+  /** The number of its note with the input that its hand-off has passed. From level 9 on. */
+  readonly inputEffect?: number;
 }
 
 type Step = StepRecord;
 /** What most steps don't have. `output` is here if the event does not have it as its text. */
-export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict">>;
+export type RareParts = Partial<Pick<Step, "output" | "members" | "verdict" | "inputEffect">>;
 
 export type StepRow = readonly [
   n: number,

@@ -17,6 +17,7 @@ import {
   isSleep,
   limits,
 } from "@triad/protocol";
+import { isInputNote } from "@triad/protocol/internal";
 import { noteActingTask } from "../../conversations/acting-tasks.ts";
 import type { EffectRecord, Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -69,11 +70,11 @@ export function addEffect(
   owner: OwnedStep,
   command: EffectIntended,
 ): CommandResult {
-  const { count, undos = 0 } = readJournal(app.tx, command);
+  const { count, undos = 0, inputNotes = 0 } = readJournal(app.tx, command);
   const isUndo = owner.task.undoing !== undefined;
   // A step that has reached the limit must still be able to stop, and to be undone.
-  const isLimited = !isUndo && command.stop === undefined;
-  if (isLimited && Math.max(count + 1, command.n) - undos > limits.EFFECTS_MAX) {
+  const isLimited = !isUndo && command.stop === undefined && !isInputNote(command);
+  if (isLimited && Math.max(count + 1, command.n) - undos - inputNotes > limits.EFFECTS_MAX) {
     const message = `more than ${limits.EFFECTS_MAX} effects and calls in one step: hand the rest on, to the same agent if you like`;
     return refuseCommand("TRIAD_EFFECTS_TOO_MANY", message);
   }
@@ -88,6 +89,7 @@ export function addEffect(
     ...(pinsHistory && { sees }),
     count: count + 1,
     ...(isUndo && { undos: undos + 1 }),
+    ...(!isUndo && isInputNote(command) && { inputNotes: inputNotes + 1 }),
   });
   return beginEffect(app, owner, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
 }

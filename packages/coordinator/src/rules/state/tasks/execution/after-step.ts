@@ -85,7 +85,9 @@ export function handOff(
   { picks, joins, round }: CommitOptions,
 ): void {
   const step = createHandoffStep(app, task, conversation.lastAgent ?? "", next, joins);
-  if (round !== undefined && yieldToSteeringTask(app, task, conversation, step, picks)) return;
+  // A task that took over would have its own message as the input.
+  const mayYield = round !== undefined && next.inputEffect === undefined;
+  if (mayYield && yieldToSteeringTask(app, task, conversation, step, picks)) return;
   const error = checkHandoff(app, task, next, joins === true);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });

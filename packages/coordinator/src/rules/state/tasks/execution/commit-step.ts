@@ -273,6 +273,7 @@ function createStepRecord(
     members: options.members,
     ...(options.verdict === undefined ? {} : { verdict: options.verdict }),
     ...(version === undefined ? {} : { version }),
+    ...(next.kind === "handoff" && next.inputEffect && { inputEffect: next.inputEffect }),
   };
 }
 

@@ -1,0 +1,97 @@
+/** Combines a task's recorded input with what a changed schema makes of the same raw input. */
+import { isDeepStrictEqual } from "node:util";
+import { listUnstorableFields } from "./unstorable-fields.ts";
+import { getOwn, isPlainObject, UNSTORABLE } from "./value-diff.ts";
+
+export interface MergedInput {
+  /** The recorded defaults, and otherwise the new values. */
+  readonly changed: unknown;
+  /** All recorded values, and the new fields. */
+  readonly kept: unknown;
+  /** The path of the first recorded field in which the two differ. */
+  readonly conflict: readonly string[] | undefined;
+}
+
+interface Position {
+  readonly recorded: unknown;
+  readonly parsed: unknown;
+  readonly raw: unknown;
+  /** The caller has left out this field, or one that contains it. */
+  readonly isDefault: boolean;
+}
+
+export const mergeInput = (recorded: unknown, parsed: unknown, raw: unknown): MergedInput =>
+  merge({ recorded, parsed, raw, isDefault: false });
+
+const agree = (value: unknown): MergedInput => ({
+  changed: value,
+  kept: value,
+  conflict: undefined,
+});
+
+function merge(position: Position): MergedInput {
+  const { recorded, parsed, isDefault } = position;
+  if (recorded === undefined || recorded === UNSTORABLE) return agree(parsed);
+  if (isPlainObject(recorded) && isPlainObject(parsed))
+    return mergeFields(recorded, parsed, position);
+  if (Array.isArray(recorded) && Array.isArray(parsed) && recorded.length === parsed.length)
+    return mergeItems(recorded, parsed, position);
+
+  const isIncomplete = listUnstorableFields(recorded).length > 0;
+  if (isIncomplete || isDeepStrictEqual(recorded, parsed)) return agree(parsed);
+  if (isDefault && hasSameType(recorded, parsed)) return agree(recorded);
+  return { changed: parsed, kept: recorded, conflict: [] };
+}
+
+/** The new code could not use a default of another type. */
+const hasSameType = (a: unknown, b: unknown): boolean =>
+  a == null || b == null || Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
+
+function mergeItems(recorded: unknown[], parsed: unknown[], { raw, isDefault }: Position) {
+  const items = parsed.map((item, i) =>
+    merge({ recorded: recorded[i], parsed: item, raw: getOwn(raw, i), isDefault }),
+  );
+  return {
+    changed: items.map(({ changed }) => changed),
+    kept: items.map(({ kept }) => kept),
+    conflict: findConflict(Object.entries(items)),
+  };
+}
+
+function mergeFields(
+  recorded: Record<string, unknown>,
+  parsed: Record<string, unknown>,
+  { raw, isDefault }: Position,
+): MergedInput {
+  const isLeftOut = (key: string): boolean =>
+    isDefault || (isPlainObject(raw) && !Object.hasOwn(raw, key));
+  const fields = Object.keys(parsed).map((key): [string, MergedInput] => [
+    key,
+    merge({
+      recorded: getOwn(recorded, key),
+      parsed: parsed[key],
+      raw: getOwn(raw, key),
+      isDefault: isLeftOut(key),
+    }),
+  ]);
+
+  const removed = Object.entries(recorded).filter(
+    ([key, value]) => !Object.hasOwn(parsed, key) && listUnstorableFields(value).length === 0,
+  );
+  // If a field of the caller goes and another one comes, a default may replace the caller's value.
+  const hasNewField = Object.keys(parsed).some((key) => !Object.hasOwn(recorded, key));
+  const [renamed] = (hasNewField && removed.find(([key]) => !isLeftOut(key))) || [];
+  return {
+    changed: Object.fromEntries([
+      ...fields.map(([key, { changed }]) => [key, changed]),
+      ...removed.filter(([key]) => isLeftOut(key)),
+    ]),
+    kept: Object.fromEntries([...fields.map(([key, { kept }]) => [key, kept]), ...removed]),
+    conflict: renamed === undefined ? findConflict(fields) : [renamed],
+  };
+}
+
+function findConflict(fields: readonly [string, MergedInput][]): readonly string[] | undefined {
+  const found = fields.find(([, { conflict }]) => conflict !== undefined);
+  return found && [found[0], ...(found[1].conflict ?? [])];
+}

@@ -1,0 +1,263 @@
+/**
+ * Gives a step its typed input. The input is parsed once, and later starts and steps of the same
+ * agent get the recorded value. See docs/internals/typed-input.md.
+ */
+import { hash } from "node:crypto";
+import { type Dispatch, limits, loadOutcome, TriadError, utf8Length } from "@triad/protocol";
+import type { Checked } from "../authoring/answer-schema.ts";
+import { describeInputSchema } from "../authoring/input/input-schema.ts";
+import { mergeInput } from "../authoring/input/merge-input.ts";
+import { parseInput, readGivenInput, readRawInput } from "../authoring/input/parse-input.ts";
+import {
+  fillByParsing,
+  fillFrom,
+  listUnstorableFields,
+} from "../authoring/input/unstorable-fields.ts";
+import {
+  applyDiff,
+  createDiff,
+  hasOwnValues,
+  hasUnstorableParts,
+  isPlainObject,
+  UNSTORABLE_DIFF,
+  type ValueDiff,
+} from "../authoring/input/value-diff.ts";
+import type { OpenInput } from "../authoring/loop-turn.ts";
+import type { AnswerSchema } from "../authoring/turn.ts";
+import type { InputNotes } from "../effects/input-notes.ts";
+import { toStepFailure } from "../effects/step-failure.ts";
+import { findIgnoredField, HANDOFF_ADVICE, needsHandoffInput } from "./handoff-output.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+
+/** The value of a PARSED_INPUT_NOTE, as JSON. */
+interface InputRecord {
+  /** A digest of the agent's name and the raw input. The record counts only for these. */
+  readonly source: string;
+  /** The digest of the JSON Schema, if there is one. */
+  readonly schema: string | undefined;
+  readonly version: string | undefined;
+  readonly diff: ValueDiff;
+}
+
+interface StepInputParts {
+  readonly dispatch: Dispatch;
+  readonly schema: AnswerSchema<unknown>;
+  readonly notes: InputNotes;
+  readonly surroundings: Pick<TurnInTeam, "memory" | "version" | "warned" | "findPastInput">;
+  warn(message: string): void;
+}
+
+const DIGEST_LENGTH = 16;
+/** Leaves room for the other fields of a record. */
+const DIFF_BYTES_MAX = limits.BODY_BYTES_MAX - 1_024;
+const FIELDS_NAMED_MAX = 3;
+
+/** Whether this agent has worked on this input before, in this step or in an earlier one. */
+export function hasAcceptedInput(dispatch: Dispatch): boolean {
+  const { effects, openEffects, events, task, agent, step, inputFromStep } = dispatch;
+  if (effects?.length || openEffects?.length) return true;
+  if (step === 1 || inputFromStep === step - 1) return false;
+  return events.some(
+    (one) => one.type === "step" && one.task === task && one.by === agent && one.step < step,
+  );
+}
+
+export class StepInput implements OpenInput {
+  private readonly parts: StepInputParts;
+  private readonly source: string;
+
+  constructor(parts: StepInputParts) {
+    const { agent, input } = parts.dispatch;
+    this.parts = parts;
+    this.source = hash("sha256", `${agent} ${input}`, "base64url").slice(0, DIGEST_LENGTH);
+  }
+
+  async read(): Promise<unknown> {
+    const { dispatch, notes } = this.parts;
+    const own = await this.loadRecords(notes.listParsed());
+    const records = own.length > 0 ? own : await this.loadRecords([dispatch.parsedInput]);
+    const last = records.at(-1);
+    if (last === undefined) return this.readFirst();
+
+    // After a rollback, the record of the old schema counts again.
+    const record = records.findLast((one) => this.isOfThisSchema(one));
+    if (record === undefined) return this.readChanged(last);
+
+    await this.checkHandoffOutput(own.length === 0, () => this.applyDiff(record.diff));
+    const value = await this.restore(record.diff);
+    // The agent's next step gets the last record of this one.
+    if (record !== own.at(-1)) notes.deferParsed(JSON.stringify(record));
+    return value;
+  }
+
+  /** If the step has made no call, nothing will replay it, so it needs no record. */
+  noteFinish(): void {
+    if (!this.parts.notes.hasRecordedCalls) this.parts.notes.deferParsed(undefined);
+  }
+
+  private async readFirst(): Promise<unknown> {
+    const { dispatch, schema, surroundings } = this.parts;
+    const parsed = await parseInput(dispatch.input, schema);
+    if ("problem" in parsed) {
+      // A task that began on 0.9.0 has no record.
+      if (hasAcceptedInput(dispatch)) await this.stopAsInvalid(parsed.problem, false);
+      const advice = needsHandoffInput(dispatch) ? `. ${HANDOFF_ADVICE}` : "";
+      throw this.createError(parsed.problem + advice);
+    }
+    await this.checkHandoffOutput(true, () => parsed.value);
+
+    // `triad replay` tries the new transforms, with the defaults that the task had.
+    const past = JSON.parse(surroundings.findPastInput?.() ?? "null") as InputRecord | null;
+    const isReplay = past?.source === this.source;
+    return this.record(isReplay ? this.merge(past, parsed.value).changed : parsed.value);
+  }
+
+  private async readChanged(last: InputRecord): Promise<unknown> {
+    const { dispatch, schema, notes, surroundings } = this.parts;
+    // A schema that reads the clock differs in each process. Without a JSON Schema, no change shows.
+    const isSameCode = last.version !== undefined && last.version === surroundings.version;
+    const isChangeShown = !isSameCode && (last.schema ?? this.digest) !== undefined;
+    const mayStop = dispatch.undoes !== true;
+
+    const parsed = await parseInput(dispatch.input, schema);
+    if ("problem" in parsed) {
+      if (mayStop && (isChangeShown || (!isSameCode && this.lacksField(last, parsed))))
+        await this.stopAsInvalid(parsed.problem, true);
+      const value = await this.restore(last.diff);
+      // An undo decides nothing for a later retry of its task.
+      if (mayStop) await this.save(last.diff);
+      return value;
+    }
+
+    const { changed, kept, conflict } = this.merge(last, parsed.value);
+    if (conflict === undefined) return this.record(changed);
+    if (!mayStop) return kept;
+
+    const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
+    const reason = `the new \`input\` of agent "${dispatch.agent}" would change ${field}`;
+    const answer = isChangeShown ? await notes.stop({ reason, mayKeep: true }) : "keep";
+    return this.record(answer === "keep" ? kept : changed);
+  }
+
+  /** Whether the schema demands a field that the recorded value does not have. */
+  private lacksField({ diff }: InputRecord, { fields = [] }: { fields?: readonly string[] }) {
+    const recorded = this.applyDiff(diff);
+    return isPlainObject(recorded) && fields.some((field) => !Object.hasOwn(recorded, field));
+  }
+
+  /** Returns the value as later starts will get it. */
+  private async record(value: unknown): Promise<unknown> {
+    const raw = readRawInput(this.parts.dispatch.input);
+    const whole = createDiff(value, raw);
+    const diff = utf8Length(JSON.stringify(whole)) <= DIFF_BYTES_MAX ? whole : UNSTORABLE_DIFF;
+    const stored = applyDiff(diff, raw);
+    await this.save(diff);
+    if (!hasUnstorableParts(diff)) return stored;
+
+    this.warnOfUnstorable(listUnstorableFields(stored));
+    return fillFrom(stored, value);
+  }
+
+  private async save(diff: ValueDiff): Promise<void> {
+    const { notes, surroundings } = this.parts;
+    const { source, digest: schema } = this;
+    const record: InputRecord = { source, schema, version: surroundings.version, diff };
+    notes.deferParsed(JSON.stringify(record));
+    // Code outside of effects may use a new id too, for example in a log or in live text.
+    if (hasOwnValues(diff) && !notes.hasRecordedCalls) await notes.untilRecorded();
+  }
+
+  private async restore(diff: ValueDiff): Promise<unknown> {
+    const { dispatch, schema } = this.parts;
+    const stored = this.applyDiff(diff);
+    const filled: Checked = hasUnstorableParts(diff)
+      ? await fillByParsing(stored, dispatch.input, schema)
+      : { value: stored };
+    if ("value" in filled) return filled.value;
+
+    await this.stopAsInvalid(filled.problem, false);
+    throw this.createError(filled.problem);
+  }
+
+  /** Returns only after an operator's "keep". An undo never stops, so it throws. */
+  private async stopAsInvalid(problem: string, mayKeep: boolean): Promise<void> {
+    const { dispatch, notes } = this.parts;
+    const error = this.createError(problem);
+    const stop = { reason: error.message, mayKeep, end: toStepFailure(error).error };
+    if (dispatch.undoes === true || (await notes.stop(stop)) === "redo") throw error;
+  }
+
+  /** @param isNew the step has no record of its input yet */
+  private async checkHandoffOutput(isNew: boolean, readValue: () => unknown): Promise<void> {
+    const { dispatch, schema, notes, surroundings } = this.parts;
+    if (!isNew || notes.hasRecordedCalls || !needsHandoffInput(dispatch)) return;
+
+    const field = await findIgnoredField(dispatch, surroundings.memory, schema, readValue);
+    if (field === undefined) return;
+    const message = `the hand-off to agent "${dispatch.agent}" has another "${field}" in its \`output\` than the agent would get as its input. ${HANDOFF_ADVICE}`;
+    throw new TriadError("TRIAD_INPUT_INVALID", message, {
+      agent: dispatch.agent,
+      isNonRetryable: true,
+    });
+  }
+
+  private warnOfUnstorable(paths: readonly (readonly string[])[]): void {
+    const { dispatch, surroundings, warn } = this.parts;
+    const names = paths.map((path) => ["input", ...path].join(".").replace(/\.\d+\b/g, "[]"));
+    const fields = [...new Set(names)].slice(0, FIELDS_NAMED_MAX).join(", ");
+    const key = `${dispatch.agent} unstorable input`;
+    if (surroundings.warned.has(key)) return;
+
+    surroundings.warned.add(key);
+    warn(
+      `the parsed value of ${fields} can't be stored, so it is parsed again at each start of the step, and may change. Let the schema return plain data, dates, maps or sets, and create instances of classes in the step`,
+    );
+  }
+
+  private async loadRecords(
+    outcomes: readonly Dispatch["parsedInput"][],
+  ): Promise<readonly InputRecord[]> {
+    const { memory } = this.parts.surroundings;
+    const records: InputRecord[] = [];
+    for (const outcome of outcomes) {
+      if (outcome?.kind !== "returned") continue;
+      const { value } = await loadOutcome(outcome, (body) => memory.readBody(body));
+      records.push(JSON.parse(value) as InputRecord);
+    }
+    return records.filter(({ source }) => source === this.source);
+  }
+
+  private get digest(): string | undefined {
+    return describeInputSchema(this.parts.schema).digest;
+  }
+
+  private isOfThisSchema({ schema, version }: InputRecord): boolean {
+    const { digest } = this;
+    return (
+      schema === digest && (digest !== undefined || version === this.parts.surroundings.version)
+    );
+  }
+
+  private merge({ diff }: InputRecord, parsed: unknown): ReturnType<typeof mergeInput> {
+    const { dispatch, schema } = this.parts;
+    return mergeInput(this.applyDiff(diff), parsed, readGivenInput(dispatch.input, schema));
+  }
+
+  private applyDiff(diff: ValueDiff): unknown {
+    return applyDiff(diff, readRawInput(this.parts.dispatch.input));
+  }
+
+  private createError(problem: string): TriadError {
+    const { agent, inputFromStep } = this.parts.dispatch;
+    const what = inputFromStep === undefined ? "the input" : "the input of the hand-off";
+    return new TriadError(
+      "TRIAD_INPUT_INVALID",
+      `${what} does not fit the \`input\` of agent "${agent}": ${problem}`,
+      {
+        agent,
+        isNonRetryable: true,
+        ...(inputFromStep === undefined && { isCustomersFault: true }),
+      },
+    );
+  }
+}

@@ -1,0 +1,19 @@
+/**
+ * The notes in which a step records inputs. No call of the step's code has such a record, so they
+ * don't count towards the limit of effects. See docs/internals/typed-input.md.
+ */
+import type { KnownEffect } from "./effect-kinds.ts";
+
+/** Its value is the parsed input of an agent with an `input` schema. Only workers read it. */
+export const PARSED_INPUT_NOTE = "turn.input";
+/** Its value is the input that the step's hand-off passes on. */
+export const HANDOFF_INPUT_NOTE = "turn.handoffInput";
+
+/** The input of a PARSED_INPUT_NOTE. The agent's next step gets its input from the same source. */
+export interface InputSource {
+  /** The step whose hand-off has passed the input. Absent for the task's own input. */
+  readonly fromStep?: number;
+}
+
+export const isInputNote = ({ kind, name }: KnownEffect): boolean =>
+  kind === "note" && (name === PARSED_INPUT_NOTE || name === HANDOFF_INPUT_NOTE);
