@@ -10,7 +10,7 @@ import {
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { data, json, table } from "../terminal/output.ts";
+import { data, json, shown, table } from "../terminal/output.ts";
 import { requirementsOf } from "./requirements.ts";
 
 type Flags = ClusterFlags & { readonly json?: boolean };
@@ -75,8 +75,20 @@ export async function runScheduleList(flags: Flags): Promise<number> {
     for (const { id, zone, lastMissed } of schedules)
       if (lastMissed !== undefined)
         data(`\n${id} missed ${timeOf(lastMissed.at, zone)}: ${lastMissed.error.message}`);
+    for (const failure of listScheduleFailures(schedules)) data(`\n${failure}`);
   }
   return EXIT.done;
+}
+
+/** Only a worker has an agent's schema, so an input that can never fit first shows here. */
+export function listScheduleFailures(schedules: readonly ScheduleView[]): readonly string[] {
+  return schedules.flatMap(({ id, last, lastError }) =>
+    lastError === undefined
+      ? []
+      : shown(
+          `schedule ${id} fails: its last task ${last?.task} has failed with ${lastError.code}: ${lastError.message}`,
+        ),
+  );
 }
 
 const FIT = { texts: ["ASKED"], optional: ["ZONE", "LAST TASK"] };

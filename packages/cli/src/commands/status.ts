@@ -18,6 +18,7 @@ import { type ClusterFlags, connectCluster, dataFiles } from "../connection/conn
 import { sizeText } from "../doctor/finding.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, note, type Style, shown, styled, table } from "../terminal/output.ts";
+import { listScheduleFailures } from "./schedule.ts";
 import { showVersions } from "./versions.ts";
 
 const STYLES: Readonly<Record<HealthState, Style>> = { ok: "green", warn: "yellow", bad: "red" };
@@ -48,9 +49,19 @@ export async function runStatus(
   const view = await client.cluster();
   // Below feature level 1 there is only one version, and the API for versions does not exist.
   const versions =
-    (view.level ?? 0) === 0 ? [] : view.leader ? await client.versions().catch(notNow) : undefined;
+    (view.level ?? 0) === 0
+      ? []
+      : view.leader
+        ? await client.versions().catch(notNow("versions of the team"))
+        : undefined;
+  const schedules = view.leader ? await client.schedules().catch(notNow("schedules")) : undefined;
+  const failingSchedules = schedules?.filter(({ lastError }) => lastError !== undefined) ?? [];
   if (flags.json === true) {
-    json(versions === undefined ? view : { ...view, versions });
+    json({
+      ...view,
+      ...(versions && { versions }),
+      ...(failingSchedules.length > 0 && { failingSchedules }),
+    });
     return EXIT.done;
   }
   const { running, completed, failed } = view.tasks;
@@ -64,6 +75,8 @@ export async function runStatus(
   for (const fault of [...faults, ...describeVersionFaults(view), ...listStorageWarnings(view)]) {
     data(`${styled(STYLES[fault.state], fault.title)}\n  ${fault.what}\n  → ${fault.next}\n`);
   }
+  for (const failure of listScheduleFailures(failingSchedules))
+    data(`${styled("yellow", failure)}\n`);
   data(
     table(
       ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE", "BUSY"],
@@ -143,8 +156,7 @@ export async function runStatus(
   return EXIT.done;
 }
 
-/** Without a leader the versions can't be read, but the rest of the status matters even more. */
-function notNow(error: unknown): undefined {
-  note(`the versions of the team can't be read now: ${messageOf(error)}`);
-  return undefined;
+/** Without a leader these can't be read, but the rest of the status matters even more. */
+function notNow(what: string): (error: unknown) => undefined {
+  return (error) => void note(`the ${what} can't be read now: ${messageOf(error)}`);
 }

@@ -41,7 +41,7 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
   const text = decoder.decode(bytes);
   if (first === "{" || (first === "[" && !beginsWithTag(name, text)))
     return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
-  const header = findHeader(text);
+  const header = findHeader(text, /\.txt$/i.test(name));
   if (header !== undefined) {
     const rows = readTable(name, text, header, fields);
     return {
@@ -64,7 +64,7 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
     const row = JSON.stringify(text.trimStart().split("\n", 1)[0]?.trim().slice(0, 100));
     throw new TriadError(
       "TRIAD_USAGE",
-      `${name} has no column \`input\`: rename the column with the texts to \`input\`; the first row is ${row}`,
+      `${name} has no column \`input\`: rename the column with the texts to \`input\`, or name a column \`input.NAME\` for each field of a typed input; the first row is ${row}`,
     );
   }
   throw new TriadError(

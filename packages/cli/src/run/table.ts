@@ -1,12 +1,14 @@
 /**
- * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, then one task
- * per row.
+ * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, or with columns
+ * such as `input.euros`, then one task per row.
  *
  * T1: a cell keeps its text, so 007 and dates stay unchanged. Only fields that are not texts are
  * parsed as JSON.
  * T2: a column that is not a field of a task becomes a fact of that name.
+ * T3: the cells of a typed input are sent as texts, by the names of their columns. Only the worker
+ * has the agent's schema, so it converts them.
  */
-import { longNumberIn, TriadError } from "@triad/protocol/words";
+import { INPUT_COLUMN_PREFIX, longNumberIn, TriadError } from "@triad/protocol/words";
 import { CsvError, parse } from "csv-parse/sync";
 import { describeOddRow } from "./odd-rows.ts";
 
@@ -17,6 +19,7 @@ const DELIMITERS = ["\t", ";", ",", "|"] as const;
 const NO_DELIMITER = "\u001f";
 /** A cell of the line below the header in a Markdown table. */
 const RULE = /^:?-*:?$/;
+const FIELD_COLUMN = /^input\.[^\t;,|]+$/;
 const TEXT_FIELDS: ReadonlySet<string> = new Set(["id", "input", "conversation", "idempotencyKey"]);
 
 export interface TableRow {
@@ -33,16 +36,28 @@ interface Header {
   readonly delimiter: string;
 }
 
-/** Finds the header; undefined if no line has a cell `input`. */
-export function findHeader(text: string): Header | undefined {
+/**
+ * Finds the header; undefined if no line has a cell `input` or `input.NAME`.
+ * @param mayBeList a line such as `input.pdf` may be a task, so only tabs make it a header
+ */
+export function findHeader(text: string, mayBeList: boolean): Header | undefined {
+  const allowsFields = !mayBeList || text.includes("\t");
+  // A title may begin with such a word too, so the column `input` wins.
+  return (
+    searchHeader(text, /^input$/) ?? (allowsFields ? searchHeader(text, FIELD_COLUMN) : undefined)
+  );
+}
+
+function searchHeader(text: string, column: RegExp): Header | undefined {
   let start = 0;
   for (let line = 1; line <= HEADER_LINES_MAX && start < text.length; line++) {
     const newline = text.indexOf("\n", start);
     const end = newline < 0 ? text.length : newline;
     const found = text.slice(start, end);
     const names = (delimiter: string): string[] => found.split(delimiter).map(plainName);
-    if (names(NO_DELIMITER)[0] === "input") return { line, start, delimiter: NO_DELIMITER };
-    const delimiter = DELIMITERS.find((one) => names(one).includes("input"));
+    const delimiter = [NO_DELIMITER, ...DELIMITERS].find((one) =>
+      names(one).some((name) => column.test(name)),
+    );
     if (delimiter !== undefined) return { line, start, delimiter };
     start = end + 1;
   }
@@ -142,6 +157,12 @@ function columnsOf(
       );
     seen.add(key);
   }
+  if (seen.has("input") && [...seen].some((key) => key.startsWith(INPUT_COLUMN_PREFIX))) {
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name} has a column \`input\`, and columns for its fields: remove one or the other`,
+    );
+  }
   return columns;
 }
 
@@ -151,9 +172,18 @@ function taskOf(
   columns: readonly (readonly string[])[],
 ): Readonly<Record<string, unknown>> {
   const task: Record<string, unknown> = {};
+  // Follows T3. An empty cell is sent too, so that each row has all columns.
+  const inputCells = columns.flatMap(([field, inner], index) =>
+    field === "input" && inner !== undefined
+      ? [[INPUT_COLUMN_PREFIX + inner, cells[index] ?? ""]]
+      : [],
+  );
+  // A row with no input at all must not run with the schema's defaults.
+  if (inputCells.some(([, cell]) => cell !== "")) task["input"] = Object.fromEntries(inputCells);
+
   for (const [index, cell] of cells.entries()) {
-    if (cell === "") continue;
     const [field, inner] = columns[index] ?? [];
+    if (cell === "" || (field === "input" && inner !== undefined)) continue;
     if (field === undefined) {
       const advice = "name the column, or put quotes around a text that contains the separator";
       throw new TriadError(

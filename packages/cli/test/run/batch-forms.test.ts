@@ -57,6 +57,15 @@ describe("a table of tasks", () => {
     expect(tasksOf("t.md", file)).toEqual([[3, { body: { input: "hello", facts: { Nr: "1" } } }]]);
   });
 
+  it("sends the cells of a typed input as texts, also the empty ones", () => {
+    const table = "Bills\nto;Input.euros;input.address.zip;note\nbiller;1,5;;x\n";
+    const input = '{"input.euros":"1,5","input.address.zip":""}';
+    expect(tasksOf("t.csv", table)).toEqual([
+      [3, { body: { to: "biller", input, facts: { note: "x" } } }],
+    ]);
+    expect(tasksOf("files.txt", "input.pdf\nb.pdf\n")).toHaveLength(2);
+  });
+
   it("can have a single column whose text contains commas", () => {
     expect(tasksOf("tasks.csv", "input\nwhat, now?\n").map(([, { body }]) => body)).toEqual([
       { input: "what, now?" },
@@ -69,6 +78,8 @@ describe("a table of tasks", () => {
       /^t\.csv has no column `input`: rename the column .* the first row is "question,answer"$/,
     ],
     ["id,input\n1,why, oh why\n", /^t\.csv: line 2: cell 3 has no column name; .*quotes/],
+    ["input,input.euros\na,5\n", /^t\.csv has a column `input`, and columns for its fields/],
+    ["to,input.euros\nbiller,\n", /^t\.csv: line 2: `input` is missing/],
     ["input,Input\na,b\n", /^t\.csv has two columns named Input: rename one/],
     ['id,input\n1,"open\n', /^t\.csv: line 2: a cell starts with a quote that is never closed/],
     ["input,deadlineMs\na,soon\n", /^t\.csv: line 2: deadlineMs: /],

@@ -2,19 +2,13 @@
 import { labelsOf, type ScheduleView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { ScheduleRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-export function scheduleView({
-  id,
-  cron,
-  zone,
-  conversation,
-  order,
-  addedAt,
-  nextAt,
-  last,
-  missed,
-  lastMissed,
-}: ScheduleRecord): ScheduleView {
+export function scheduleView(state: StateReader, record: ScheduleRecord): ScheduleView {
+  const { id, cron, zone, conversation, order, addedAt, nextAt, last, missed, lastMissed } = record;
+  const lastTask = last === null ? undefined : state.task(last.task);
+  // A task of the schedule that this one has replaced says nothing about this one.
+  const hasFailed = lastTask?.status === "failed" && lastTask.openedAt >= addedAt;
   const { inputBody, to, requires, whenBusy } = order;
   const input =
     inputBody === undefined
@@ -33,6 +27,7 @@ export function scheduleView({
     addedAt: iso(addedAt),
     ...(nextAt === null ? {} : { nextAt: iso(nextAt) }),
     ...(last === null ? {} : { last: { at: iso(last.at), task: last.task } }),
+    ...(hasFailed && lastTask.error !== null && { lastError: lastTask.error }),
     missed,
     ...(lastMissed === null
       ? {}

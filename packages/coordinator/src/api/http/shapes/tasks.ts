@@ -116,7 +116,7 @@ export const usage = z.object({
   tokensOut: whole,
   costUsd: z.number(),
   lacksPrices: optional(z.literal(true)).describe(
-    "`costUsd` leaves out some of the tokens, because their model has no price.",
+    "`true` if `costUsd` leaves out some of the tokens, because their model has no price.",
   ),
 });
 
@@ -434,6 +434,9 @@ export const scheduleView = z
     ),
     last: optional(z.object({ at: time, task: z.string() })).describe(
       "The latest time at which it opened a task.",
+    ),
+    lastError: optional(taskError).describe(
+      "Why the task in `last` has failed, for example because its input does not fit. Absent once retention has removed that task, or the schedule was replaced.",
     ),
     missed: whole.describe("How often it should have opened a task, but did not."),
     lastMissed: optional(z.object({ at: time, error: taskError })),
