@@ -82,7 +82,14 @@ const ORDER = [
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
   ...["backup-files", "restored-retention", "released-programs", "chat-agent", "scraped-up"],
-  ...["chat-agent-kills", "operated", "retries", "heavy-bodies", "kept-steps"],
+  ...[
+    "chat-agent-kills",
+    "chat-interruptions",
+    "operated",
+    "retries",
+    "heavy-bodies",
+    "kept-steps",
+  ],
   ...[
     "nats-cluster",
     "versions",

@@ -58,7 +58,7 @@ class ShopError extends Error {}
 
 Object.assign(globalThis, { AI_SDK_LOG_WARNINGS: false });
 
-function createModel({ url, version, provider }: Settings) {
+export function createModel({ url, version, provider }: Settings) {
   const sdk = SDKS[version];
   const settings = { baseURL: `${url}/${provider}`, apiKey: "simulated" };
   switch (provider) {
