@@ -3,6 +3,7 @@
  * keeps what the AI SDK decides by, and leaves out the request, which is large.
  */
 import { TriadError } from "@triad/protocol";
+import { classifyError } from "../effects/uncertain-outcome.ts";
 
 const RESPONSE_LENGTH_KEPT = 800;
 const TEMPORARY = /^(?:408|429|5\d\d|server_error|api_error|rate_limit_\w+)$|overloaded/i;
@@ -10,8 +11,12 @@ const TEMPORARY = /^(?:408|429|5\d\d|server_error|api_error|rate_limit_\w+)$|ove
 /** An error within a stream is often the provider's plain JSON, without `isRetryable`. */
 export function isTemporary(thrown: unknown): boolean {
   const outer = Object(thrown);
-  if (thrown instanceof Error || typeof outer.isRetryable === "boolean") {
-    return outer.isRetryable === true;
+  if (typeof outer.isRetryable === "boolean") {
+    return outer.isRetryable;
+  }
+  // `ai` 6 passes a broken connection on as it is. A DOMException is the caller's abort or timeout.
+  if (thrown instanceof Error) {
+    return !(thrown instanceof DOMException) && classifyError(thrown) !== undefined;
   }
   const { type, code, statusCode } = Object(outer.error ?? outer);
   return [thrown, type, code, statusCode].some(
