@@ -43,8 +43,12 @@ export const SHARED_WITH_TURN = [
 export type InlineTools = Record<string, Record<string, (input: any, options: any) => unknown>>;
 
 /** The `turn` of a chat agent. */
-export interface ChatTurn
-  extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] | "effect" | "signal"> {
+export interface ChatTurn extends Pick<Turn, (typeof SHARED_WITH_TURN)[number] | "effect"> {
+  /**
+   * Pass it as `abortSignal`. It fires at Stop, and when the answer is about to start again. In
+   * that case `signal.reason.isRestart` is true, and `onFinish` must not save the answer.
+   */
+  readonly signal: AbortSignal;
   /**
    * The same model, whose answers are recorded. Pass a model object of your own version of `ai`.
    * @example
