@@ -272,6 +272,19 @@ describe.each([undefined, "0.9"] as const)("with the defaults %s", (defaults) =>
     expect(keys.map((key) => key === keys[0])).toEqual([true, true, true, false]);
   });
 
+  it("another outer tool does not get the key of a failed inner call", async () => {
+    const { pay, keys } = createPayment(() => Promise.reject(new Error("Lost.")));
+    const { run } = open(
+      ({ call }) => {
+        const outer = { inputSchema, execute: () => call("pay", pay) };
+        return { tea: outer, coffee: outer };
+      },
+      { ...given, script: [calling("tea"), calling("coffee")] },
+    );
+    await run();
+    expect(new Set(keys).size).toBe(2);
+  });
+
   it("each tool call has its own values of `turn.uuid()`", async () => {
     const drawn: string[] = [];
     const { run } = open(

@@ -39,6 +39,8 @@ export type Traits = Options<{
   notesSource: true;
   /** The staff approves it only with other arguments. */
   isEdited: true;
+  /** For a chat agent: it pays through an inner tool, with the key of that tool. */
+  isNested: true;
   failsStep: true;
   isLimited: true;
   /** Stores its receipt in a fact of its own, and appends, counts, replaces and removes others. */

@@ -13,6 +13,7 @@ import {
   type UIMessage,
 } from "ai";
 import {
+  type ChatTurn,
   defineAgent,
   defineChatAgent,
   defineTeam,
@@ -281,6 +282,13 @@ const dropOpenCalls = (message: UIMessage, n: number, all: readonly UIMessage[])
   ),
 });
 
+/** The outer tool keeps all options, and the inner one does the work. */
+function nestTool(turn: ChatTurn, outer: Tool): Tool {
+  const { execute, readOnly = false } = outer as Required<Tool>;
+  const { inner } = turn.tools({ inner: { inputSchema, readOnly, execute } });
+  return { ...outer, execute: (input, options) => inner.execute(input, options) };
+}
+
 const ownLoop = defineChatAgent<UIMessage, { messageId: string }>({
   name: "looper",
   price,
@@ -288,6 +296,9 @@ const ownLoop = defineChatAgent<UIMessage, { messageId: string }>({
     const { task, agent, user, conversation } = turn;
     const input = JSON.stringify(messages.findLast(({ role }) => role === "user")?.parts);
     const tools = await createTools({ task, agent, user, conversation, step: 0, input });
+    const { tools: traits } = setups.get(conversation.split("@").at(-1)!)!;
+    for (const [name, { isNested }] of Object.entries(traits))
+      if (isNested) tools[name] = nestTool(turn, tools[name]!);
     const provider = createOpenAICompatible({ name: "world", baseURL: `${WORLD_URL}/v1` });
     return streamText({
       model: turn.model(provider("simulated")),

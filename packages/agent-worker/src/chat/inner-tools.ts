@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Json } from "@triad/protocol";
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
 import { RequestWatch } from "../effects/request-watch.ts";
+import { digestCall } from "../tools/equal-calls.ts";
 import { asJson } from "../tools/json-value.ts";
 import type { ChatPorts } from "./chat-ports.ts";
 import { copyWith } from "./copy-tool.ts";
@@ -24,7 +25,9 @@ export async function recordInnerTool(
   const inner = outer.inner as InnerCalls;
   const effects = inner.journal as ChatPorts["journal"];
   const { id, key, release } = takeKey(run, inner);
-  const effectId = inner.identify([run.name, describeInput(run.input)]);
+  const input = describeInput(run.input);
+  const effectId = inner.identify([run.name, input]);
+  const digest = digestCall(run.name, [outer.digest, input]);
   // The outer tool's code may call `execute` itself, without the options of the AI SDK.
   const { toolCallId = id, abortSignal = inner.options.abortSignal } = run.options ?? {};
   try {
@@ -33,7 +36,7 @@ export async function recordInnerTool(
         ...run,
         id,
         options: { ...run.options, toolCallId, abortSignal },
-        within: { tool: outer, effectId, key, givenKey: findOwnKey(run, inner), onReplay },
+        within: { tool: outer, effectId, key, digest, givenKey: findOwnKey(run, inner), onReplay },
         isApproved: false,
         isolatesTools: true,
       },

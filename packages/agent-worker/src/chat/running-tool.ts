@@ -6,6 +6,8 @@ import type { InnerCalls } from "./inner-calls.ts";
 export interface RunningTool {
   /** The same in each start of the step. */
   readonly id: string;
+  /** Equal calls have the same. Inner calls are equal only if their outer calls are. */
+  readonly digest: string;
   /** What it has written for the page. */
   readonly chunks: UiChunk[];
   /** The streams that it has merged. */

@@ -136,7 +136,7 @@ function describeEquality(use: ToolUse): EffectCall["equality"] {
   const rule = tool.once === true ? "once" : sharesKey(use) ? "sameKey" : undefined;
   if (rule === undefined && !tool.needsApproval) return undefined;
   return {
-    digest: digestUse(use),
+    digest: (rule === "sameKey" && use.keyDigest) || digestUse(use),
     ...(rule && { rule }),
     ...(tool.needsApproval && { mayNeedApproval: true }),
   };

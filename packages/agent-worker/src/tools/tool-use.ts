@@ -42,6 +42,8 @@ export interface ToolUse extends WantedCall {
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
   readonly onRun?: EffectCall["onRun"];
   readonly key?: EffectCall["key"];
+  /** For a call inside a tool: it shares a key only with calls that have this digest too. */
+  readonly keyDigest?: string | undefined;
   /** Called if a parallel call has changed these facts too, and one change is lost. */
   readonly onFactsLost?: (names: readonly string[]) => void;
   /** A person has approved this call. */
