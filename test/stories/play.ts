@@ -55,7 +55,12 @@ export class Play {
     this.client = access.client;
     this.trace = trace;
     this.world = new World(story, trace);
-    this.tasks = new TaskList(access.client, trace, access.urls.length > 1);
+    this.tasks = new TaskList(
+      access.client,
+      trace,
+      access.urls.length > 1,
+      story.isTemporary && USER,
+    );
   }
 
   isInEnsemble(task: string): boolean {

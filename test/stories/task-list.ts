@@ -1,5 +1,6 @@
 /** The tasks of one story, as the API last listed them. */
-import type { TaskRow, TriadClient, WaitingView } from "triad/client";
+import type { TaskRow, TaskView, TriadClient, WaitingView } from "triad/client";
+import { unlessRefused } from "./people/requests.ts";
 import type { Moment, Trace } from "./trace.ts";
 
 export interface Question extends WaitingView {
@@ -9,6 +10,17 @@ export interface Question extends WaitingView {
 /** A steered task is cancelled, but a newer one goes on with its work. */
 export const keepsWork = (row: TaskRow): boolean =>
   row.status === "completed" || row.steeredBy !== undefined;
+
+/** The task of a chat agent asks nobody. */
+const toRow = ({ steps, input = "", waitingFor: _, ...view }: TaskView): TaskRow => ({
+  ...view,
+  input,
+  steps: steps.length,
+  queued: view.status === "queued",
+  firstAgent: steps[0]?.agent ?? null,
+  lastAgent: steps.at(-1)?.agent ?? null,
+  handoffs: 0,
+});
 
 export class TaskList {
   /** The oldest comes first. */
@@ -21,8 +33,11 @@ export class TaskList {
   private readonly client: TriadClient;
   private readonly trace: Trace;
   private readonly isCluster: boolean;
+  private readonly temporaryUser: string | undefined;
 
-  constructor(client: TriadClient, trace: Trace, isCluster: boolean) {
+  /** @param temporaryUser the user whose chat is temporary, if there is one */
+  constructor(client: TriadClient, trace: Trace, isCluster: boolean, temporaryUser?: string) {
+    this.temporaryUser = temporaryUser;
     this.isCluster = isCluster;
     this.client = client;
     this.trace = trace;
@@ -53,7 +68,11 @@ export class TaskList {
     // A follower lists what it knows. This read first lets it catch up with the leader.
     if (this.isCluster) await this.client.signals("any");
     const { tasks } = await this.client.tasks({ limit: 200 });
-    this.rows = tasks.toSorted((a, b) => a.openedAt.localeCompare(b.openedAt));
+    const hidden =
+      this.temporaryUser === undefined ? [] : await this.readTemporary(this.temporaryUser);
+    for (const { task } of hidden.filter((one) => tasks.some((row) => row.task === one.task)))
+      this.trace.fail("privacy/temporary-task-listed", task);
+    this.rows = [...tasks, ...hidden].toSorted((a, b) => a.openedAt.localeCompare(b.openedAt));
     for (const row of this.rows) {
       const before = this.known.get(row.task);
       if (before === undefined) this.notBegunAt.set(row.task, this.listedAt);
@@ -63,6 +82,20 @@ export class TaskList {
       this.known.set(row.task, row);
     }
     this.listedAt = askedAt;
+  }
+
+  /** Only the way of an erasure leads to these tasks. A deletion may take them meanwhile. */
+  private async readTemporary(user: string): Promise<readonly TaskRow[]> {
+    const { client } = this;
+    const rows: TaskRow[] = [];
+    for await (const id of client.users.conversations(user)) {
+      const found = await unlessRefused(client.conversation(id), "TRIAD_CONVERSATION_NOT_FOUND");
+      for (const { task } of found?.temporary ? found.tasks : []) {
+        const view = await unlessRefused(client.task(task), "TRIAD_TASK_NOT_FOUND");
+        if (view !== undefined) rows.push(toRow(view));
+      }
+    }
+    return rows;
   }
 
   async isOpen({ row, questionId }: Question): Promise<boolean> {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import type { CoordinatorOptions } from "@triad/coordinator/main";
-import { pino } from "pino";
+import { type Logger, pino } from "pino";
 import { afterAll, beforeAll } from "vitest";
 import { ClusterFiles } from "../../../packages/cli/src/cluster/cluster-files.ts";
 import { type OneProcess, startOneProcess } from "../../../packages/cli/src/cluster/one-process.ts";
@@ -22,6 +22,10 @@ const KEYS = {
 interface Settings {
   readonly mcpModelApproves?: boolean;
   readonly mcpStrict?: boolean;
+  readonly chunkGraceMs?: number;
+  readonly isDev?: boolean;
+  readonly holdLevel?: boolean;
+  readonly log?: Logger;
   readonly signIn?: NonNullable<CoordinatorOptions["signIn"]>;
   readonly chat?: CoordinatorOptions["chat"];
   /** A file in teams/. */
@@ -92,7 +96,7 @@ export class House {
   }
 
   async #start(): Promise<void> {
-    const { team = "protocols.ts", ...settings } = this.#settings;
+    const { team = "protocols.ts", log = pino({ level: "silent" }), ...settings } = this.#settings;
     this.#running = await startOneProcess({
       files: new ClusterFiles(join(this.folder, "data")),
       team: join(import.meta.dirname, "../teams", team),
@@ -101,7 +105,7 @@ export class House {
       threads: 1,
       trustedOrigins: [],
       token: TOKEN,
-      log: pino({ level: "silent" }),
+      log,
       coordinator: settings,
       onFatal: (error) => {
         throw error;

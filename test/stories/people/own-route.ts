@@ -34,6 +34,7 @@ export function createOwnRoute({
         messages: originalMessages,
         body: { messageId },
         whenBusy: story.interrupts && "interrupt",
+        temporary: story.isTemporary,
         ...options,
       });
     }

@@ -129,7 +129,11 @@ class Generator {
       actions,
     };
     if (!this.flip(isPage(channel) ? 0.2 : 0)) return tidy(story);
-    return tidy({ ...moveToOwnLoop(story, this.flip(0.5)), interrupts: this.flip(0.5) });
+    return tidy({
+      ...moveToOwnLoop(story, this.flip(0.5)),
+      interrupts: this.flip(0.5),
+      isTemporary: this.flip(0.3),
+    });
   }
 
   private addAction(): void {

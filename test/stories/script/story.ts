@@ -141,6 +141,8 @@ export interface Story
     hasOwnLoop: true;
     /** That route lets a new message interrupt the running answer. */
     interrupts: true;
+    /** The chat of that route is temporary, so no list has its tasks. */
+    isTemporary: true;
     /** What a route of its own does to the history. */
     shape: "onlyTexts" | "withNotes" | "window" | "summarized";
     /** Messages, arguments, questions, signals and facts are too large for the log. */

@@ -163,6 +163,10 @@ export async function runDataExport(flags: WhoseFlags): Promise<number> {
   // A set may grow while it is iterated. The conversations of called tasks are added.
   for (const id of conversations) {
     const conversation = await client.conversation(id);
+    if (conversation.temporary) {
+      conversations.delete(id);
+      continue;
+    }
     jsonLine({ conversation });
     await exportWorkspace(client, conversation);
     for (const file of await listFiles(client, { conversation: id }))

@@ -24,6 +24,7 @@ export interface RunningParts extends BegunParts {
   readonly stopHeartbeat: () => void;
   readonly stopWebhooks: () => void;
   readonly stopSweeping: () => void;
+  readonly stopRemovingChats: () => void;
   readonly endTraces: () => Promise<void>;
   /** Closed last, in this order. */
   readonly files: readonly Closable[];
@@ -47,6 +48,7 @@ export async function stopAll({
   rest.stopHeartbeat();
   rest.stopWebhooks();
   rest.stopSweeping();
+  rest.stopRemovingChats();
   members.stop();
   observer.stop();
   natsApi.close();

@@ -20,6 +20,8 @@ export interface AdapterPorts extends PartPorts {
   readonly guard: Pick<Guard, "callerOf">;
   /** Whether every request must show the token or a key. */
   readonly needsKey: boolean;
+  /** Whether this is `triad dev`. */
+  readonly isDev?: boolean;
   /** Whether the model of an MCP client may approve a tool. */
   readonly mcpModelApproves: boolean;
   /** Whether the MCP server refuses requests that lack what the specification demands. */

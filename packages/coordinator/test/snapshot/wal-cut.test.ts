@@ -72,6 +72,26 @@ describe("a log that is cut", () => {
     expect([...readLog(FOLDER, target.disk).entries()]).toEqual(range(base + 1, 100));
   });
 
+  it("can lose all its entries, and goes on after a crash", () => {
+    const target = bench();
+    const log = target.open({ bootstrap: true, ...SMALL });
+    fill(target, log, 1, 3);
+    expect(log.cut(all(3))).toBeUndefined();
+    log.prepareCut(3);
+    log.prepareCut(3);
+    settle(target.queue);
+    expect([files(target), log.cut(all(2)), log.cut(all(3))]).toEqual([2, undefined, 3]);
+    settle(target.queue);
+
+    const found = reopened(target);
+    expect([files(target), found.firstIndex(), found.lastIndex(), found.term(3)]).toEqual([
+      1, 4, 3, 1,
+    ]);
+    expect(found.initialState().hardState).toMatchObject({ term: 1, vote: 1 });
+    fill(target, found, 4, 5);
+    expect(everything(reopened(target))).toEqual(range(4, 5));
+  });
+
   it("keeps at least the requested number of entries and bytes", () => {
     const target = bench();
     const log = target.open({ bootstrap: true, ...SMALL });

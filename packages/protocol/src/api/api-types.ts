@@ -345,6 +345,8 @@ export interface ConversationView {
     readonly title: string;
     readonly metadata: Readonly<Record<string, Json>>;
   };
+  /** It belongs to a temporary chat. */
+  readonly temporary?: true;
   /** Only with `verify`: whether the recomputed hash chain ends in `root`. */
   readonly verified?: boolean;
 }

@@ -148,6 +148,8 @@ const openTask = z.object({
   staffTry: optional(staffTrySchema),
   /** Set if `to` is a chat agent. From feature level 8. */
   chatRequest: optional(chatRequestSchema),
+  /** It belongs to a temporary chat. From feature level 9. */
+  isTemporary: optional(z.literal(true)),
   /** Only with `staffTry`, for the audit log. */
   who,
   /** Only stored, and shown with the task. From feature level 5. */

@@ -14,6 +14,7 @@ type Kind = "body" | "message" | "file";
 interface Piece {
   readonly kind: Kind;
   readonly text: string;
+  readonly digest: string;
 }
 
 /** The bytes of a data URL, and a PNG, JPEG, GIF or WebP as tools return it. */
@@ -29,14 +30,21 @@ export function packRequest(
   state: StateReader,
   conversation: string | undefined,
   body: unknown,
-  messages: readonly object[],
+  messages: readonly { readonly role: string }[],
 ): Pick<ChatAgentRequest, "packs" | "spans"> {
-  const pieces = [...cut(body, "body"), ...messages.flatMap((one) => [...cut(one, "message")])];
-  checkSize(pieces);
+  const cutMessages = (some: readonly object[]): Piece[] =>
+    some.flatMap((one) => [...cut(one, "message")]);
+  const answered = messages.findLastIndex(({ role }) => role === "assistant") + 1;
+  const ofBody = [...cut(body, "body")];
+  const unanswered = cutMessages(messages.slice(answered));
+  const pieces = [...ofBody, ...cutMessages(messages.slice(0, answered)), ...unanswered];
+  checkCount(pieces);
 
   const known = indexEarlierPieces(state, conversation ?? "");
+  checkNewBytes([...ofBody, ...unanswered].filter(({ digest }) => !known.has(digest)));
+
   const packs: { readonly kind: Kind; text: string; readonly index: string[] }[] = [];
-  const store = ({ kind, text }: Piece, digest: string): ChatSpan => {
+  const store = ({ kind, text, digest }: Piece): ChatSpan => {
     let pack = packs.findLast((one) => one.kind === kind);
     if (pack === undefined || pack.text.length + text.length > PACK_LENGTH_MAX) {
       pack = { kind, text: "", index: [] };
@@ -50,9 +58,8 @@ export function packRequest(
 
   const spans: ChatSpan[] = [];
   for (const piece of pieces) {
-    const digest = hash("sha256", piece.text, "base64url").slice(0, DIGEST_LENGTH);
-    const span = known.get(digest) ?? store(piece, digest);
-    known.set(digest, span);
+    const span = known.get(piece.digest) ?? store(piece);
+    known.set(piece.digest, span);
     const last = spans.at(-1);
     if (last?.place === span.place && last.pack === span.pack && last.to === span.from) {
       spans[spans.length - 1] = { ...last, to: span.to };
@@ -71,27 +78,43 @@ function* cut(value: unknown, kind: Kind): Generator<Piece> {
     if (file.length < FILE_LENGTH_MIN) {
       continue;
     }
-    yield { kind, text: line.slice(at, index) };
-    for (let from = 0; from < file.length; from += PACK_LENGTH_MAX) {
-      yield { kind: "file", text: file.slice(from, from + PACK_LENGTH_MAX) };
-    }
+    yield* split(line.slice(at, index), kind);
+    yield* split(file, "file");
     at = index + file.length;
   }
-  yield { kind, text: line.slice(at) };
+  yield* split(line.slice(at), kind);
 }
 
-function checkSize(pieces: readonly Piece[]): void {
+/** Each piece must fit a pack. A pack is stored as UTF-8, so none may end inside a surrogate pair. */
+function* split(whole: string, kind: Kind): Generator<Piece> {
+  for (let from = 0; from < whole.length; ) {
+    const end = from + PACK_LENGTH_MAX;
+    const to = (whole.codePointAt(end - 1) ?? 0) > 0xffff ? end - 1 : end;
+    const text = whole.slice(from, to);
+    yield { kind, text, digest: hash("sha256", text, "base64url").slice(0, DIGEST_LENGTH) };
+    from = to;
+  }
+}
+
+function checkCount(pieces: readonly Piece[]): void {
+  if (pieces.length > CHAT_PIECES_MAX) {
+    const message = `A request may have ${CHAT_PIECES_MAX - 1} messages, and a file counts as two. Leave out old messages in the route.`;
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", message);
+  }
+}
+
+/**
+ * The messages up to the last answer don't count, even if Triad does not have them. A long answer
+ * first comes back with the next request, and a chat may have begun elsewhere. To refuse those would
+ * end the chat for good.
+ */
+function checkNewBytes(pieces: readonly Piece[]): void {
   const texts = pieces.filter(({ kind }) => kind !== "file");
   const bytes = texts.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
-  const advice = "Leave out old messages in the route.";
   const bytesMax = limits.VALUE_BYTES_MAX;
   if (bytes > bytesMax) {
-    const message = `Without their files, \`messages\` and \`body\` have ${bytes} bytes; at most ${bytesMax} are allowed. ${advice}`;
+    const message = `Without their files, \`body\` and the new messages have ${bytes} bytes; at most ${bytesMax} are allowed. Send a long text as a file.`;
     throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
-  }
-  if (pieces.length > CHAT_PIECES_MAX) {
-    const message = `A request may have ${CHAT_PIECES_MAX - 1} messages, and a file counts as two. ${advice}`;
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", message);
   }
 }
 

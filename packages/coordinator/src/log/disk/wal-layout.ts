@@ -98,6 +98,11 @@ export class LogLayout {
     return best;
   }
 
+  /** Whether a file begins after this entry or a later one, and the log may be cut there (C1). */
+  hasCutPointFrom(index: number): boolean {
+    return this.#segments.slice(1).some(({ baseIndex = -1 }) => baseIndex >= index);
+  }
+
   /** The index of the last entry before a segment. */
   baseOf(segment: number): number | undefined {
     return this.#segments.find(({ number }) => number === segment)?.baseIndex;

@@ -38,6 +38,8 @@ export interface WriteStep {
   readonly restart?: LogRestart;
   /** Files before this number are no longer needed. */
   readonly cut?: number;
+  /** Its batch begins a new file. */
+  readonly beginsSegment?: true;
 }
 
 /** The contents of one write, in order. The hard state comes last. */
@@ -151,7 +153,8 @@ export class SegmentWriter {
     const membership = set.membership === undefined ? undefined : confToPayload(set.membership);
     let bytes = recordBytes(0) + recordBytes(8);
     for (const step of set.steps) bytes += stepBytes(step);
-    const begins = set.steps[0]?.restart !== undefined && this.#end.offset > 0;
+    const begins =
+      set.steps[0]?.restart !== undefined || set.steps.some(({ beginsSegment }) => beginsSegment);
     const opensSegment =
       begins || this.#end.offset === 0 || this.#end.offset + bytes > this.#capacity;
     if (opensSegment)

@@ -290,6 +290,18 @@ export class WriteAheadLog implements DurableLog {
   }
 
   /**
+   * Makes it possible to cut the log behind this entry, which must have been written. Only whole files
+   * are removed, so this begins a new file if no later one exists.
+   */
+  prepareCut(index: number): void {
+    if (this.#failed !== undefined || this.#closing !== undefined) return;
+    if (this.#layout.hasCutPointFrom(index) || this.#waiting.some((step) => step.beginsSegment))
+      return;
+    this.#waiting.push({ ...SEAL, beginsSegment: true, done: () => undefined });
+    this.#writeWaiting();
+  }
+
+  /**
    * Writes what still waits, then closes. Resolves when no flush is running any more, also if the
    * log has failed.
    */

@@ -67,16 +67,31 @@ export class LogKeeper {
     this.#cancel = undefined;
   }
 
+  /** Cuts all files that nobody needs, and keeps no tail (eraser.ts). */
+  dropTail(): void {
+    const base = this.#options.log.cut({
+      upTo: this.#findUnneeded(),
+      tailEntries: 0,
+      tailBytes: 0,
+    });
+    if (base !== undefined) this.#options.onCut(base);
+  }
+
+  /** The last index that the durable state, a snapshot on its way and all live followers have. */
+  #findUnneeded(): number {
+    const { durableIndex, heldIndex, peers } = this.#options;
+    const live = peers().filter(({ silentMs }) => silentMs <= LIVE_PEER_MS);
+    return Math.min(durableIndex(), heldIndex(), ...live.map(({ match }) => match));
+  }
+
   pass(): void {
-    const { log, retention, durableIndex, heldIndex, peers, onCut } = this.#options;
+    const { log, retention, durableIndex, heldIndex, onCut } = this.#options;
     const { tailEntries, tailBytes, logBytesMax } = retention;
     const durable = Math.min(durableIndex(), heldIndex());
-    const live = peers().filter(({ silentMs }) => silentMs <= LIVE_PEER_MS);
-    const needed = Math.min(durable, ...live.map(({ match }) => match));
     const base =
       log.bytes > logBytesMax
         ? log.cut({ upTo: durable, tailEntries: 0, tailBytes: Math.min(tailBytes, logBytesMax) })
-        : log.cut({ upTo: needed, tailEntries, tailBytes });
+        : log.cut({ upTo: this.#findUnneeded(), tailEntries, tailBytes });
     if (base !== undefined) onCut(base);
   }
 }

@@ -81,6 +81,7 @@ export const conversationView = z
     chat: optional(z.object({ id: z.string(), title: z.string(), metadata: facts })).describe(
       "The stored chat of which it is a branch.",
     ),
+    temporary: optional(z.literal(true)).describe("It belongs to a temporary chat."),
     verified: optional(z.boolean()).describe(
       "Only with `verify`: whether the recomputed hash chain ends in `root`.",
     ),

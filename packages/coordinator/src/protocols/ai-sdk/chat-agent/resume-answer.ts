@@ -1,12 +1,12 @@
 /** `chats.resume` for a chat agent: chooses the request whose answer the page gets again. */
 import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
+import { readMessagesBackwards } from "../../../api/views/request-messages.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { PartPorts } from "../../parts/task-parts.ts";
 import type { StoredChat } from "../stored-chat.ts";
 import { sendAnswer } from "./answer-events.ts";
 import { replayContinuedMessage } from "./continued-message.ts";
-import { readMessagesBackwards } from "./request-messages.ts";
 
 /**
  * After a click or the result of a page's tool, the answer to a question goes on in a later request.

@@ -8,9 +8,13 @@ import type { ChatAgentRequest } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { refuseCommand } from "../store/application.ts";
-import { hasInputGuardrails } from "../store/guardrail-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { findRootTask } from "../store/version-choice.ts";
+import {
+  findRootTask,
+  getWorkerVersion,
+  hasAgent,
+  readAgentManifest,
+} from "../store/version-choice.ts";
 
 export function readChatRequestAt(
   tx: StateReader,
@@ -30,9 +34,19 @@ export function checkChatAgent(tx: StateReader, agent: string): string | undefin
   if (manifest.isChat !== true) {
     return `"${agent}" is an agent of \`defineAgent\`, so call \`client.streamChat\``;
   }
-  // No version of a team has both, but two versions may run together.
-  return hasInputGuardrails(tx)
-    ? "the team has guardrails, which only agents of `defineAgent` pass"
+  // A version with a chat agent has guardrails only on other agents. But two versions may run
+  // together, and in the other one this name may belong to an agent that must not be reached unchecked.
+  const isGuardedElsewhere = tx.workers().some((worker) => {
+    const version = getWorkerVersion(tx, worker);
+    return (
+      worker.state === "up" &&
+      worker.checksMessages === true &&
+      hasAgent(tx, version, agent) &&
+      readAgentManifest(tx, version, agent)?.isChat !== true
+    );
+  });
+  return isGuardedElsewhere
+    ? `another running version of the team has guardrails, and there "${agent}" is an agent of \`defineAgent\``
     : undefined;
 }
 

@@ -33,7 +33,8 @@ const RATER_LENGTH = 6;
  * Tasks of a space (tenant) teach nothing. All spaces share the lessons, so one could misroute the
  * messages of the others.
  */
-const mayTeach = ({ id, isStaffTry }: TaskRecord): boolean => spaceOf(id) === "" && !isStaffTry;
+const mayTeach = ({ id, isStaffTry, isTemporary }: TaskRecord): boolean =>
+  spaceOf(id) === "" && !isStaffTry && !isTemporary;
 
 /** One customer's "Hi" or "Yes" must not decide where those of all others go. */
 function isGreetingOrReply(tx: StateReader, { id }: TaskRecord): boolean {

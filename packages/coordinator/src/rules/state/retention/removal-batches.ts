@@ -42,6 +42,7 @@ export function continueRemoval(
   removal: RemovalRecord,
   budget: WorkBudget,
 ): RemovalRecord | undefined {
+  if (removal.isTemporary) app.tx.put(keys.erasure, { seq: app.seq });
   const task = removeTaskRecords(app, removal, budget);
   if (task.journals + task.steps + task.events + task.notes > 0) return { ...removal, task };
 

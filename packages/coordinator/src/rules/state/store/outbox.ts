@@ -55,6 +55,7 @@ export function fillOutbox({ tx, events, at }: Application): void {
       task.parent !== undefined ||
       // A receiver would pass it on to the user, who must not read it.
       task.isStaffTry ||
+      task.isTemporary ||
       !addToOutbox(tx, { task: task.id, event: n })
     )
       continue;

@@ -114,6 +114,8 @@ export function noteVersionFailure(
 ): Member | undefined {
   const { tx } = app;
   if (task.scores !== undefined || task.isStaffTry || !mayBlameVersion(error)) return undefined;
+  // The reason for a rollback is kept, and its error may quote the chat.
+  if (task.isTemporary) return undefined;
 
   const version = findVersionByWorkerId(tx, member.worker);
   // These steps were running when the version was taken back.

@@ -79,6 +79,8 @@ export function addTask(
     origin.parent === undefined &&
     origin.scores === undefined &&
     !command.staffTry?.isCalled &&
+    // The guardrails are those of other agents (checkChatAgent).
+    command.chatRequest === undefined &&
     hasInputGuardrails(tx);
 
   // 1. End the tasks that this one replaces. A message with guardrails interrupts others only once
@@ -237,6 +239,7 @@ function createTaskRecord(
     ...(command.traceparent && { traceparent: command.traceparent }),
     ...(command.staffTry && { isStaffTry: true }),
     ...(command.chatRequest && { isForChatAgent: true }),
+    ...(command.isTemporary && { isTemporary: true }),
     ...(command.hasPage && { hasPage: command.hasPage }),
     ...(command.startAt === undefined || command.startAt <= app.at
       ? {}

@@ -37,6 +37,8 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   const { tx } = app;
   const task = tx.task(id);
   if (task?.phase !== "ended" || task.parent !== undefined) return;
+  // No other model gets to read a temporary chat.
+  if (task.isTemporary) return;
   if (task.scores !== undefined) {
     if (task.scores.name === TITLE_TASK) noteTitle(app, task, task.scores.task);
     else recordScore(app, task, task.scores);

@@ -98,6 +98,7 @@ export function openCall(
       ...computeCallLimits(app, caller, order),
       ...labelsOf(caller),
       ...(caller.isStaffTry && { staffTry: {} }),
+      ...(caller.isTemporary && { isTemporary: true }),
       ...(files === undefined ? {} : { files }),
     },
     parent,

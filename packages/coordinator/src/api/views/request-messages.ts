@@ -1,10 +1,16 @@
 /** Reads the last messages of a chat agent's stored request, without loading the whole chat. */
+import type { StoredBody } from "@triad/protocol";
 import type { UiChunk } from "@triad/protocol/words";
-import { listChatSpans } from "../../../rules/state/conversations/chat-agents.ts";
-import type { TaskRecord } from "../../../rules/state/records/records.ts";
-import type { PartPorts } from "../../parts/task-parts.ts";
+import { listChatSpans } from "../../rules/state/conversations/chat-agents.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-export interface RequestMessage {
+interface Ports {
+  readonly state: StateReader;
+  readonly readBody: (body: StoredBody) => Promise<string>;
+}
+
+interface RequestMessage {
   readonly id?: string;
   readonly role: string;
   readonly metadata?: unknown;
@@ -13,7 +19,7 @@ export interface RequestMessage {
 
 /** The newest first. Each message is a line of JSON, and the first line is the request's `body`. */
 export async function* readMessagesBackwards(
-  { state, readBody }: PartPorts,
+  { state, readBody }: Ports,
   task: TaskRecord,
 ): AsyncGenerator<RequestMessage, void> {
   const spans = listChatSpans(state, task, state.input(task.id)?.chatRequest) ?? [];

@@ -1,0 +1,18 @@
+/** In `triad dev`, a route without a key may leave out `user`. With its production key, it can't. */
+import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
+import type { AdapterPorts } from "../adapter-ports.ts";
+import type { StoredChat } from "./stored-chat.ts";
+
+const WARNING =
+  "a chat request came without a user. In production, a key with only the permission `chat` rejects it with TRIAD_USER_MISSING. " +
+  "Pass `user`, and give each guest an id of their own, for example in a cookie";
+
+/** The coordinators that have warned. Once is enough. */
+const warned = new WeakSet<AdapterPorts>();
+
+export function warnOfGuest(ports: AdapterPorts, { request }: AdapterCall, chat: StoredChat): void {
+  if (ports.isDev && chat.user === undefined && !warned.has(ports)) {
+    warned.add(ports);
+    request.log.warn(WARNING);
+  }
+}
