@@ -242,6 +242,25 @@ describe.each(SDKS)("with the package $ai", (sdk) => {
     expect(await listStatuses()).toEqual(["completed", "cancelled"]);
   });
 
+  it("tells the model the result of a call that the page has missed", async () => {
+    app.world.plan = ["pay"];
+    const page = open();
+    await page.sendMessage({ text: "Pay." });
+    const atBank = app.world.hold("pay");
+    await click(page, true);
+    const bank = await atBank;
+    await page.stop();
+    await expect.poll(() => page.status).toBe("ready");
+    const atModel = app.world.hold("text 2");
+    bank.end("receipt 7");
+    await atModel;
+
+    await page.sendMessage({ text: "Did it work?" });
+    await finish(page, 3);
+    expect(app.world.bodies[2]).toContain("receipt 7");
+    expect(app.world.runs).toHaveLength(1);
+  });
+
   it("lets no click interrupt an approved tool", async () => {
     app.world.plan = ["pay"];
     const first = open();

@@ -31,6 +31,11 @@ export {
   omitHiddenEvents,
   readMarker,
 } from "./conversation/hidden-events.ts";
+export {
+  OPEN_CALLS_MAX,
+  type OpenCall,
+  type OpenCallState,
+} from "./conversation/interrupted-calls.ts";
 export { findOmissions } from "./conversation/left-out.ts";
 export {
   OMITTED_CALLS_LENGTH_MAX,

@@ -55,7 +55,10 @@ class Page {
   readonly done: Promise<void>;
 
   constructor(version: 6 | 7, answer: ReadableStream | undefined) {
-    this.done = this.read(version, answer ?? ReadableStream.from([]));
+    this.done = this.read(
+      version,
+      answer ?? new ReadableStream({ start: (empty) => empty.close() }),
+    );
   }
 
   private async read(version: 6 | 7, stream: ReadableStream<UIMessageChunk>): Promise<void> {

@@ -1,6 +1,11 @@
 /** Commands and messages about what a team remembers of its users. From feature level 3. */
 import { z } from "zod";
 import { who } from "../api/access.ts";
+import {
+  OPEN_CALLS_MAX,
+  openCallSchema,
+  openCallStateSchema,
+} from "../conversation/interrupted-calls.ts";
 import { omittedCallsQuerySchema, omittedCallsSchema } from "../conversation/omitted-calls.ts";
 import * as limits from "../limits.ts";
 import { outcomeSchema } from "../tasks/effects.ts";
@@ -66,6 +71,8 @@ export const readMemory = z.object({
   taskEnd: optional(z.literal(true)),
   /** In place of exchanges: the calls that a shorter history leaves out. From 0.8.0. */
   omittedCalls: optional(omittedCallsQuerySchema),
+  /** In place of exchanges: what became of these calls of a chat agent. */
+  openCalls: optional(list(openCallSchema, OPEN_CALLS_MAX)),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
@@ -89,5 +96,7 @@ export const memoryPage = z.object({
   /** For `taskEnd`, if the task was cancelled or has failed, and its work is being undone. */
   isUndoing: optional(z.literal(true)),
   omittedCalls: optional(omittedCallsSchema),
+  /** For `openCalls`, in their order. It may end early. */
+  openCalls: optional(list(openCallStateSchema, OPEN_CALLS_MAX)),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

@@ -11,7 +11,6 @@ import { isUnusedApproval } from "../../rules/state/conversations/chat-approvals
 import { getSkillIndex } from "../../rules/state/store/skill-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { packRequest } from "./chat-pieces.ts";
-import { closeInterruptedCalls } from "./interrupted-calls.ts";
 
 interface Message {
   readonly role: string;
@@ -37,8 +36,7 @@ interface ChatAgentOrder {
 
 /** @throws TriadError TRIAD_AGENT_UNKNOWN, TRIAD_BODY_TOO_LARGE */
 export function buildChatAgentOrder(state: StateReader, request: RouteRequest): ChatAgentOrder {
-  const { space, user, conversation, body = {} } = request;
-  const messages = closeInterruptedCalls(state, conversation, request.messages);
+  const { space, user, conversation, messages, body = {} } = request;
   const to = request.agent ?? findOnlyChatAgent(state);
 
   const [kept, denied] = [new Set<string>(), new Set<string>()];

@@ -1,0 +1,112 @@
+/**
+ * Completes the tool calls that Stop or a closed connection has left without a result. The AI SDK
+ * rejects a history with such a call, and if the call were dropped, the model might repeat it.
+ *
+ * Other calls without a result stay as they are, such as a question that the user has ignored.
+ * Triad has not interrupted them, so the application decides what they mean.
+ */
+import { limits, loadOutcome } from "@triad/protocol";
+import { OPEN_CALLS_MAX, type OpenCall, type OpenCallState } from "@triad/protocol/internal";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import { asJson } from "../tools/json-value.ts";
+import { shortenToolName } from "../tools/tool-names.ts";
+import type { ChatStepPorts } from "./chat-ports.ts";
+import { readResult } from "./tool-run.ts";
+
+interface ToolPart {
+  readonly type: string;
+  readonly toolName?: unknown;
+  readonly toolCallId?: unknown;
+  readonly state?: unknown;
+  readonly output?: unknown;
+  readonly preliminary?: unknown;
+  readonly providerExecuted?: unknown;
+  readonly approval?: { readonly approved?: unknown } | null;
+}
+
+interface Message {
+  readonly id?: string;
+  readonly role: string;
+  readonly parts: ToolPart[];
+}
+
+interface OpenPart {
+  readonly call: OpenCall;
+  readonly part: ToolPart;
+  replace(part: ToolPart): void;
+}
+
+const OUTCOME_UNKNOWN =
+  "The answer was interrupted before this call returned its result. The outcome is unknown: the call may have happened.";
+const NOT_APPROVED = "The answer was interrupted before this call was approved, so it did not run.";
+const OPEN_STATES: readonly unknown[] = [
+  "input-available",
+  "approval-requested",
+  "approval-responded",
+];
+
+/** Changes the messages in place. */
+export async function completeInterruptedCalls(
+  messages: readonly Message[],
+  ports: ChatStepPorts,
+): Promise<void> {
+  const open = [...listOpenParts(messages)];
+  while (open.length > 0) {
+    const states = await ports.readOpenCalls(open.slice(0, OPEN_CALLS_MAX).map(({ call }) => call));
+    // A coordinator of 0.9.0 does not know the question.
+    if (states.length === 0) {
+      return;
+    }
+    for (const [n, { part, replace }] of open.splice(0, states.length).entries()) {
+      replace(await completeCall(part, states[n] as OpenCallState, ports));
+    }
+  }
+}
+
+/** Skips the last message, because the request may continue it. */
+function* listOpenParts(messages: readonly Message[]): Generator<OpenPart> {
+  let question: string | undefined;
+  for (const { id, role, parts } of messages.slice(0, -1)) {
+    question = role === "user" ? id : question;
+    for (const [index, part] of parts.entries()) {
+      if (!lacksResult(part)) {
+        continue;
+      }
+      const name = String(part.toolName ?? part.type.slice("tool-".length));
+      const call = {
+        name: shortenToolName(name).toWellFormed(),
+        toolCall: String(part.toolCallId).slice(0, limits.KEY_LENGTH_MAX).toWellFormed(),
+        messages: [id, question].flatMap((one) => one?.toWellFormed() ?? []),
+      };
+      yield { call, part, replace: (completed) => void parts.splice(index, 1, completed) };
+    }
+  }
+}
+
+/** Only the provider can give a result to a call of its own tool. */
+const lacksResult = ({ toolCallId, state, preliminary, providerExecuted }: ToolPart): boolean =>
+  toolCallId !== undefined &&
+  providerExecuted !== true &&
+  (OPEN_STATES.includes(state) || preliminary === true);
+
+async function completeCall(
+  part: ToolPart,
+  { isInterrupted, outcome }: OpenCallState,
+  { readBody }: ChatStepPorts,
+): Promise<ToolPart & { readonly errorText?: string }> {
+  if (!isInterrupted) {
+    return part;
+  }
+  const { output: _output, preliminary: _preliminary, approval, ...call } = part;
+  const granted = approval?.approved === true && { approval };
+  if (outcome?.kind === "returned") {
+    const { value } = await loadOutcome(outcome, readBody);
+    const output = asJson(readResult(textToValue(value)));
+    return { ...call, ...granted, state: "output-available", output };
+  }
+  if (approval?.approved === false) {
+    return { ...call, approval, state: "output-denied" };
+  }
+  const errorText = part.state === "approval-requested" ? NOT_APPROVED : OUTCOME_UNKNOWN;
+  return { ...call, ...granted, state: "output-error", errorText };
+}
