@@ -78,6 +78,10 @@ export default defineTeam({
     job("sleeping", (turn) => turn.sleep("1d")),
     job("signalled", (turn) => turn.waitFor("${edit("paid", "settled")}")),
     job("typed", ask, { input: z.object({ guests: z.number().max(${edit("9", "5")}) }) }),
+    job("extended", async (turn) => {
+      ${edit("", 'await write(turn, "mail", {});')}
+      await ask(turn);
+    }, { input: z.object({ ${edit("", "ref: z.number().default(() => Math.random())")} }) }),
     job("caller", (turn) => turn.call("renamed", { input: "order 3" })),
     member("first", "note"),
     member("second", "${edit("note", "remark")}"),

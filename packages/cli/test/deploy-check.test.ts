@@ -69,6 +69,7 @@ beforeAll(async () => {
     context: { to: "context", runtimeContext: { plan: "gold" } },
     small: { to: "typed", input: '{"guests":2}' },
     big: { to: "typed", input: '{"guests":9}' },
+    extended: { to: "extended", input: "{}" },
     ensemble: { requires: { review: 1 }, strategy: { kind: "ensemble", agents: 2 } },
   };
   for (const [name, order] of Object.entries(orders))
@@ -112,6 +113,7 @@ it("says what each task would do, without a call, a model request or a write", a
     renamed: "stops",
     signalled: "stops",
     big: "stops",
+    extended: "stops",
     ensemble: "stops",
     removed: "stops",
     reshaped: "stops",
@@ -121,7 +123,7 @@ it("says what each task would do, without a call, a model request or a write", a
     reading: "unknown",
     fetching: "unknown",
   });
-  expect(report.counts).toEqual({ fits: 7 + SLEEPERS, stops: 7, asksAgain: 1, unknown: 4 });
+  expect(report.counts).toEqual({ fits: 7 + SLEEPERS, stops: 8, asksAgain: 1, unknown: 4 });
   // The subagent of `caller` has the same cause.
   expect(report.groups.find(({ agent }) => agent === "renamed")).toMatchObject({
     count: 2,
@@ -147,7 +149,7 @@ it("prints the groups for a key that may only read, which can't decrypt a contex
   expect(out).toMatch(/unknown: 1 task of context.*\n.*decrypt.*\n.*TRIAD_CONTEXT_KEY/);
   expect(out).toMatch(/unknown: 1 task of fetching.*\n.*use the network/);
   expect(out).toMatch(
-    /Checked 319 waiting tasks .*\nfits 306, unknown 5, asks again 1, stops 7\n$/,
+    /Checked 320 waiting tasks .*\nfits 306, unknown 5, asks again 1, stops 8\n$/,
   );
   expect(out).not.toContain("must not reach");
 

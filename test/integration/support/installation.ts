@@ -61,6 +61,8 @@ export class Installation implements Disposable {
     symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
     mkdirSync(join(this.folder, "node_modules/@ai-sdk"), { recursive: true });
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
+    // For the schemas of a team that is added.
+    symlinkSync(join(root, "node_modules/zod"), join(this.folder, "node_modules/zod"));
     for (const name of DROPPED)
       symlinkSync(
         join(root, "packages/testkit/node_modules", name),

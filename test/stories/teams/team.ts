@@ -1,8 +1,9 @@
 /** One team for all stories. Each story has a space, and its tools are built from its traits. */
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
-import { type DefaultsVersion, getDefaults } from "@triad/protocol";
+import { type DefaultsVersion, getDefaults, TriadError } from "@triad/protocol";
 import {
   convertToModelMessages,
   tool as defineSdkTool,
@@ -256,17 +257,31 @@ async function register(turn: Turn): Promise<void> {
   }
 }
 
+/** Each parse makes another id, so a start that parses the input again shows. */
+const scribeInput = z.string().transform((message) => ({ message, id: randomUUID() }));
+
+async function checkInputId(turn: Turn, id: string): Promise<void> {
+  const first = await turn.effect("read input", {}, () => id, { readOnly: true });
+  if (first !== id) throw new TriadError("TRIAD_INTERNAL", "the typed input has changed");
+}
+
 const handWritten = defineAgent({
   name: "scribe",
+  input: scribeInput,
   contextTokens: 100_000,
   timeoutMs: STEP_TIMEOUT_MS,
   concurrency: 256,
-  async step(turn) {
+  async step(turn, { message, id }) {
+    // Half of the tasks get their message from a hand-off.
+    if (turn.step === 1 && message.length % 2 === 0)
+      return turn.handoff({ to: "scribe", input: message });
+
+    await checkInputId(turn, id);
     await register(turn);
     const tools = { ...(await createTools(turn)), ask_clerk: askClerk };
     const { text } = await turn.generate({
       system: "Help.",
-      prompt: turn.input,
+      prompt: message,
       tools,
       stream: true,
     });
