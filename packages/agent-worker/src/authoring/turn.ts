@@ -78,7 +78,7 @@ export interface HandoffOptions extends ResultOptions {
   /**
    * The input of the next agent, which must have a `step`. An object is passed as JSON. Default: an
    * agent with an `input` schema keeps the input that it had in this task, or gets the task's input.
-   * @example turn.handoff({ to: "refund", input: { order, percent: 20 } })
+   * @example input: { order: 7, percent: 20 }
    */
   readonly input?: string | object;
 }

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
 import { manifestSchema } from "../team/triple.ts";
-import { list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
+import { frozen, list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
 
 /** SHA-256 in hex. */
 const digest = text(64);
@@ -24,7 +24,7 @@ export const registerTeam = z.object({
   /** Share of the tasks for a new version. If absent: all. */
   share: optional(shareOfTasks),
   /** The labels of the team's declared models. From feature level 8, like `modelCheck`. */
-  models: optional(z.array(z.string()).readonly()),
+  models: optional(frozen(z.array(z.string()))),
   /** `open`: the worker would test new models first. `refused`: it has, and one has refused. */
   modelCheck: optional(
     z.discriminatedUnion("state", [

@@ -5,7 +5,7 @@
  */
 import { z } from "zod";
 import { SHAPED_EVENTS_MAX } from "../limits.ts";
-import { id, list, type Shape, whole } from "../wire/schema-parts.ts";
+import { frozen, id, list, type Shape, whole } from "../wire/schema-parts.ts";
 
 /** The numbers of the first and the last event. */
 export type EventRange = readonly [from: number, to: number];
@@ -13,7 +13,7 @@ export type EventRange = readonly [from: number, to: number];
 export const historyShapeSchema = z.object({
   /** The last event that the sender has compared with the route's messages. */
   upTo: whole,
-  hidden: list(z.tuple([whole, whole]).readonly(), SHAPED_EVENTS_MAX),
+  hidden: list(frozen(z.tuple([whole, whole])), SHAPED_EVENTS_MAX),
   /** What follows the events that stay: the copy of an event, or the next of `imported`. */
   appended: list(z.union([whole, z.literal("imported")]), SHAPED_EVENTS_MAX),
   /** The tasks for which `removed` of their chat message changes. */

@@ -6,6 +6,7 @@ import { utf8Length } from "../text/utf8.ts";
 import { bodyRefSchema, storedBodySchema } from "../wire/body.ts";
 import {
   factsDeltaSchema,
+  frozen,
   id,
   list,
   optional,
@@ -107,7 +108,7 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
      * Those of them that another call had changed meanwhile. Absent if the changes are to be merged,
      * as before `defaults: "0.8"`.
      */
-    overwritten: optional(z.array(z.string()).readonly()),
+    overwritten: optional(frozen(z.array(z.string()))),
     /**
      * The files that the call has made for the answer. They count if its step commits them. From
      * feature level 4, like `isPrivate`.
@@ -120,12 +121,12 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     /** From feature level 5. */
     modelOutput: optional(modelOutputSchema),
     /** From feature level 8. */
-    keyNotes: optional(keyNotesSchema),
+    keyNotes: optional(frozen(keyNotesSchema.unwrap())),
   }),
   z.object({
     kind: z.literal("threw"),
     error: taskErrorSchema,
-    keyNotes: optional(keyNotesSchema),
+    keyNotes: optional(frozen(keyNotesSchema.unwrap())),
   }),
 ]);
 /** The recorded result of a call. */

@@ -44,6 +44,9 @@ export const list = <T extends z.ZodType>(item: T, max: number, min = 0) =>
       "not a list of an allowed length",
     )
     .pipe(z.array(item));
+/** Zod's `readonly` also freezes a value that has failed its check, and throws if that is bytes. */
+export const frozen = <T extends z.ZodArray | z.ZodTuple>(array: T) =>
+  z.custom<z.input<z.ZodReadonly<T>>>(Array.isArray, "not a list").pipe(z.readonly(array));
 export const table = <T extends z.ZodType>(key: z.ZodType<string, string>, value: T, max: number) =>
   z
     .custom<Record<string, unknown>>(
