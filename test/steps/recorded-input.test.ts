@@ -161,6 +161,15 @@ describe("after a deployment", () => {
     expect(last).toEqual(after);
   });
 
+  it("a new field is derived from the recorded default", async () => {
+    const job = await begin();
+    const withNote = first.extend({ note: z.string().optional() });
+    job.deploy(withNote.transform((order) => ({ ...order, ref: `order-${order.id}` })));
+    expect(await job.signal("packed", "delivered")).toBe("completed");
+    const recorded = Object(job.seen[0]);
+    expect(job.seen.at(-1)).toEqual({ ...recorded, ref: `order-${recorded.id}` });
+  });
+
   it("a new transform, description or value of a default does not reach the task", async () => {
     const job = await begin();
     const euros = z.number().refine(() => false);
@@ -187,6 +196,12 @@ describe("after a deployment", () => {
   it.each<[string, Schema, string]>([
     ["a changed value", inCents, 'would change the field "euros"'],
     ["a renamed field", renamed, 'would change the field "euros"'],
+    ["a renamed default", first.omit({ id: true }).extend({ orderId: id }), 'field "id"'],
+    [
+      "a field that is renamed to an optional one",
+      first.omit({ euros: true }).extend({ amount: z.number().optional() }),
+      'field "euros"',
+    ],
     ["a default of another type", first.extend({ id: z.number().default(1) }), 'field "id"'],
     ["a stricter rule", stricter, "euros: Too small"],
   ])("%s stops the task until a rollback", async (_name, schema, reason) => {

@@ -5,9 +5,10 @@
 import { hash } from "node:crypto";
 import { type Dispatch, limits, loadOutcome, TriadError, utf8Length } from "@triad/protocol";
 import type { Checked } from "../authoring/answer-schema.ts";
-import { describeInputSchema } from "../authoring/input/input-schema.ts";
+import { describeInputSchema, digestName } from "../authoring/input/input-schema.ts";
 import { mergeInput } from "../authoring/input/merge-input.ts";
 import { parseInput, readGivenInput, readRawInput } from "../authoring/input/parse-input.ts";
+import { reparseInput } from "../authoring/input/reparse-input.ts";
 import {
   fillByParsing,
   fillFrom,
@@ -35,6 +36,8 @@ interface InputRecord {
   readonly source: string;
   /** The digest of the JSON Schema, if there is one. */
   readonly schema: string | undefined;
+  /** The digests of the names of its fields. */
+  readonly names: readonly string[];
   readonly version: string | undefined;
   readonly diff: ValueDiff;
 }
@@ -119,7 +122,7 @@ export class StepInput implements OpenInput {
     const isChangeShown = !isSameCode && (last.schema ?? this.digest) !== undefined;
     const mayStop = dispatch.undoes !== true;
 
-    const parsed = await parseInput(dispatch.input, schema);
+    const parsed = await reparseInput(dispatch.input, schema, this.applyDiff(last.diff));
     if ("problem" in parsed) {
       if (mayStop && (isChangeShown || (!isSameCode && this.lacksField(last, parsed))))
         await this.stopAsInvalid(parsed.problem, true);
@@ -161,7 +164,8 @@ export class StepInput implements OpenInput {
   private async save(diff: ValueDiff): Promise<void> {
     const { notes, surroundings } = this.parts;
     const { source, digest: schema } = this;
-    const record: InputRecord = { source, schema, version: surroundings.version, diff };
+    const names = describeInputSchema(this.parts.schema).nameDigests;
+    const record: InputRecord = { source, schema, names, version: surroundings.version, diff };
     notes.deferParsed(JSON.stringify(record));
     // Code outside of effects may use a new id too, for example in a log or in live text.
     if (hasOwnValues(diff) && !notes.hasRecordedCalls) await notes.untilRecorded();
@@ -238,9 +242,13 @@ export class StepInput implements OpenInput {
     );
   }
 
-  private merge({ diff }: InputRecord, parsed: unknown): ReturnType<typeof mergeInput> {
+  private merge({ diff, names }: InputRecord, parsed: unknown): ReturnType<typeof mergeInput> {
     const { dispatch, schema } = this.parts;
-    return mergeInput(this.applyDiff(diff), parsed, readGivenInput(dispatch.input, schema));
+    const earlier = new Set(names);
+    return mergeInput(this.applyDiff(diff), parsed, readGivenInput(dispatch.input, schema), {
+      addsField: describeInputSchema(schema).nameDigests.some((name) => !earlier.has(name)),
+      hadField: (name) => earlier.has(digestName(name)),
+    });
   }
 
   private applyDiff(diff: ValueDiff): unknown {

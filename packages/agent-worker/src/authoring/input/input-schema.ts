@@ -13,6 +13,8 @@ export interface InputSchema {
   readonly digest: string | undefined;
   /** The names of its fields, in all branches of a union. */
   readonly fields: ReadonlySet<string>;
+  /** Short digests of the names of all fields, also of nested ones. */
+  readonly nameDigests: readonly string[];
 }
 
 /** The keywords whose values are schemas by name, and those whose values are data. */
@@ -21,6 +23,7 @@ const DATA = ["default", "const", "enum", "examples"];
 /** They don't change what a schema accepts or returns. */
 const ANNOTATIONS = ["$schema", "$comment", "title", "description", "examples", "deprecated"];
 const DIGEST_LENGTH = 16;
+const NAME_DIGEST_LENGTH = 4;
 
 const described = new WeakMap<object, InputSchema>();
 
@@ -33,16 +36,24 @@ export function describeInputSchema(schema: AnswerSchema<unknown>): InputSchema 
 function describe(schema: AnswerSchema<unknown>): InputSchema {
   const [first, second] = [stringifySchema(schema), stringifySchema(schema)];
   if (first === undefined || second === undefined)
-    return { jsonSchema: undefined, digest: undefined, fields: new Set() };
+    return { jsonSchema: undefined, digest: undefined, fields: new Set(), nameDigests: [] };
 
   const jsonSchema = JSON.parse(first) as JsonSchema;
-  const normalized = mapSchemas(jsonSchema, undefined, normalize);
+  const names = new Set<string>();
+  const normalized = mapSchemas(jsonSchema, undefined, (one) => {
+    for (const name of Object.keys(one.properties ?? {})) names.add(name);
+    return normalize(one);
+  });
   return {
     jsonSchema: mapSchemas(jsonSchema, JSON.parse(second), omitComputedDefault) as JsonSchema,
     digest: hash("sha256", JSON.stringify(normalized), "base64url").slice(0, DIGEST_LENGTH),
     fields: new Set(listBranches(jsonSchema).flatMap((one) => Object.keys(one.properties ?? {}))),
+    nameDigests: [...names].map(digestName),
   };
 }
+
+export const digestName = (name: string): string =>
+  hash("sha256", name, "base64url").slice(0, NAME_DIGEST_LENGTH);
 
 /** A schema, and all that its `$ref`, `anyOf`, `oneOf` and `allOf` lead to. */
 export function listBranches(schema: unknown, root: unknown = schema): readonly JsonSchema[] {

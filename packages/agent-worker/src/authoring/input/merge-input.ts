@@ -12,7 +12,14 @@ export interface MergedInput {
   readonly conflict: readonly string[] | undefined;
 }
 
+/** How the fields of the schema have changed since the input was recorded. */
+export interface SchemaChange {
+  readonly addsField: boolean;
+  hadField(name: string): boolean;
+}
+
 interface Position {
+  readonly change: SchemaChange;
   readonly recorded: unknown;
   readonly parsed: unknown;
   readonly raw: unknown;
@@ -20,8 +27,12 @@ interface Position {
   readonly isDefault: boolean;
 }
 
-export const mergeInput = (recorded: unknown, parsed: unknown, raw: unknown): MergedInput =>
-  merge({ recorded, parsed, raw, isDefault: false });
+export const mergeInput = (
+  recorded: unknown,
+  parsed: unknown,
+  raw: unknown,
+  change: SchemaChange,
+): MergedInput => merge({ change, recorded, parsed, raw, isDefault: false });
 
 const agree = (value: unknown): MergedInput => ({
   changed: value,
@@ -47,9 +58,9 @@ function merge(position: Position): MergedInput {
 const hasSameType = (a: unknown, b: unknown): boolean =>
   a == null || b == null || Object.getPrototypeOf(a) === Object.getPrototypeOf(b);
 
-function mergeItems(recorded: unknown[], parsed: unknown[], { raw, isDefault }: Position) {
+function mergeItems(recorded: unknown[], parsed: unknown[], { change, raw, isDefault }: Position) {
   const items = parsed.map((item, i) =>
-    merge({ recorded: recorded[i], parsed: item, raw: getOwn(raw, i), isDefault }),
+    merge({ change, recorded: recorded[i], parsed: item, raw: getOwn(raw, i), isDefault }),
   );
   return {
     changed: items.map(({ changed }) => changed),
@@ -61,13 +72,14 @@ function mergeItems(recorded: unknown[], parsed: unknown[], { raw, isDefault }: 
 function mergeFields(
   recorded: Record<string, unknown>,
   parsed: Record<string, unknown>,
-  { raw, isDefault }: Position,
+  { change, raw, isDefault }: Position,
 ): MergedInput {
   const isLeftOut = (key: string): boolean =>
     isDefault || (isPlainObject(raw) && !Object.hasOwn(raw, key));
   const fields = Object.keys(parsed).map((key): [string, MergedInput] => [
     key,
     merge({
+      change,
       recorded: getOwn(recorded, key),
       parsed: parsed[key],
       raw: getOwn(raw, key),
@@ -78,9 +90,11 @@ function mergeFields(
   const removed = Object.entries(recorded).filter(
     ([key, value]) => !Object.hasOwn(parsed, key) && listUnstorableFields(value).length === 0,
   );
-  // If a field of the caller goes and another one comes, a default may replace the caller's value.
+  // If one field goes and another one comes, it may be a rename, which would lose the recorded value.
   const hasNewField = Object.keys(parsed).some((key) => !Object.hasOwn(recorded, key));
-  const [renamed] = (hasNewField && removed.find(([key]) => !isLeftOut(key))) || [];
+  const mayBeRenamed = (key: string): boolean =>
+    change.hadField(key) ? hasNewField || change.addsField : hasNewField && !isLeftOut(key);
+  const [renamed] = removed.find(([key]) => mayBeRenamed(key)) ?? [];
   return {
     changed: Object.fromEntries([
       ...fields.map(([key, { changed }]) => [key, changed]),
