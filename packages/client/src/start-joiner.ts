@@ -28,6 +28,13 @@ interface IncomingPart {
   delta?: UiChunk;
 }
 
+interface Progress {
+  latest: UiChunk;
+  count: number;
+  /** Set while a later start catches up: how many results it may still skip, and up to which size. */
+  catchUp?: { left: number; readonly length: number } | undefined;
+}
+
 const STREAMED = /^(text|reasoning|tool-input)-(start|delta|end|available|error)$/;
 const CALL_ENDS = /^tool-(?:output-|input-error)/;
 const ENDS: readonly string[] = ["finish-step", "finish", "error"];
@@ -53,6 +60,8 @@ export class StartJoiner {
   private readonly changedData = new Set<string>();
   /** The calls that the page has without a result. */
   private readonly runningCalls = new Set<unknown>();
+  /** By the id of a call: the preliminary results that the page has got. */
+  private readonly progress = new Map<unknown, Progress>();
   private step = 0;
   /** Of the latest step. */
   private calls = { whole: 0, broken: 0 };
@@ -73,6 +82,9 @@ export class StartJoiner {
     this.incoming.clear();
     this.seen.clear();
     this.changedData.clear();
+    for (const call of this.progress.values()) {
+      call.catchUp = { left: call.count, length: JSON.stringify(call.latest).length };
+    }
     this.step = 0;
   }
 
@@ -221,6 +233,9 @@ export class StartJoiner {
     if (chunk["transient"] !== true && !this.count(chunk)) {
       return;
     }
+    if (chunk["preliminary"] === true && !this.isProgress(chunk)) {
+      return;
+    }
 
     if (type === "start-step") {
       this.calls = { whole: 0, broken: 0 };
@@ -246,6 +261,19 @@ export class StartJoiner {
     for (const [key, count] of this.seen) {
       this.sent.set(key, count);
     }
+  }
+
+  /**
+   * A restarted tool yields its preliminary results again, and the page must not rewind. A replay may
+   * need fewer results to get as far, so a result also passes if it is larger than the page's.
+   */
+  private isProgress(chunk: UiChunk): boolean {
+    const { count = 0, catchUp } = this.progress.get(chunk["toolCallId"]) ?? {};
+    if (catchUp && catchUp.left-- > 0 && JSON.stringify(chunk).length <= catchUp.length) {
+      return false;
+    }
+    this.progress.set(chunk["toolCallId"], { latest: chunk, count: count + 1 });
+    return true;
   }
 
   /** Returns whether the page lacks the chunk. */

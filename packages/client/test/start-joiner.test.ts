@@ -123,3 +123,20 @@ it.each([
   const step = addsStep ? " start-step message-metadata finish-step" : "";
   expect(sent.join(" ")).toBe(`${types}${step} abort`);
 });
+
+it.each([
+  [["a", "ab", "abc", "done"], ["done"]],
+  [["ab", "abcd"], ["abcd"]],
+  [["a", "b", "c", "d"], ["d"]],
+])("does not rewind the preliminary results of a restarted tool: %j", (later, expected) => {
+  const start = (outputs: readonly string[]): UiChunk[] =>
+    outputs.map((output) => ({
+      type: "tool-output-available",
+      toolCallId: "1",
+      output,
+      preliminary: true,
+    }));
+  const earlier = ["a", "ab", "abc"];
+  const outputs = join(start(earlier), start(later)).map(({ output }) => output);
+  expect(outputs).toEqual([...earlier, ...expected]);
+});
