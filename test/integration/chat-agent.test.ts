@@ -205,7 +205,7 @@ it("asks no model once the budget is spent", async () => {
 
 it("keeps an answer for resume, export and the run's tree, until its user is erased", async () => {
   const page = new AppPage(house.owner);
-  await page.say("write");
+  await page.say("write+card");
   expect(await Array.fromAsync((await resume(page)) ?? [])).toEqual(page.chunks);
   expect(await resume(page, { user: "bob" })).toBeUndefined();
   const [{ task = "" } = {}] = await listTasks(page);
@@ -221,7 +221,7 @@ it("keeps an answer for resume, export and the run's tree, until its user is era
   for (const view of views) {
     expect(JSON.stringify(view)).toContain("write");
     expect(JSON.stringify(view)).toContain("Answer 2");
-    expect(JSON.stringify(view)).not.toMatch(/start-step|in place of/);
+    expect(JSON.stringify(view)).not.toMatch(/start-step|in place of|triad:chunks/);
   }
   expect((await house.owner.task(task)).usage).toEqual({
     tokensIn: 200,

@@ -17,6 +17,7 @@ export {
   type ChatApproval,
   type ChatSpan,
   nameApproval,
+  TOOL_CHUNKS_FIELD,
 } from "./commands/chat-agents.ts";
 export type { FreeKey } from "./commands/free-key.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";

@@ -99,7 +99,7 @@ export class CallMaker {
     if (last === undefined || place === undefined) return never();
     const ended = attachKeyNotes(call, last, progress);
 
-    if (phase.is === "returned")
+    if (phase.is === "returned" && !phase.isAborted)
       ports.warn(
         `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
       );

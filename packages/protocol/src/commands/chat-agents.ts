@@ -15,6 +15,8 @@ export const CHAT_PIECES_MAX = 8_192;
 export const CHAT_APPROVALS_MAX = 1_024;
 /** The name of the notes that hold an answer's chunks. */
 export const CHAT_ANSWER_NOTE = "chat.answer";
+/** If a tool has written chunks for the page, its recorded result has this field beside `output`. */
+export const TOOL_CHUNKS_FIELD = "triad:chunks";
 
 /** Pieces that no earlier request of the chat had, one after the other. */
 const pack = z.object({

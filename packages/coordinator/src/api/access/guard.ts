@@ -140,7 +140,7 @@ export class Guard {
     if (caller.subject === undefined)
       throw new TriadError(
         "TRIAD_USER_MISSING",
-        `${caller.who} acts for one person. Name that person in the header Triad-User.`,
+        `${caller.who} acts for one person. Name that person in the header Triad-User, or in the client's option \`user\`.`,
       );
     throw new TriadError(
       "TRIAD_FORBIDDEN",

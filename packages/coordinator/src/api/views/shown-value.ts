@@ -4,6 +4,7 @@
  * agent's code, the depth and size of the result are limited.
  */
 import { type Json, limits } from "@triad/protocol";
+import { TOOL_CHUNKS_FIELD } from "@triad/protocol/internal";
 import { parse } from "devalue";
 
 /** Prefix of a text in devalue's format. */
@@ -31,7 +32,8 @@ export function shownValue(text: string): Json | undefined {
     const value: unknown = text.startsWith(DEVALUE)
       ? parse(text.slice(DEVALUE.length), KINDS)
       : JSON.parse(text);
-    return new Writer().json(value, 0);
+    const { [TOOL_CHUNKS_FIELD]: chunks, output } = Object(value);
+    return new Writer().json(Array.isArray(chunks) ? output : value, 0);
   } catch {
     return undefined;
   }
