@@ -14,7 +14,9 @@ import { runTriad } from "./run-triad.ts";
 it("names a lost coordinator with its log and the command that replaces it", async () => {
   const folder = mkdtempSync(join(tmpdir(), "triad-status-"));
   let view: object = {};
-  const server = createServer((_request, response) => response.end(JSON.stringify(view)));
+  const server = createServer(({ url }, response) =>
+    response.end(JSON.stringify(url?.startsWith("/v1/schedules") ? { schedules: [] } : view)),
+  );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -49,7 +49,8 @@ it("groups equal stops, takes one answer for them, and retries the others after 
   expect(await (await fetch(`${second.url}/metrics`)).text()).toContain("triad_tasks_stopped 3");
 
   const { out } = await stops();
-  expect(out).toMatch(/Recorded \(effect 1\): book .*\n.*Now: reserve/);
+  // The first effect is the record of the typed input.
+  expect(out).toMatch(/Recorded \(effect 2\): book .*\n.*Now: reserve/);
   expect(out).toMatch(/1 task of a.*\n.*guests: Too big/);
   expect((await stops("answer", "all", "keep")).err).toContain("nothing was answered");
 
