@@ -52,7 +52,6 @@ it("groups equal stops, takes one answer for them, and retries the others after 
   // The first effect is the record of the typed input.
   expect(out).toMatch(/Recorded \(effect 2\): book .*\n.*Now: reserve/);
   expect(out).toMatch(/1 task of a.*\n.*guests: Too big/);
-  expect((await stops("answer", "all", "keep")).err).toContain("nothing was answered");
 
   const [group = ""] = /\w+(?= +2 tasks)/.exec(out) ?? [];
   expect((await stops("answer", group, "keep")).out).toContain("2 stops");
@@ -66,14 +65,18 @@ it("skips a write that was added before the wait", async () => {
   const first = await deploy("book", 9);
   await first.client.removeSignals("paid");
   const { id } = await first.submit({ input: { guests: 2 } });
-  await expect.poll(() => first.client.cluster()).toMatchObject({ awaitingSignals: 1 });
+  await first.submit({ input: { guests: 7 } });
+  await expect.poll(() => first.client.cluster()).toMatchObject({ awaitingSignals: 2 });
 
   const added = 'if (await turn.effect("charge", order, () => true)) return turn.finish();';
-  const { client, url } = await deploy("book", 9, added);
+  const { client, url } = await deploy("book", 5, added);
   await client.signal("paid", true);
-  await expect.poll(() => client.cluster()).toMatchObject({ stoppedTasks: 1 });
-  expect((await runTriad(["stops", "--url", url])).out).toContain("retry|skip|redo");
+  await expect.poll(() => client.cluster()).toMatchObject({ stoppedTasks: 2 });
+  const stops = (...args: string[]) => runTriad(["stops", ...args, "--url", url]);
+  // The stop for the input that no longer fits does not offer this answer.
+  expect((await stops("answer", "all", "skip")).err).toContain("nothing was answered");
 
-  await runTriad(["stops", "answer", "all", "skip", "--url", url]);
+  const [group = ""] = /\w+(?= retry\|skip\|redo)/.exec((await stops()).out) ?? [];
+  await stops("answer", group, "skip");
   await expect.poll(() => client.task(id)).toMatchObject({ output: "by book" });
 });
