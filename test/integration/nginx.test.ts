@@ -2,14 +2,16 @@
  * Debian's nginx with the block of the manual, in front of `triad dev`. Beside it, a plain
  * `proxy_pass` serves Triad and a chat page.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
 import { chatHandler, TriadClient } from "@triad/client";
+import { limits } from "@triad/protocol";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -148,6 +150,88 @@ it("a page at the proxy's address may change things", async () => {
 it("a chat page gets words as they are written", async () => {
   const message = { id: "m1", role: "user", parts: [{ type: "text", text: "a story" }] };
   await expect(story("/api/chat", { id: "chat-1", messages: [message] })).resolves.toBeDefined();
+});
+
+const hello = [{ id: "m1", role: "user", parts: [{ type: "text", text: "hello" }] }];
+/** 8 KiB as JSON, and three times as long in its header. */
+const longestContext = { text: "語".repeat(2_727) };
+
+it.each([
+  ["a slash", "team/42"],
+  ["dot segments", "a/../../../../b.png"],
+  ["other escaped characters", "a//b %2F+?#&;\\é"],
+  ["the greatest length", "語".repeat(limits.CHAT_ID_LENGTH_MAX)],
+])("a chat whose id has %s can be stopped", async (_, id) => {
+  const proxied = chatHandler({
+    url: `${origin}/triad`,
+    token: TOKEN,
+    runtimeContext: () => longestContext,
+  });
+  const post = (path: string, body: object): Promise<Response> =>
+    proxied(
+      new Request(`http://app/api/chat${path}`, {
+        method: "POST",
+        headers,
+        body: JSON.stringify(body),
+      }),
+    );
+  const message = { id: "m1", role: "user", parts: [{ type: "text", text: "a story" }] };
+  const answer = await post("", { id, messages: [message] });
+  expect(answer.status).toBe(200);
+  expect((await post(`/${encodeURIComponent(id)}/stop`, {})).ok).toBe(true);
+  expect(await answer.text()).toContain('"type":"abort"');
+});
+
+it("passes the longest context, and the longest warnings in the response", async () => {
+  const client = await TriadClient.connect({ url: `${origin}/triad`, token: TOKEN });
+  // Each of these messages gets a warning that quotes its id.
+  const earlier = Array.from({ length: 5 }, (_, n) => [
+    { id: `m${n}-old`, role: "user", parts: [{ type: "text", text: "Hi" }] },
+    {
+      id: `${n}${"語".repeat(120)}`,
+      role: "assistant",
+      parts: [{ type: "file", mediaType: "image/png", url: "data:image/png;base64,AAAA" }],
+    },
+  ]);
+  const warnings: string[] = [];
+  const stream = await client.streamChat({
+    id: "long-headers",
+    messages: [...earlier.flat(), ...hello],
+    runtimeContext: longestContext,
+    onWarning: (warning) => void warnings.push(warning),
+  });
+  expect((await Array.fromAsync(stream)).at(-1).type).toBe("finish");
+  expect(encodeURIComponent(warnings.join("")).length).toBeGreaterThan(4_096);
+});
+
+it("passes the largest file", { timeout: 120_000 }, async () => {
+  const body = new Blob(
+    Array(limits.FILE_BYTES_MAX / 2 ** 20).fill(new Blob([Buffer.alloc(2 ** 20)])),
+  );
+  const response = await fetch(`${origin}/triad/v1/files?name=a%2Fb.bin`, {
+    method: "POST",
+    headers: { ...headers, "content-type": "application/octet-stream" },
+    body,
+  });
+  expect(await response.json()).toMatchObject({ bytes: limits.FILE_BYTES_MAX });
+});
+
+it("the client names a proxy that rejects a request", async () => {
+  const client = await TriadClient.connect({ url: `${origin}/plain`, token: TOKEN });
+  await expect(client.submit({ input: "a".repeat(2 ** 21) })).rejects.toMatchObject({
+    code: "TRIAD_CLUSTER_UNREACHABLE",
+    message: expect.stringMatching(/^A proxy .* rejected the request with status 413/),
+    details: { status: 413 },
+  });
+});
+
+it("`triad backup` keeps the path of the proxy's address", async () => {
+  const file = join(folder, "backup.tar");
+  const args = ["backup", file, "--url", `${origin}/triad`];
+  await promisify(execFile)(process.execPath, [join(ROOT, "packages/cli/src/main.ts"), ...args], {
+    env: { ...process.env, TRIAD_API_TOKEN: TOKEN },
+  });
+  expect(existsSync(file)).toBe(true);
 });
 
 it("half an answer never looks whole: at a stop with any block, and at a crash with the manual's", async () => {

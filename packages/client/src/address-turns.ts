@@ -6,12 +6,20 @@ import type { Transport } from "./transport.ts";
 
 const PROBE_PAUSE_MS = 2_000;
 const PROBE_LIMIT_MS = 5_000;
+/** One address may be a load balancer, so it gets as many tries as a cluster of three would. */
+export const TRIES_MIN = 3;
+/**
+ * If other requests get responses, some coordinator works. A load balancer may still choose the
+ * frozen one several times in a row.
+ */
+const TRIES_WHILE_OTHERS_SUCCEED = 8;
 
 export class AddressTurns {
   readonly #transport: Pick<Transport, "addresses" | "fetch">;
   /** The failed addresses, each with the earliest time of its next probe. */
   readonly #away = new Map<string, number>();
   #turn = 0;
+  #answeredAtMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(transport: Pick<Transport, "addresses" | "fetch">) {
     this.#transport = transport;
@@ -40,6 +48,13 @@ export class AddressTurns {
 
   noteAnswer(address: string): void {
     this.#away.delete(address);
+    this.#answeredAtMs = performance.now();
+  }
+
+  /** How many tries without a response a request makes at least, if it began at `sinceMs`. */
+  countTriesNeeded(sinceMs: number): number {
+    const tries = this.#answeredAtMs > sinceMs ? TRIES_WHILE_OTHERS_SUCCEED : TRIES_MIN;
+    return Math.max(tries, this.#transport.addresses.length);
   }
 
   #probeAway(): void {

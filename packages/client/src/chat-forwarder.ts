@@ -1,7 +1,8 @@
 /**
- * Passes the requests of `chatHandler` on to a coordinator. Unlike the client, it returns a refusal
- * as it came, and it does not wait for a cluster that is down.
+ * Passes the requests of `chatHandler` on to a coordinator. Unlike the client, it returns a coordinator's
+ * error as it came, and it does not wait for a cluster that is down.
  */
+import { describeProxyAnswer, readErrorPart } from "@triad/protocol/words";
 import { AddressTurns } from "./address-turns.ts";
 import { backOffMs } from "./back-off.ts";
 import { retryAfterOf } from "./errors.ts";
@@ -57,24 +58,31 @@ export class ChatForwarder {
     tryHeader: TryHeader,
   ): Promise<Response> {
     init.signal.throwIfAborted();
-    const order = [...this.#addresses.slice(first), ...this.#addresses.slice(0, first)];
+    const addresses = this.#addresses;
     const limitMs = init.method === "DELETE" ? DELETE_MS : TRY_MS_DEFAULT;
+    const beganAtMs = performance.now();
     let answer: Response | undefined;
-    for (const [n, address] of order.entries()) {
+    for (let tries = 1, isLast = false; !isLast; tries++) {
+      const address = addresses[(first + tries - 1) % addresses.length] ?? "";
+      isLast = tries >= this.#turns.countTriesNeeded(beganAtMs);
       // A request that is slow at every coordinator must still succeed.
-      const isLastHope = n === order.length - 1 && answer === undefined;
+      const isLastHope = isLast && answer === undefined;
       const late = new AbortController();
       const timer = isLastHope ? undefined : setTimeout(() => late.abort(), limitMs);
       try {
-        answer = await this.#fetch(`${address}${target}`, {
-          ...init,
-          headers: new Headers([...new Headers(init.headers), ...Object.entries(tryHeader())]),
-          signal: isLastHope ? init.signal : AbortSignal.any([init.signal, late.signal]),
-        });
+        answer = await explainProxyAnswer(
+          await this.#fetch(`${address}${target}`, {
+            ...init,
+            headers: new Headers([...new Headers(init.headers), ...Object.entries(tryHeader())]),
+            signal: isLastHope ? init.signal : AbortSignal.any([init.signal, late.signal]),
+          }),
+        );
         if (!ANOTHER_CAN.has(answer.status)) {
           this.#turns.noteAnswer(address);
           return answer;
         }
+        // More tries without a backoff would add to the load of a busy cluster.
+        isLast ||= tries >= addresses.length && answer.headers.has("retry-after");
       } catch {
         init.signal.throwIfAborted();
       } finally {
@@ -84,4 +92,16 @@ export class ChatForwarder {
     }
     return answer ?? new Response("The agents can't be reached. Try again later.", { status: 503 });
   }
+}
+
+/** Replaces a proxy's error page, which the chat UI would show as HTML source. */
+async function explainProxyAnswer(answer: Response): Promise<Response> {
+  const { status } = answer;
+  if (status < 400 || answer.headers.has("triad-error-code")) return answer;
+  const text = await answer.text();
+  if (readErrorPart(text) !== undefined) return new Response(text, answer);
+  const headers = new Headers({ "triad-error-code": "TRIAD_CLUSTER_UNREACHABLE" });
+  const retryAfter = answer.headers.get("retry-after");
+  if (retryAfter !== null) headers.set("retry-after", retryAfter);
+  return new Response(describeProxyAnswer(status), { status, headers });
 }

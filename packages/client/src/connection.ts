@@ -30,7 +30,10 @@ export interface ConnectOptions {
   readonly token?: string;
   /** Sends the requests. Default: the global `fetch`. */
   readonly fetch?: Fetch;
-  /** Throw TRIAD_CLUSTER_UNREACHABLE after this time without any answer. Default: 10 s. */
+  /**
+   * Throw TRIAD_CLUSTER_UNREACHABLE after this time without any answer. A request is first sent to
+   * every address, and at least three times. Default: 10 s.
+   */
   readonly unreachableMs?: number;
   /** How long to repeat a request that was refused but may be repeated. Default: 30 s. */
   readonly retryMs?: number;

@@ -2,7 +2,13 @@
  * Converts HTTP answers to typed errors, and decides which requests may be repeated. Also defines
  * the error of a task that did not complete.
  */
-import { errorFromBody, isErrorCode, TriadError } from "@triad/protocol/words";
+import {
+  describeProxyAnswer,
+  errorFromBody,
+  isErrorCode,
+  readErrorPart,
+  TriadError,
+} from "@triad/protocol/words";
 import type { TaskView } from "./types.ts";
 
 /** Thrown if a task ended without completing. `task` holds all its committed steps. */
@@ -45,23 +51,6 @@ export function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
   return Number.isFinite(seconds) && seconds >= 0 ? { retryAfterMs: seconds * 1_000 } : {};
 }
 
-function errorPart(
-  body: unknown,
-): { code: string; message: string; retryable?: unknown; details?: unknown } | undefined {
-  if (typeof body !== "object" || body === null || !("error" in body)) return undefined;
-  const { error } = body;
-  if (typeof error !== "object" || error === null || !("code" in error) || !("message" in error))
-    return undefined;
-  const { code, message } = error;
-  if (typeof code !== "string" || typeof message !== "string") return undefined;
-  return {
-    code,
-    message,
-    ...("retryable" in error ? { retryable: error.retryable } : {}),
-    ...("details" in error ? { details: error.details } : {}),
-  };
-}
-
 /**
  * Converts an answer with an error status. If it has no Triad error body, something else answered,
  * such as a proxy. Then 429 and 5xx may be repeated, because the proxy may stand in for a
@@ -72,10 +61,10 @@ export function refusalOf(status: number, headers: Headers, text: string, url: s
   const code = headers.get("triad-error-code");
   const isPassing = status === 503 || code === "TRIAD_OVERLOADED";
   const plain = code === null ? undefined : { code, message: text, retryable: isPassing };
-  const body = errorPart(parsed(text)) ?? plain;
+  const body = readErrorPart(text) ?? plain;
   const byStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {
-    const message = `${url} answered ${status} without a Triad error; is a coordinator at that address?`;
+    const message = describeProxyAnswer(status, url);
     return {
       error: new TriadError("TRIAD_CLUSTER_UNREACHABLE", message, { status }),
       retryable: byStatus,
@@ -89,12 +78,4 @@ export function refusalOf(status: number, headers: Headers, text: string, url: s
         ? errorFromBody(body).retryable
         : byStatus;
   return { error: errorFromBody(body), retryable, ...retryAfterOf(headers) };
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined; // not JSON: the caller reports it
-  }
 }

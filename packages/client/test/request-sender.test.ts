@@ -36,7 +36,9 @@ it("a request is repeated if the process was suspended for an hour", async () =>
 });
 
 it("a request fails with TRIAD_CLUSTER_UNREACHABLE if the coordinator was silent for its whole time", async () => {
-  await expect(sender([10_001]).json("GET", "/healthz", ["status"])).rejects.toMatchObject({
+  await expect(
+    sender([10_001, 10_001, 10_001]).json("GET", "/healthz", ["status"]),
+  ).rejects.toMatchObject({
     code: "TRIAD_CLUSTER_UNREACHABLE",
   });
 });

@@ -1,6 +1,12 @@
 /** What a backup asks of a running cluster. */
 import type { FileSource } from "@triad/coordinator/backup";
-import { errorFromBody, messageOf, TriadError } from "@triad/protocol/words";
+import {
+  describeProxyAnswer,
+  errorFromBody,
+  messageOf,
+  readErrorPart,
+  TriadError,
+} from "@triad/protocol/words";
 import { apiToken } from "../settings/configuration.ts";
 import { note } from "../terminal/output.ts";
 
@@ -29,13 +35,15 @@ async function ask(
     `no coordinator answers at ${urls.join(", ")}; to back up a stopped cluster, use --from DIR`,
   );
   for (const url of urls) {
-    const response = await fetch(new URL(path, url), sent ?? { headers }).catch(() => undefined);
+    // Behind a proxy, the address may have a path of its own.
+    const target = `${url.replace(/\/+$/, "")}${path}`;
+    const response = await fetch(target, sent ?? { headers }).catch(() => undefined);
     if (response === undefined) continue;
     if (response.ok && response.body !== null) {
       // Node cancels a body without a reader when its response is collected. The pipe is a reader.
       return response.body.pipeThrough(new TransformStream());
     }
-    refusal = await refusalOf(response);
+    refusal = await refusalOf(response, url);
     if (!refusal.retryable) break;
   }
   throw refusal;
@@ -62,20 +70,11 @@ async function* explainBreak(body: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
   }
 }
 
-async function refusalOf(response: Response): Promise<TriadError> {
-  const body: unknown = await response.json().catch(() => undefined);
-  const error =
-    typeof body === "object" && body !== null && "error" in body ? body.error : undefined;
-  if (typeof error === "object" && error !== null && "code" in error && "message" in error)
-    return errorFromBody({
-      code: String(error.code),
-      message: String(error.message),
-      ...("details" in error && { details: Object(error.details) }),
-    });
-  return new TriadError(
-    "TRIAD_BACKUP_FAILED",
-    `${response.url} answered with status ${response.status}`,
-  );
+async function refusalOf(response: Response, url: string): Promise<TriadError> {
+  const error = readErrorPart(await response.text().catch(() => ""));
+  return error === undefined
+    ? new TriadError("TRIAD_BACKUP_FAILED", describeProxyAnswer(response.status, url))
+    : errorFromBody(error);
 }
 
 export const filesOfCluster =

@@ -6,7 +6,7 @@
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { SseParser } from "@triad/client/sse-parser";
-import { messageOf, TriadError } from "@triad/protocol/words";
+import { describeProxyAnswer, messageOf, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, clusterUrls } from "../connection/connect.ts";
 import { apiToken } from "../settings/configuration.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -141,6 +141,8 @@ async function pass(
 async function printAnswer(response: Response, id: unknown): Promise<void> {
   if (id === undefined && response.ok) return;
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
+    const isJson = response.headers.get("content-type")?.startsWith("application/json");
+    if (!response.ok && !isJson) throw new Error(describeProxyAnswer(response.status));
     const message = (await response.json()) as Message;
     if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined)
       throw new Error(JSON.stringify(message));

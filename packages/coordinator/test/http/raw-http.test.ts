@@ -59,11 +59,15 @@ test.each([
   ["a header without a name", "GET /v1/cluster HTTP/1.1\r\n: x\r\n\r\n"],
   [
     "a path that is too long",
-    `GET /v1/tasks/${"a".repeat(20_000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`,
+    `GET /v1/tasks/${"a".repeat(70_000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`,
+  ],
+  [
+    "an id that is too long for the router",
+    `GET /v1/tasks/${"a".repeat(20_000)} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`,
   ],
   [
     "a header that is too long",
-    `GET /v1/cluster HTTP/1.1\r\nhost: localhost\r\nx: ${"a".repeat(20_000)}\r\n\r\n`,
+    `GET /v1/cluster HTTP/1.1\r\nhost: localhost\r\nx: ${"a".repeat(70_000)}\r\n\r\n`,
   ],
   ["a request without Host", "GET /v1/cluster HTTP/1.1\r\nconnection: close\r\n\r\n"],
 ])("%s gets a 400 with an error code", async (_, bytes) => {

@@ -28,9 +28,11 @@ export const LINGER_MS = 2_000;
  */
 export const LINGER_BYTES_MAX: number = 4 * 1024 * 1024;
 /**
- * Path segments up to this length reach the route and are checked as ids there. Node limits the
- * whole request line to 16 KiB.
+ * The URL and all headers together. Node's default of 16 KiB is too small, because percent-encoding
+ * can triple the 8 KiB of a `runtimeContext`. The manual's nginx configuration allows the same size.
  */
+export const HEADERS_BYTES_MAX: number = 64 * 1024;
+/** Path segments up to this length reach the route and are checked as ids there. */
 export const PARAM_LENGTH_MAX: number = 16 * 1024;
 /**
  * Held requests (`?wait`) and open event streams per coordinator. Each costs a socket and a
