@@ -32,7 +32,7 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     limitSeconds: 300,
   },
   answers: {
-    systems: ["ai-sdk", "langgraph", "start", "start-object"],
+    systems: ["ai-sdk", "langgraph", "dbos", "start", "start-object"],
     others: ["start-chat", "dev", "cluster"],
     sizeOption: "streams",
     sizes: [40],
@@ -115,7 +115,8 @@ Parts (default: chat task)
   idle      the share of a core that an idle cluster takes
 
 Options
-  --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate and langgraph once into node_modules/.cache
+  --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate, langgraph and dbos once into node_modules/.cache.
+                         dbos runs only in answers, and needs PostgreSQL
   --package DIR          run the Triad that npm has installed in this project (default: the checkout's sources)
   --previous DIR         also run the release in this project, in turns
   --repeats N            trials of each system; the tables have their medians (default: 3; for long, many and idle: 1)

@@ -13,8 +13,8 @@ export class LibrarySystem extends System {
     this.#program = program;
   }
 
-  async start(): Promise<void> {
-    this.run(process.execPath, [this.#program, String(this.place.port)]);
+  async start(env?: Readonly<Record<string, string>>): Promise<void> {
+    this.run(process.execPath, [this.#program, String(this.place.port)], env);
     await this.ready(() => askText(this.url()));
   }
 

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeMachine, type Machine } from "../shared/machine.ts";
 import { cacheOf, canBeOffline, installPeers } from "../shared/peer-packages.ts";
+import { findPostgres } from "./dbos-system.ts";
 import { launch } from "./launch.ts";
 import type { AgentsOptions } from "./options.ts";
 import type { Figures, Trial } from "./trial.ts";
@@ -30,7 +31,7 @@ const CACHE = cacheOf("triad-bench-agents-peers");
 const PEER_FILES = ["agents/peers", "agents/workload.ts", "peers/node-sqlite.mjs"] as const;
 
 const needsPackages = ({ system }: Trial): boolean =>
-  system === "restate" || system === "langgraph";
+  system === "restate" || system === "langgraph" || system === "dbos";
 
 /**
  * Puts the peers' programs beside their packages, in `folder`: Node runs no TypeScript below
@@ -51,6 +52,8 @@ async function preparePeers(folder: string, signal: AbortSignal): Promise<string
 }
 
 function obstacleOf({ part, system }: Trial): string | undefined {
+  if (system === "dbos" && findPostgres() === undefined)
+    return "needs the PostgreSQL server, with its pg_config on the PATH";
   if (system !== "restate") return undefined;
   if (part === "chat" || part === "answers" || part === "waits") return "does not stream";
   return canBeOffline()

@@ -35,6 +35,13 @@ export interface Answer {
   output(): Promise<string>;
 }
 
+export interface Usage {
+  readonly cpuMs: number;
+  readonly rssMib: number;
+  readonly peakMib: number;
+  readonly anonymousMib: number;
+}
+
 const SYSTEM_MARK = "BENCH_SYSTEM";
 const READY_MS_MAX = 60_000;
 const TAIL_CHARACTERS = 600;
@@ -76,12 +83,7 @@ export abstract class System {
   }
 
   /** The sums over all processes. Processor time counts from their start. */
-  usage(): {
-    readonly cpuMs: number;
-    readonly rssMib: number;
-    readonly peakMib: number;
-    readonly anonymousMib: number;
-  } {
+  usage(): Usage {
     this.#requireRunning();
     const pids = this.pids();
     const sum = (read: (pid: number) => number): number =>
@@ -119,6 +121,7 @@ export abstract class System {
     command: string,
     args: readonly string[],
     more: Readonly<Record<string, string>> = {},
+    owner?: { readonly uid: number; readonly gid: number },
   ): ChildProcess {
     const { folder, modelUrl, profile } = this.place;
     const profiling = profile !== undefined && {
@@ -131,7 +134,12 @@ export abstract class System {
       BENCH_MODEL_URL: modelUrl,
       [SYSTEM_MARK]: this.#mark,
     };
-    const child = spawn(command, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(command, args, {
+      cwd: folder,
+      env,
+      ...owner,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     const keep = (text: Buffer | Error): void => {
       this.#tail = (this.#tail + String(text)).slice(-TAIL_CHARACTERS);
     };

@@ -1,6 +1,7 @@
 /** The process of one trial. Its argument is a `TrialOrder`, and it prints `TrialLine`s. */
 
 import { join } from "node:path";
+import { DbosSystem } from "./dbos-system.ts";
 import { measureAnswers } from "./measure-answers.ts";
 import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureIdle } from "./measure-idle.ts";
@@ -18,6 +19,7 @@ function systemOf(name: SystemName, place: Place): System {
     return new LibrarySystem(place, join(import.meta.dirname, "peers", "ai-sdk.ts"));
   if (name === "langgraph")
     return new LibrarySystem(place, join(place.peers, "agents", "peers", "langgraph.mjs"));
+  if (name === "dbos") return new DbosSystem(place);
   return name === "restate" ? new RestateSystem(place) : new TriadSystem(place, name);
 }
 

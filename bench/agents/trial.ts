@@ -22,6 +22,7 @@ export const SYSTEM_TITLES = {
   "ai-sdk": "AI SDK alone",
   restate: "Restate",
   langgraph: "LangGraph.js, SQLite",
+  dbos: "DBOS, PostgreSQL",
   start: "triad start",
   "start-whole": "triad start, no streaming",
   "start-object": "triad start, a model object",
@@ -32,7 +33,7 @@ export const SYSTEM_TITLES = {
 export type SystemName = keyof typeof SYSTEM_TITLES;
 
 export const isPeer = (system: SystemName): boolean =>
-  ["ai-sdk", "restate", "langgraph"].includes(system);
+  ["ai-sdk", "restate", "langgraph", "dbos"].includes(system);
 
 export interface Trial {
   readonly part: Part;

@@ -2,7 +2,7 @@
  * Reads a process's processor time and memory from /proc. Linux only; elsewhere, the values are
  * NaN.
  */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 /** The kernel's unit of processor time, the same on every Linux that Node supports. */
 const TICKS_PER_SECOND = 100;
@@ -11,7 +11,9 @@ const TICKS_PER_SECOND = 100;
  * spaces.
  */
 const USER_TICKS = 11;
-const SYSTEM_TICKS = 12;
+/** The same pair for the children that have ended. */
+const CHILDREN_USER_TICKS = 13;
+const PARENT_PID = 1;
 
 /**
  * A process of the cluster and its name in tables: `leader`, `follower c1`, `worker w2`, `nats`.
@@ -26,14 +28,32 @@ export interface NamedProcess {
  * has ended.
  */
 export function cpuUs(pid: number): number {
-  const stat = readProc(pid, "stat");
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const ticks =
-    Number(fields[USER_TICKS] ?? Number.NaN) + Number(fields[SYSTEM_TICKS] ?? Number.NaN);
-  return (ticks * 1e6) / TICKS_PER_SECOND;
+  return readTimeUs(pid, USER_TICKS);
 }
 
-/** The same for the main thread alone. */
+/** The processor time of the process's children that have ended, in microseconds. */
+export function endedChildrenUs(pid: number): number {
+  return readTimeUs(pid, CHILDREN_USER_TICKS);
+}
+
+export function listChildren(parent: number): readonly number[] {
+  return readdirSync("/proc")
+    .map(Number)
+    .filter((pid) => pid > 0 && Number(readStat(pid)[PARENT_PID]) === parent);
+}
+
+/** Adds the user time in this field and the system time in the next one. */
+function readTimeUs(pid: number, field: number): number {
+  const [user, system] = readStat(pid).slice(field);
+  return ((Number(user) + Number(system)) * 1e6) / TICKS_PER_SECOND;
+}
+
+function readStat(pid: number): readonly string[] {
+  const stat = readProc(pid, "stat");
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+}
+
+/** The processor time of the main thread alone, in microseconds. */
 export function mainThreadUs(pid: number): number {
   return Number.parseInt(readProc(pid, "schedstat"), 10) / 1_000;
 }
@@ -53,10 +73,15 @@ export function anonymousMib(pid: number): number {
   return statusMib(pid, "RssAnon");
 }
 
-function statusMib(pid: number, field: string): number {
+/** The resident memory in MiB, with each shared page divided among the processes that use it. */
+export function proportionalMib(pid: number): number {
+  return statusMib(pid, "Pss", "smaps_rollup");
+}
+
+function statusMib(pid: number, field: string, file = "status"): number {
   return (
     Number(
-      new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(readProc(pid, "status"))?.[1] ?? Number.NaN,
+      new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(readProc(pid, file))?.[1] ?? Number.NaN,
     ) / 1024
   );
 }
