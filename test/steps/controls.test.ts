@@ -2,7 +2,8 @@
  * The hooks of the loop: the recipes of docs/agents/loop-control.md in a test and in a replay, and what goes
  * wrong around them.
  */
-import { type AgentConfig, defineAgent, defineTool } from "@triad/agent-worker";
+import { randomUUID } from "node:crypto";
+import { type AgentConfig, defineAgent, defineTool, NonRetryableError } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall } from "ai";
 import { describe, expect, test } from "vitest";
@@ -225,6 +226,38 @@ describe("rounds without progress", () => {
       true,
     ]);
     expect(chat.warnings).toContainEqual(expect.stringContaining("makes no progress"));
+  });
+
+  describe("a model that repeats a failing call", () => {
+    async function countRounds(name: string, fail: (tries: number) => string): Promise<number> {
+      let tries = 0;
+      const refuse = (): never => {
+        throw new NonRetryableError(fail(++tries));
+      };
+      const inputSchema = z.object({ input: z.string() });
+      const pay = defineTool({ description: "Pays.", inputSchema, execute: refuse });
+      const agents = [
+        defineAgent({ name: "desk", instructions: "Pay.", tools: { pay }, calls: ["payout"] }),
+        defineAgent({ name: "payout", description: "Pays.", step: refuse }),
+      ];
+      const own = { name: "desk", model: "openai:any", entry: "desk", roundsMax: 12, agents };
+      const chat = testConversation(defineTestTeam(own), {
+        model: ({ toolsOver }) => (toolsOver ? "No." : call(name, { input: "13 euros" })),
+      });
+      await chat.say("Pay.");
+      return chat.modelRequests.length;
+    }
+
+    test.each([
+      ["ask_payout", () => "The account is closed."],
+      ["pay", () => `The account is closed (request ${randomUUID()}).`],
+    ])("must answer, although each error of %s has another id", async (name, fail) => {
+      expect(await countRounds(name, fail)).toBe(7);
+    });
+
+    test("may go on while the errors differ otherwise", async () => {
+      expect(await countRounds("pay", (tries) => `Only ${tries} % is done.`)).toBe(12);
+    });
   });
 
   test("without defaults and repeatsMax, an agent may poll", async () => {

@@ -6,6 +6,7 @@ import { hash } from "node:crypto";
 import { type ConversationMessage, findParts, getSummary, type MessagePart } from "@triad/protocol";
 import type { History } from "./history.ts";
 
+type ToolOutput = Extract<MessagePart, { type: "tool-result" }>["output"];
 type Repeated = Extract<MessagePart, { type: "repeated" }>;
 
 const NOTE_AFTER = 3;
@@ -16,6 +17,14 @@ type Round = readonly ConversationMessage[];
 
 const signatures = { calls: new WeakMap<Round, string>(), results: new WeakMap<Round, string>() };
 
+/** A word of this length is taken for an id, such as that of a task or a request. */
+const ID = /[\w-]{20,}/g;
+
+/** An error often names the id of its own try. The same error with another id is no progress. */
+function withoutIds(output: ToolOutput | undefined): ToolOutput | string | undefined {
+  return output?.type.startsWith("error") ? JSON.stringify(output).replace(ID, "") : output;
+}
+
 /** The order of parallel calls does not count. */
 function hashRound(round: Round, upTo: "calls" | "results"): string {
   const known = signatures[upTo].get(round);
@@ -25,7 +34,7 @@ function hashRound(round: Round, upTo: "calls" | "results"): string {
     JSON.stringify([
       toolName,
       input,
-      results.find((result) => result.toolCallId === toolCallId)?.output,
+      withoutIds(results.find((result) => result.toolCallId === toolCallId)?.output),
     ]),
   );
   const signature = hash("sha256", calls.sort().join(), "base64");
