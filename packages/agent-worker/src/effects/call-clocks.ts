@@ -55,6 +55,7 @@ export class CallClocks {
   private readonly ports: ClockPorts;
   private readonly cutOff = new WeakSet<CallClock>();
   private readonly running = new Set<CallClock>();
+  private isAbandoned = false;
 
   constructor(ports: ClockPorts) {
     this.ports = ports;
@@ -74,6 +75,12 @@ export class CallClocks {
 
   noteProgress(): void {
     this.progressAtMs = this.ports.ownMs();
+  }
+
+  /** Stops the clocks of the running calls and gives later calls none. No timer is left. */
+  abandon(): void {
+    this.isAbandoned = true;
+    for (const clock of this.running) clock.stop();
   }
 
   /** C2. Returns how long the oldest has run, or undefined if no tool runs. */
@@ -110,7 +117,7 @@ export class CallClocks {
     const { agentTimeoutMs, timesEachCall } = this.ports;
     const deadlines = timesEachCall ? this.ports.deadlines : undefined;
     const limitMs = call.timeoutMs ?? (timesEachCall ? agentTimeoutMs : undefined);
-    const clock = new CallClock(call, limitMs);
+    const clock = new CallClock(call, this.isAbandoned ? undefined : limitMs);
     const stop = (): void => {
       clock.stop();
       deadlines?.end(clock);

@@ -61,7 +61,10 @@ export function startStep(
   const watchStart = ({ fence }: Dispatch): StepStart => ({
     outcome: ending.promise,
     abort: () => runner.abort(fence),
-    leave: () => timers.forEach(cancel),
+    leave() {
+      timers.forEach(cancel);
+      runner.abandon();
+    },
     resume(next) {
       ending = Promise.withResolvers();
       return runner.resume(next) ? watchStart(next) : undefined;

@@ -138,6 +138,19 @@ describe("an agent elsewhere", () => {
 describe("a stand-in that matches nothing", () => {
   const mailing = teamOf((turn) => turn.effect("mail", {}, real("mail")));
 
+  test("leaves no timer that would keep the test's process alive", async () => {
+    const [started, cleared] = [
+      vi.spyOn(globalThis, "setTimeout"),
+      vi.spyOn(globalThis, "clearTimeout"),
+    ];
+    const effects = { "tool:refnud": () => "fake" };
+    await expect(run(generating({ refund }), { model, effects })).rejects.toThrow("tool:refnud");
+    const long = started.mock.results.filter((_, n) => Number(started.mock.calls[n]?.[1]) > 1_000);
+    const stopped = new Set(cleared.mock.calls.flat());
+    expect(long.length).toBeGreaterThan(0);
+    expect(long.filter(({ value }) => value.hasRef() && !stopped.has(value))).toEqual([]);
+  });
+
   test.each(["tool:refnud", "tool:pay_back", "refund"])(
     "stops the test before a real tool runs: %s",
     async (name) => {
