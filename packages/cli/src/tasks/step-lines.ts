@@ -16,6 +16,7 @@ import {
   costWords,
   decodeModelCall,
   duration,
+  END_STATUSES,
   effectKind,
   effectWords,
   formatMessage,
@@ -181,14 +182,17 @@ function attemptLines(
   ];
 }
 
-/** The task's cost and tokens, including those of the open or failed step so far. */
+/** The task's cost and tokens, including those of the open step so far. */
 export function usageLine(
-  { usage, steps }: TaskView,
+  { usage, steps, status }: TaskView,
   open: ShownStep | undefined,
 ): string | undefined {
+  // The end of a task adds the usage of its unfinished step to the task's.
+  const isCounted = usage !== undefined && END_STATUSES.some((ended) => ended === status);
+  const uncounted = isCounted ? [] : (open?.effects ?? []);
   const used = [
     ...(usage === undefined ? steps.map((step) => step.usage) : [usage]),
-    ...(open?.effects ?? []).map((effect) => effect.usage),
+    ...uncounted.map((effect) => effect.usage),
   ].filter((one) => one !== undefined);
   const sum = (of: (one: (typeof used)[number]) => number): number =>
     used.reduce((total, one) => total + of(one), 0);

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect, it } from "vitest";
-import { type ShownStep, stepLines } from "../../src/tasks/step-lines.ts";
+import { type ShownStep, stepLines, usageLine } from "../../src/tasks/step-lines.ts";
 
 const step = { n: 1, agent: "slow", worker: "w1", effects: [], failedAttempts: [] };
 
@@ -13,4 +13,16 @@ it("a step that runs and has called nothing yet is shown with its agent and work
 
 it("a committed step that called nothing has no lines of its own", () => {
   expect(stepLines({ ...step, outcome: "committed" } as unknown as ShownStep, 80)).toEqual([]);
+});
+
+it.each([
+  ["running", 30],
+  ["waiting", 30],
+  ["failed", 10],
+  ["cancelled", 10],
+])("counts the calls of a %s task's unfinished step once", (status, tokens) => {
+  const usageOf = (tokensIn: number): object => ({ tokensIn, tokensOut: 0, costUsd: 0 });
+  const task = { status, steps: [], usage: usageOf(10) };
+  const open = { effects: [{ usage: usageOf(20) }] };
+  expect(usageLine(task as never, open as never)).toContain(`for ${tokens} + 0 tokens`);
 });
