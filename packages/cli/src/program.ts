@@ -694,8 +694,9 @@ function addProcessCommands(program: Command, done: Done): void {
   program
     .command("check-team", { hidden: true })
     .argument("<file>")
-    .action(async (file: string) =>
-      done(await (await import("./commands/check-team.ts")).runCheckTeam(file)),
+    .option("--worker-variables <json>", "the names of the workers' environment variables")
+    .action(async (file: string, options) =>
+      done(await (await import("./commands/check-team.ts")).runCheckTeam(file, options)),
     );
   program
     .command("check-waiting-tasks", { hidden: true })

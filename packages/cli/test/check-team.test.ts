@@ -2,7 +2,7 @@
  * Tests what `up` reports about a team before it starts. A missing model key or file must be
  * reported then, not at the first question.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
@@ -52,6 +52,25 @@ it("check-team warns about every agent whose model can't answer", async () => {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+});
+
+it.each([
+  ["only the workers have", "", ["OPENAI_API_KEY"], "", false],
+  ["only the shell has", "key", [], "", true],
+  ["the team's code sets", undefined, [], 'process.env.OPENAI_API_KEY = "key";', false],
+])("check-team for a deployment judges a key that %s", async (_, inShell, names, code, warns) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "triad key "));
+  const team = join(folder.path, "team.ts");
+  const agent = 'defineAgent({ name: "a", instructions: "Help.", model: "openai:any" })';
+  writeFileSync(
+    team,
+    `import { defineAgent, defineTeam } from "@triad/agent-worker";\n${code}\nexport default defineTeam({ name: "x", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}] });`,
+  );
+  const { code: exit, err } = await runTriad(
+    ["check-team", team, "--worker-variables", JSON.stringify(names)],
+    { env: inShell === undefined ? {} : { OPENAI_API_KEY: inShell } },
+  );
+  expect([exit, err.includes("can't answer yet")]).toEqual([0, warns]);
 });
 
 it("check-team reports the place and the cause of an error in a team file, with a solution", async () => {

@@ -29,11 +29,15 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
   return (await checkTeamWithDefaults(team)).kept;
 }
 
-/** Like `checkTeam`, and also returns the team's `defaults`. */
+/**
+ * Like `checkTeam`, and also returns the team's `defaults`.
+ * @param workerVariables the names of the workers' variables, if these differ from this process's
+ */
 export async function checkTeamWithDefaults(
   team: string,
+  workerVariables?: readonly string[],
 ): Promise<{ readonly kept: KeptVersion; readonly defaults: DefaultsVersion | undefined }> {
-  const { version, code, warnings, defaults } = await loadTeamApart(team);
+  const { version, code, warnings, defaults } = await loadTeamApart(team, [], workerVariables);
   for (const line of warnings) note(line);
   return { kept: { team, version, code }, defaults };
 }
@@ -42,8 +46,10 @@ export async function checkTeamWithDefaults(
 export async function loadTeamApart(
   team: string,
   nodeFlags: readonly string[] = [],
+  workerVariables?: readonly string[],
 ): Promise<LoadedTeam> {
-  const child = spawn(process.execPath, [...nodeFlags, ENTRY_FILE, "check-team", team], {
+  const flags = workerVariables ? ["--worker-variables", JSON.stringify(workerVariables)] : [];
+  const child = spawn(process.execPath, [...nodeFlags, ENTRY_FILE, "check-team", team, ...flags], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
     timeout: TEAM_LOAD_MS,
     killSignal: "SIGKILL",

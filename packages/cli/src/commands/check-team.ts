@@ -18,7 +18,11 @@ import { note } from "../terminal/output.ts";
 /** Prefix of the lines that `up` shows without stopping, because the rest of the team may work. */
 export const TEAM_WARNING = "warning: ";
 
-export async function runCheckTeam(word: string): Promise<number> {
+export async function runCheckTeam(
+  word: string,
+  { workerVariables }: { readonly workerVariables?: string } = {},
+): Promise<number> {
+  const inherited = new Set(Object.keys(process.env));
   const file = resolve(word);
   if (!existsSync(file))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
@@ -52,8 +56,25 @@ export async function runCheckTeam(word: string): Promise<number> {
   );
   for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)])
     note(TEAM_WARNING + warning);
-  await warnOfModels(team, pathToFileURL(file).href);
+  const env =
+    workerVariables === undefined
+      ? process.env
+      : describeWorkerEnvironment(JSON.parse(workerVariables), inherited);
+  await warnOfModels(team, pathToFileURL(file).href, env);
   return EXIT.done;
+}
+
+/**
+ * The variables that a worker has after it has loaded the team: its own, and those that the team's
+ * code has set, for example with dotenv. Their values are placeholders.
+ * @param inherited the variables that this process had before it loaded the team
+ */
+function describeWorkerEnvironment(
+  ofWorkers: readonly string[],
+  inherited: ReadonlySet<string>,
+): NodeJS.ProcessEnv {
+  const ofTeam = Object.keys(process.env).filter((name) => !inherited.has(name));
+  return Object.fromEntries([...ofWorkers, ...ofTeam].map((name) => [name, "set"]));
 }
 
 /**
@@ -76,6 +97,7 @@ const HAND_OVER = 3;
 async function warnOfModels(
   { agents, scores = [] }: TeamDefinition,
   teamUrl: string,
+  env: NodeJS.ProcessEnv,
 ): Promise<void> {
   const variants = new Map(agents.flatMap(({ changes }) => [...(changes ?? [])]));
   const users = [
@@ -90,9 +112,7 @@ async function warnOfModels(
   if (embedding === undefined && users.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
   const missing =
-    typeof embedding === "string"
-      ? modelLacks(embedding, { teamUrl, env: process.env })
-      : undefined;
+    typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env }) : undefined;
   if (missing !== undefined)
     note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
   for (const { name, model, modelObject, pickModel } of users) {
@@ -101,7 +121,7 @@ async function warnOfModels(
     const lacks =
       model === undefined || (modelObject ?? pickModel) !== undefined
         ? undefined
-        : modelLacks(model, { teamUrl, env: process.env });
+        : modelLacks(model, { teamUrl, env });
     if (lacks !== undefined)
       note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
   }

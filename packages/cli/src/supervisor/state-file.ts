@@ -32,6 +32,8 @@ export interface SupervisorState {
   readonly version: 1;
   readonly supervisor: ProcessIdentity;
   readonly stopping: boolean;
+  /** The names of the variables that its children inherit. Absent before release 1.0. */
+  readonly variables?: readonly string[];
   readonly children: readonly ChildState[];
 }
 

@@ -132,6 +132,7 @@ export class Supervisor {
       version: 1,
       supervisor,
       stopping: this.#stopped !== undefined,
+      variables: Object.keys(process.env).filter((name) => process.env[name] !== ""),
       children: [...this.#children.values()].map((child) => child.state),
     };
   }
