@@ -28,6 +28,7 @@ RUN apt-get update \
 COPY --from=build /triad /triad
 # The root file system may be read-only, so the compile cache is in /tmp. Only later starts of the same container use it.
 ENV NODE_COMPILE_CACHE=/tmp/.triad-compile-cache \
+  TRIAD_METRICS_STRICT=1 \
   TRIAD_HOST=0.0.0.0 \
   TRIAD_WORKER_HOST=0.0.0.0
 RUN ln -s /triad/node_modules/node-linux-*/bin/node /usr/local/bin/node \

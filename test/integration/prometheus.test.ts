@@ -167,6 +167,15 @@ describe("a cluster that Prometheus scrapes", () => {
     expect(containers.healthy(String(await freePorts(1)))).toBe(1);
   });
 
+  it("has metrics that promtool accepts", async () => {
+    for (const container of [containers.coordinators[0], containers.worker]) {
+      const input = await (await containers.ask(`${container?.url}/metrics`)).text();
+      expect(input).toContain("# TYPE triad_");
+      const checked = spawnSync("promtool", ["check", "metrics"], { input, encoding: "utf8" });
+      expect([checked.status, checked.stdout + checked.stderr]).toEqual([0, ""]);
+    }
+  });
+
   it("exports every documented metric", async () => {
     const [coordinator] = containers.coordinators;
     const body = JSON.stringify({

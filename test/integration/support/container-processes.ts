@@ -114,6 +114,7 @@ export class ContainerProcesses implements AsyncDisposable {
 
         TRIAD_HTTP_PORT: String(base + i),
         TRIAD_HOST: "127.0.0.1",
+        TRIAD_METRICS_STRICT: "1",
         TRIAD_BOOTSTRAP: "1",
         TRIAD_STORE: join(this.folder, `store-${i}`),
         TRIAD_CLUSTER_FILE: clusterFile,

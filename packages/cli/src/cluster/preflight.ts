@@ -10,7 +10,7 @@ import { chooseNatsPort, findNatsServer } from "../nats/nats-server.ts";
 import { portFree } from "../nats/ports.ts";
 import { chatRules } from "../settings/chat-settings.ts";
 import { resolveSettings } from "../settings/configuration.ts";
-import { electionTimeoutMs } from "../settings/coordinator-settings.ts";
+import { electionTimeoutMs, metricsStrict } from "../settings/coordinator-settings.ts";
 import { mcpModelApproves, mcpStrict } from "../settings/mcp-settings.ts";
 import { callableHost, isLoopback, PORT_MAX, portOf } from "../settings/settings.ts";
 import { signInOptions } from "../settings/sign-in-settings.ts";
@@ -59,7 +59,7 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
   signInOptions(settings.token); // read by the coordinators, but a mistake in it must be reported here
   chatRules(); // the same
   resolveSettings(
-    { mcpModelApproves, mcpStrict, electionTimeoutMs },
+    { mcpModelApproves, mcpStrict, metricsStrict, electionTimeoutMs },
     { flags: {}, env: process.env, file: {} },
   ); // the same
   if (!existsSync(settings.team))

@@ -4,7 +4,7 @@ import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { chatRules } from "./chat-settings.ts";
 import { type Layers, readNextToken, resolveSettings, type Setting } from "./configuration.ts";
 import { mcpModelApproves, mcpStrict } from "./mcp-settings.ts";
-import { diskReserveBytes, queueWait } from "./settings.ts";
+import { diskReserveBytes, parseSwitch, queueWait } from "./settings.ts";
 import { parseWhole } from "./values.ts";
 
 /** One day: unreferenced chunks are of no use after that. */
@@ -38,6 +38,14 @@ export const electionTimeoutMs: Setting<number, undefined> = onlyEnv(
 
 const workerSilenceMs = onlyEnv("TRIAD_WORKER_SILENCE_MS", "workerSilenceMs", 2_000, 600_000);
 
+export const metricsStrict: Setting<boolean> = {
+  flag: "TRIAD_METRICS_STRICT",
+  env: "TRIAD_METRICS_STRICT",
+  key: "metricsStrict",
+  fallback: false,
+  parse: parseSwitch,
+};
+
 const GIB = 1024 ** 3;
 /**
  * The size of a log segment on disk, and how much of the log is kept beyond what is needed
@@ -60,6 +68,7 @@ export function readCoordinatorSettings(layers: Layers): Partial<CoordinatorOpti
       queueWait,
       mcpModelApproves,
       mcpStrict,
+      metricsStrict,
       chunkGraceMs,
       electionTimeoutMs,
       workerSilenceMs,

@@ -178,3 +178,16 @@ test("a blocked event loop is reported as lag at every scrape", async () => {
   expect(await lag()).toBeGreaterThan(0.15);
   expect(await lag()).toBeGreaterThan(0.15);
 });
+
+test("gauges whose names end in _total are left out only on request", async () => {
+  const strict = createMetrics(undefined, true);
+  const listNames = ({ registry }: Metrics): string[] =>
+    registry.getMetricsAsArray().map(({ name }) => name);
+  const kept = new Set(listNames(strict));
+  strict.close();
+  expect(listNames(metrics).filter((name) => !kept.has(name))).toEqual([
+    "nodejs_active_resources_total",
+    "nodejs_active_handles_total",
+    "nodejs_active_requests_total",
+  ]);
+});

@@ -424,6 +424,17 @@ export class Metrics {
   }
 }
 
-export function createMetrics(clock?: Clock): Metrics {
-  return new Metrics(clock);
+/** @param isStrict leaves out the metrics whose names break the conventions of Prometheus */
+export function createMetrics(clock?: Clock, isStrict: boolean = false): Metrics {
+  const metrics = new Metrics(clock);
+  if (isStrict) removeMisnamedGauges(metrics.registry);
+  return metrics;
+}
+
+/** Only the name of a counter may end in `_total`. prom-client has gauges with such names. */
+function removeMisnamedGauges(registry: Registry): void {
+  for (const { name } of registry.getMetricsAsArray()) {
+    const isGauge = registry.getSingleMetric(name) instanceof Gauge;
+    if (isGauge && name.endsWith("_total")) registry.removeSingleMetric(name);
+  }
 }
