@@ -1,15 +1,20 @@
 /**
- * bench scale [curves | messages] [options]
+ * bench scale [PART…] [options]
  *
- * Measures how far more workers carry more chats. The model is simulated. It needs Linux.
+ * Measures how many chats more workers and more cells carry, and what overload costs. The model is
+ * simulated. It needs Linux. Without a PART, it runs the first three, in about 12 minutes.
  *
- *   curves                  answers a second by the number of throttled workers (default)
+ *   curves                  answers a second by the number of throttled workers
+ *   overload                answers a second of a throttled leader with 32 and with 200 users,
+ *                           and what a whole core would carry
+ *   cells                   answers a second of one cell and of four, with throttled leaders
  *   messages                the leader's time for a first and a 30th message, and the memory
  *
  *   --workers LIST          default: 1,2,4,8
  *   --share N               of a core, for each worker. Default: 0.05
  *   --coordinator-share N   the same for each coordinator, in the second curve. Default: 0.12
- *   --seconds N             for each point. Default: 15
+ *   --leader-share N        the same for each leader, in `overload` and `cells`. Default: 0.07
+ *   --seconds N             for each point of a curve. Others take two to four times that. Default: 15
  *   --warm N                answers for each worker before it is measured. Default: 400
  *   --package DIR           a project with an installed release. `messages` compares several
  *   --json FILE             writes the results
@@ -21,31 +26,64 @@ import { freePorts } from "@triad/testkit";
 import { SimulatedModel } from "./agents/simulated-model.ts";
 import { followOrder } from "./scale/chat-cluster.ts";
 import { measureCurves } from "./scale/curves.ts";
+import { measureCells, measureOverload } from "./scale/leaders.ts";
 import { measureMessages } from "./scale/messages.ts";
 import { readScaleOptions, type ScaleOptions } from "./scale/options.ts";
-import { drawCurves, renderCurves, renderMessages } from "./scale/report.ts";
+import {
+  drawCurves,
+  renderCeiling,
+  renderCurves,
+  renderLeaders,
+  renderMessages,
+} from "./scale/report.ts";
 import { MISSED } from "./shared/brief.ts";
 import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { describeMachine } from "./shared/machine.ts";
 
-async function measure(options: ScaleOptions, modelUrl: string): Promise<object> {
-  if (options.part === "messages") {
+type Part = (options: ScaleOptions, modelUrl: string) => Promise<object>;
+
+function checkLimit(isReached: boolean): void {
+  if (isReached) return;
+  console.error("At some points, no process has reached its share. Lower the shares.");
+  process.exitCode = MISSED;
+}
+
+const PARTS: Readonly<Record<ScaleOptions["parts"][number], Part>> = {
+  async curves(options, modelUrl) {
+    const points = await measureCurves(options, modelUrl);
+    console.log(`\n${renderCurves(points, options)}`);
+    if (options.svg !== undefined) {
+      writeFileSync(options.svg, drawCurves(points, options));
+    }
+    checkLimit(points.every(({ limit }) => limit !== "none"));
+    return { points };
+  },
+  async overload(options, modelUrl) {
+    const { overload, ceiling } = await measureOverload(options, modelUrl);
+    console.log(`\n${renderLeaders(overload)}\n\n${renderCeiling(ceiling)}`);
+    checkLimit([...overload, ...ceiling].every(({ isSaturated }) => isSaturated));
+    return { overload, ceiling };
+  },
+  async cells(options, modelUrl) {
+    const cells = await measureCells(options, modelUrl);
+    console.log(`\n${renderLeaders(cells)}`);
+    checkLimit(cells.every(({ isSaturated }) => isSaturated));
+    return { cells };
+  },
+  async messages(options, modelUrl) {
     const costs = await measureMessages(options, modelUrl);
     console.log(`\n${renderMessages(costs)}`);
     return { costs };
-  }
+  },
+};
 
-  const points = await measureCurves(options, modelUrl);
-  console.log(`\n${renderCurves(points, options)}`);
-  if (options.svg !== undefined) {
-    writeFileSync(options.svg, drawCurves(points, options));
+async function measure(options: ScaleOptions, modelUrl: string): Promise<object> {
+  const results = {};
+  for (const part of new Set(options.parts)) {
+    Object.assign(results, await PARTS[part](options, modelUrl));
   }
-  if (points.some(({ limit }) => limit === "none")) {
-    console.error("At some points, no process has reached its share. Lower the shares.");
-    process.exitCode = MISSED;
-  }
-  return { points };
+  return results;
 }
 
 exitWithHelpIfAsked(import.meta.filename);

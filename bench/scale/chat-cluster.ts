@@ -135,13 +135,17 @@ export class ChatCluster implements AsyncDisposable {
 const ORDER: Order = { tokens: 100 };
 const CHAT_MESSAGES = 10;
 
-/** Each user writes again at once after an answer. Returns when each answer began and ended. */
+/** When an answer began and ended. */
+export type Span = readonly [fromMs: number, toMs: number];
+
+/** Each user writes again at once after an answer. */
 export async function runUsers(
   cluster: ChatCluster,
   users: number,
   goesOn: (answers: number) => boolean,
-): Promise<readonly (readonly [fromMs: number, toMs: number])[]> {
-  const spans: [number, number][] = [];
+  order: Partial<Order> = {},
+): Promise<readonly Span[]> {
+  const spans: Span[] = [];
   const runUser = async (user: number): Promise<void> => {
     // The users begin their new chats at different times.
     for (let n = user, chat = createChat(); goesOn(spans.length); n++) {
@@ -149,7 +153,7 @@ export async function runUsers(
         chat = createChat();
       }
       const fromMs = performance.now();
-      await cluster.say(chat, ORDER);
+      await cluster.say(chat, { ...ORDER, ...order });
       spans.push([fromMs, performance.now()]);
     }
   };

@@ -1,25 +1,19 @@
 /** Measures the answers a second by the number of throttled workers. */
-import { setTimeout as pause } from "node:timers/promises";
-import { cpuUs } from "../shared/processes.ts";
 import { progressLine } from "../shared/progress-line.ts";
 import { ChatCluster, runUsers } from "./chat-cluster.ts";
+import { type LoadResult, listPids, listShares, measureLoad, REACHED } from "./load.ts";
 import type { ScaleOptions } from "./options.ts";
 import { throttle } from "./throttle.ts";
 
 const USERS_OF_A_WORKER = 8;
-/** A process has reached its share if it has used this much of it. */
-const REACHED = 0.9;
 /** The users run for this part of a measurement before it begins. */
 const LEAD_IN = 0.2;
 
 export const CURVES = ["workers", "workers and coordinators"] as const;
 
-export interface CurvePoint {
+export interface CurvePoint extends LoadResult {
   readonly throttled: (typeof CURVES)[number];
   readonly workers: number;
-  readonly answersPerSecond: number;
-  /** What each process has used of a core. */
-  readonly shares: readonly { readonly name: string; readonly share: number }[];
   readonly limit: "workers" | "coordinator" | "none";
 }
 
@@ -49,51 +43,25 @@ async function measurePoint(
   throttled: CurvePoint["throttled"],
   { share, "coordinator-share": coordinatorShare, seconds }: ScaleOptions,
 ): Promise<CurvePoint> {
-  const processes = [
-    ...(await cluster.listProcesses()),
-    { name: "users and model", pid: process.pid },
-  ];
-  const listPids = (...names: readonly string[]): readonly number[] =>
-    processes.flatMap(({ name, pid }) => (names.includes(name) ? pid : []));
-  const workers = listPids("worker");
-  const coordinators = throttled === "workers" ? [] : listPids("leader", "follower");
+  const processes = await cluster.listProcesses();
+  const workers = listPids(processes, "worker");
+  const coordinators = throttled === "workers" ? [] : ["leader", "follower"];
   using _workers = throttle(workers, share);
-  using _coordinators = throttle(coordinators, coordinatorShare);
+  using _coordinators = throttle(listPids(processes, ...coordinators), coordinatorShare);
 
-  const read = () => ({
-    atMs: performance.now(),
-    usedUs: new Map(processes.map(({ pid }) => [pid, cpuUs(pid)])),
+  const result = await measureLoad({
+    processes,
+    leadInSeconds: LEAD_IN * seconds,
+    seconds,
+    runUsers: (goesOn) => runUsers(cluster, workers.length * USERS_OF_A_WORKER, goesOn),
   });
-  const runMs = (1 + LEAD_IN) * seconds * 1_000;
-  const endMs = performance.now() + runMs;
-  const [spans, before, after] = await Promise.all([
-    runUsers(cluster, workers.length * USERS_OF_A_WORKER, () => performance.now() < endMs),
-    pause(LEAD_IN * seconds * 1_000).then(read),
-    pause(runMs).then(read),
-  ]);
   await cluster.listProcesses();
 
-  // Answers end in batches. So each counts with the part of its time that was measured.
-  let answers = 0;
-  for (const [fromMs, toMs] of spans) {
-    const withinMs = Math.min(toMs, after.atMs) - Math.max(fromMs, before.atMs);
-    answers += Math.max(0, withinMs) / (toMs - fromMs);
-  }
-  const passedMs = after.atMs - before.atMs;
-  const getShare = (pid: number): number =>
-    (Number(after.usedUs.get(pid)) - Number(before.usedUs.get(pid))) / 1_000 / passedMs;
-
   let limit: CurvePoint["limit"] = "none";
-  if (coordinators.some((pid) => getShare(pid) >= REACHED * coordinatorShare)) {
+  if (listShares(result, ...coordinators).some((used) => used >= REACHED * coordinatorShare)) {
     limit = "coordinator";
-  } else if (workers.some((pid) => getShare(pid) >= REACHED * share)) {
+  } else if (listShares(result, "worker").some((used) => used >= REACHED * share)) {
     limit = "workers";
   }
-  return {
-    throttled,
-    workers: workers.length,
-    answersPerSecond: (1_000 * answers) / passedMs,
-    shares: processes.map(({ name, pid }) => ({ name, share: getShare(pid) })),
-    limit,
-  };
+  return { throttled, workers: workers.length, ...result, limit };
 }

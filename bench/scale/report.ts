@@ -1,12 +1,17 @@
 /** The tables and the picture of `bench scale`. */
 import { drawPicture } from "../shared/picture/draw-picture.ts";
 import { CURVES, type CurvePoint } from "./curves.ts";
+import type { LeaderPoint } from "./leaders.ts";
+import { type LoadResult, listShares } from "./load.ts";
 import type { MessageCosts } from "./messages.ts";
 import type { ScaleOptions } from "./options.ts";
 
 const ROLES = ["worker", "leader", "follower", "NATS", "users and model"];
 
 const percent = (share: number): string => (100 * share).toFixed(1);
+
+const listRoleShares = (result: LoadResult): readonly string[] =>
+  ROLES.map((role) => listShares(result, role).map(percent).join(", "));
 
 export function renderTable(
   head: readonly string[],
@@ -22,15 +27,13 @@ const describeSetup = (options: ScaleOptions): string =>
 export function renderCurves(points: readonly CurvePoint[], options: ScaleOptions): string {
   const rows = CURVES.flatMap((curve) => {
     const own = points.filter(({ throttled }) => throttled === curve);
-    return own.map(({ workers, answersPerSecond, limit, shares }) => [
+    return own.map(({ workers, limit, ...result }) => [
       curve,
       workers,
-      answersPerSecond.toFixed(1),
-      (answersPerSecond / Number(own[0]?.answersPerSecond)).toFixed(2),
+      result.answersPerSecond.toFixed(1),
+      (result.answersPerSecond / Number(own[0]?.answersPerSecond)).toFixed(2),
       limit,
-      ...ROLES.map((role) =>
-        shares.flatMap(({ name, share }) => (name === role ? percent(share) : [])).join(", "),
-      ),
+      ...listRoleShares(result),
     ]);
   });
   const head = ["throttled", "workers", "answers a second", "against the fewest", "limit"];
@@ -58,6 +61,35 @@ export function drawCurves(points: readonly CurvePoint[], options: ScaleOptions)
       series: [{ ...one, name: "measured" }],
     })),
   });
+}
+
+const formatLeaderShares = (point: LeaderPoint): string =>
+  listShares(point, "leader").map(percent).join(", ");
+
+/** Later points also get their ratio to the first. */
+export function renderLeaders(points: readonly LeaderPoint[]): string {
+  return renderTable(
+    ["cells", "users", "answers a second", "against the first row", "leader, % of a core"],
+    points.map((point) => [
+      point.cells,
+      point.users,
+      point.answersPerSecond.toFixed(1),
+      (point.answersPerSecond / Number(points[0]?.answersPerSecond)).toFixed(2),
+      formatLeaderShares(point),
+    ]),
+  );
+}
+
+export function renderCeiling(points: readonly LeaderPoint[]): string {
+  return renderTable(
+    ["", "leader, % of a core", "answers a second", "the same for a whole core"],
+    points.map((point) => [
+      point.callsTool ? "an answer with a tool call (two rounds)" : "an answer",
+      formatLeaderShares(point),
+      point.answersPerSecond.toFixed(1),
+      Math.round(point.answersPerSecond / Number(listShares(point, "leader")[0])),
+    ]),
+  );
 }
 
 /** Later releases also get their ratio to the first. */
