@@ -188,6 +188,20 @@ describe("the session of a worker", () => {
     expect(b.proposed.length).toBeLessThan(120);
   });
 
+  test("waits as long as the other team's workers may be dead", async () => {
+    let isLost = false;
+    const b = bench((command) =>
+      isLost
+        ? accepting(7)(command)
+        : { outcome: "refused", code: "TRIAD_TEAM_VERSION", details: { isTransient: true } },
+    );
+    b.session.start();
+    await b.clock.advance(20_000);
+    isLost = true;
+    await b.clock.advance(2_000);
+    expect([b.end(), b.session.isRegistered]).toEqual([undefined, true]);
+  });
+
   test("waits for a while if the cluster has another team, and then fails with TRIAD_TEAM_VERSION", async () => {
     let other = true;
     const judge = (command: Command): CommandResult =>

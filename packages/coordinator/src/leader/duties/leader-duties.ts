@@ -31,6 +31,7 @@ import { HeartbeatCheck } from "./heartbeat-check.ts";
 import { ScheduleDuty } from "./schedule-duty.ts";
 import { StopDuty } from "./stop-duty.ts";
 import { TaskAssigner } from "./task-assigner.ts";
+import { reviewTeamRefusal } from "./team-change.ts";
 import { TeamWait } from "./team-wait.ts";
 import { TickDuty } from "./tick-duty.ts";
 import { SpaceTimers } from "./timer-queue.ts";
@@ -285,6 +286,14 @@ export class LeaderDuties {
   heartbeat(message: Heartbeat): void {
     if (!this.leading) return;
     this.heartbeats.check(message);
+  }
+
+  /** See {@link reviewTeamRefusal}. */
+  reviewTeamRefusal(sender: string, refusal: CommandResult): CommandResult {
+    const { state, clock } = this.ports;
+    const isAlive = (worker: string): boolean => this.watch.isAlive(worker, clock.monotonicMs());
+    const send = (command: Command): void => this.proposeOwnCommand(command);
+    return reviewTeamRefusal({ state, isAlive, send }, sender, refusal);
   }
 
   private noteWorkerAlive(worker: string): void {

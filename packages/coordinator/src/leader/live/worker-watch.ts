@@ -52,6 +52,12 @@ export class WorkerWatch {
     return this.ports.silent.delete(worker);
   }
 
+  /** Whether this leader has heard from the worker lately. */
+  isAlive(worker: string, nowMs: number): boolean {
+    const heardMs = this.watched.get(worker)?.heardMs ?? Number.NEGATIVE_INFINITY;
+    return nowMs - heardMs <= limits.WORKER_LOST_MS;
+  }
+
   /** Call this several times a second. */
   findLost(workers: readonly WorkerRecord[], nowMs: number): readonly WorkerRecord[] {
     return workers.filter(({ id, state }) => {

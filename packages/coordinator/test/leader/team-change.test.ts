@@ -1,0 +1,58 @@
+/** A team with another name, after a crash has left the old team's workers up in the state. */
+import type { Command } from "@triad/protocol";
+import { expect, it } from "vitest";
+import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
+import { manifest, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { SingleCoordinator, TestState } from "../support/single-coordinator.ts";
+
+async function send(one: SingleCoordinator, from: string, command: Command): Promise<unknown> {
+  const { propose } = messageHandlers({ replica: one.replica, members: () => [] } as never);
+  const reply = propose(from, [command]);
+  one.release();
+  const answer = await reply;
+  one.release();
+  return answer.kind === "proposed" ? answer.results[0] : answer;
+}
+
+function lead(state: TestState): SingleCoordinator {
+  const one = new SingleCoordinator(state);
+  one.lead();
+  one.release();
+  return one;
+}
+
+/** A leader that has just heard from the worker w1. */
+async function leadWithWorker(): Promise<SingleCoordinator> {
+  const one = lead(new TestState());
+  await send(one, "w1", registerTeam());
+  await send(one, "w1", registerWorker("w1", "b1"));
+  return one;
+}
+
+const OTHER_TEAM = registerTeam({ ...manifest(), name: "other" });
+const REFUSED = { outcome: "refused", code: "TRIAD_TEAM_VERSION" };
+
+it.each(["w1", "w2"])("is refused to %s for good while the old worker is alive", async (sender) => {
+  const one = await leadWithWorker();
+  const result = await send(one, sender, OTHER_TEAM);
+  expect(result).toMatchObject(REFUSED);
+  expect(result).not.toHaveProperty("details");
+  expect(one.state.worker("w1")?.state).toBe("up");
+});
+
+it("is refused only for now if the old worker is silent", async () => {
+  const one = await leadWithWorker();
+  one.clock.now += 2_001;
+  expect(await send(one, "w2", OTHER_TEAM)).toMatchObject({
+    ...REFUSED,
+    details: { isTransient: true },
+  });
+  expect(one.state.worker("w1")?.state).toBe("up");
+});
+
+it("is accepted at the second try from the silent worker's successor", async () => {
+  const one = await leadWithWorker();
+  one.clock.now += 2_001;
+  expect(await send(one, "w1", OTHER_TEAM)).toMatchObject(REFUSED);
+  expect(await send(one, "w1", OTHER_TEAM)).toMatchObject({ outcome: "ok" });
+});
