@@ -217,6 +217,16 @@ it("triad dev reloads .env, shows a load error, and stops at a breakpoint", asyn
   const { stdout } = await runCli(["status", "--url", url], options);
   expect(stdout).toMatch(/The team does not load\n.*a typo/);
   expect(stdout).not.toMatch(/Start workers|More workers/);
+  const messages = [{ id: "m", role: "user", parts: [{ type: "text", text: "Bo" }] }];
+  const chat = await fetch(`${url}/v1/chat`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ id: "chat", messages }),
+  });
+  expect([chat.status, await chat.text()]).toEqual([
+    409,
+    expect.stringMatching(/The team does not load.*a typo/),
+  ]);
   const waiting = ask(url, "Cy");
   await expect.poll(text).toMatch(/Cy\n +the task waits until the team loads.*a typo/);
   writeFileSync(

@@ -22,6 +22,8 @@ export interface AdapterPorts extends PartPorts {
   readonly needsKey: boolean;
   /** Whether this is `triad dev`. */
   readonly isDev?: boolean;
+  /** In `triad dev`: why the saved team does not load, if it doesn't. */
+  readonly readLoadError?: (() => string | undefined) | undefined;
   /** Whether the model of an MCP client may approve a tool. */
   readonly mcpModelApproves: boolean;
   /** Whether the MCP server refuses requests that lack what the specification demands. */

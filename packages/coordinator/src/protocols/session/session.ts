@@ -155,6 +155,7 @@ export class Session {
     const facts = serverFacts === undefined ? {} : { facts: serverFacts };
     const refusal = submitRefusal({ ...order, ...facts });
     if (refusal !== undefined) throw refusal;
+    this.requireLoadedTeam();
     const { caller } = this;
     const { observations, ...asked } = order;
     const allowed = {
@@ -184,6 +185,14 @@ export class Session {
     );
     await reads.current();
     return task;
+  }
+
+  /** A chat can't show why its answer does not come. So it gets an error instead of waiting. */
+  private requireLoadedTeam(): void {
+    const loadError = this.ports.readLoadError?.();
+    if (loadError === undefined) return;
+    const message = `The team does not load. Fix this, save the file, and send the message again: ${loadError}`;
+    throw new TriadError("TRIAD_TEAM_NOT_LOADED", message);
   }
 
   /** Lets the digest lead to the task, at every coordinator. */
@@ -264,6 +273,7 @@ export class Session {
     by?: string,
     expectsMessage = false,
   ): Promise<string | undefined> {
+    this.requireLoadedTeam();
     const { task, n, asked, member, questionId } = question;
     const place = {
       n,
