@@ -10,8 +10,11 @@ import type { PartPorts } from "./parts/task-parts.ts";
 
 export interface AdapterPorts extends PartPorts {
   readonly files: Pick<FileKeeper, "add" | "read" | "garbage">;
-  readonly reads: Pick<Reads, "current" | "found">;
-  readonly commands: Pick<Commands, "submit" | "resolveEffect" | "write" | "cancel" | "forget">;
+  readonly reads: Pick<Reads, "current" | "applied" | "found">;
+  readonly commands: Pick<
+    Commands,
+    "checkAdmission" | "submit" | "resolveEffect" | "write" | "cancel" | "forget"
+  >;
   readonly loopLag: Pick<LoopLag, "recentMs">;
   readonly sha256: Sha256;
   /** Signatures that all coordinators can check: one for each key of TRIAD_CONTEXT_KEY. */

@@ -215,3 +215,118 @@ it("a leader that is 5 s behind refuses new tasks, and takes other commands", as
   expect(await outcomeOf(openTask("t3"))).toBe("busy");
   expect(await outcomeOf({ type: "CancelTask", task: "t1" } as never)).toBe("waits");
 });
+
+/** A follower whose leader answers each command as `answer` says. Its log grows. */
+function followerOf(answer: (command: Command) => Promise<ForwardOutcome>) {
+  const sent: { readonly command: Command; readonly batch: number | undefined }[] = [];
+  const client = new LeaderClient({
+    self: "c2",
+    levels: { refusal: () => undefined },
+    clock: new NodeClock(),
+    messenger: {
+      connected: true,
+      forward: (_leader, [command], _timeoutMs, batch) => {
+        sent.push({ command: command as Command, batch });
+        return answer(command as Command);
+      },
+    },
+    replica: {
+      leads: false,
+      level: FEATURE_LEVEL,
+      leader: "c1",
+      propose: never,
+      get appliedIndex() {
+        return performance.now();
+      },
+    },
+  });
+  const propose = (command: Command): Promise<unknown> =>
+    client.propose(command).catch(({ code }) => code);
+  return { sent, propose };
+}
+
+it("the repetitions of a command have one batch number, and other commands have others", async () => {
+  const { sent, propose } = followerOf(() => after(1_000, RESULTS));
+  const answers = Promise.all([propose(openTask("a")), propose(openTask("b"))]);
+  await vi.runAllTimersAsync();
+  await answers;
+  const [a, b] = sent.map(({ batch }) => batch);
+  expect(a).not.toBe(b);
+  expect(sent.map(({ batch }) => batch)).toEqual([a, b, a, b]);
+});
+
+it("a leader that is known to be slow gets no repetitions", async () => {
+  const { sent, propose } = followerOf(() => after(3_000, RESULTS));
+  void propose(openTask("a"));
+  await vi.advanceTimersByTimeAsync(3_000);
+  sent.length = 0;
+  const answer = propose(openTask("b"));
+  await vi.runAllTimersAsync();
+  expect([await answer, sent.length]).toEqual([APPLIED, 1]);
+});
+
+const openTasks = (count: number): readonly Command[] =>
+  Array.from({ length: count }, (_, n) => openTask(`t${n}`));
+
+it("a fast leader gets a large burst of new tasks within a few round trips, in their order", async () => {
+  const { sent, propose } = followerOf(() => after(20, RESULTS));
+  const tasks = openTasks(2_000);
+  const answers = Promise.all(tasks.map(propose));
+  await vi.advanceTimersByTimeAsync(200);
+  expect(await answers).toEqual(tasks.map(() => APPLIED));
+  expect(sent.map(({ command }) => command)).toEqual(tasks);
+});
+
+it("a slow leader never gets the new tasks that a follower refuses, but gets other commands", async () => {
+  const { sent, propose } = followerOf(async ({ type }) =>
+    type === "OpenTask" ? after(3_000, RESULTS) : RESULTS,
+  );
+  const answers = Promise.all(openTasks(100).map(propose));
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(await propose(openTask("at-once"))).toBe("TRIAD_OVERLOADED");
+  expect(await propose({ type: "Tick" })).toEqual(APPLIED);
+
+  await vi.advanceTimersByTimeAsync(1_000);
+  const accepted = (await answers).filter((answer) => answer !== "TRIAD_OVERLOADED");
+  expect(accepted).toEqual(Array.from({ length: 8 + 16 }, () => APPLIED));
+  const forwarded = new Set(sent.flatMap(({ command }) => ("task" in command ? command.task : [])));
+  expect(forwarded.size).toBe(accepted.length);
+
+  const later = propose(openTask("later"));
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(await later).toEqual(APPLIED);
+});
+
+it("once the leader is known to be slow, a follower refuses at once what would wait too long", async () => {
+  const { propose } = followerOf(() => after(3_000, RESULTS));
+  void propose(openTask("first"));
+  await vi.advanceTimersByTimeAsync(3_000);
+
+  const refused: unknown[] = [];
+  for (const task of openTasks(100)) void propose(task).then((answer) => refused.push(answer));
+  await vi.advanceTimersByTimeAsync(0);
+  expect(refused).toEqual(Array.from({ length: 80 }, () => "TRIAD_OVERLOADED"));
+});
+
+it("a burst of new tasks outlasts an election", async () => {
+  const electedAtMs = performance.now() + 3_000;
+  const { propose } = followerOf(() =>
+    after(Math.max(5, electedAtMs - performance.now()), RESULTS),
+  );
+  const answers = Promise.all(openTasks(500).map(propose));
+  await vi.runAllTimersAsync();
+  expect(new Set(await answers)).toEqual(new Set([APPLIED]));
+});
+
+it("after the leader has refused a new task as too many, it gets no other for a second", async () => {
+  const { sent, propose } = followerOf(async () => ({
+    kind: "refused",
+    code: "TRIAD_OVERLOADED",
+    message: "too many",
+  }));
+  for (const task of ["a", "b", "c"]) {
+    expect(await propose(openTask(task))).toBe("TRIAD_OVERLOADED");
+    await vi.advanceTimersByTimeAsync(500);
+  }
+  expect(sent.map(({ command }) => command)).toEqual([openTask("a"), openTask("c")]);
+});

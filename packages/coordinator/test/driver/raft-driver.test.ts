@@ -1,3 +1,4 @@
+import { limits } from "@triad/protocol";
 import {
   EventQueue,
   SeededRandom,
@@ -249,12 +250,12 @@ describe("the Raft driver", () => {
   });
 
   it("times out a follower's read if the leader does not answer", async () => {
-    const target = cluster();
-    target.run(1000);
+    const target = cluster(3, {}, false, 60);
+    target.run(7_000);
     const follower = followersOf(target)[0]!;
     target.network.cut(follower.id, target.leader().id);
     const outcome = follower.driver.readIndex().catch((error: ReadIndexError) => error.reason);
-    target.run(1000);
+    target.run(limits.SILENT_LEADER_MS + 100);
     expect(await outcome).toBe("timeout");
   });
 

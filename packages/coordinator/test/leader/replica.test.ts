@@ -5,7 +5,6 @@ import {
   type DispatchItem,
   decodeDispatchBody,
   FEATURE_LEVEL,
-  type Heartbeat,
   type Json,
   limits,
 } from "@triad/protocol";
@@ -22,7 +21,7 @@ import {
   registerWorker,
 } from "../state/memory-state.ts";
 import { equalRequestsMakeOneTask } from "../support/one-task.ts";
-import { SingleCoordinator } from "../support/single-coordinator.ts";
+import { heartbeat, SingleCoordinator } from "../support/single-coordinator.ts";
 
 async function led(): Promise<SingleCoordinator> {
   const one = new SingleCoordinator();
@@ -42,28 +41,6 @@ async function propose(
   const done = Promise.all(commands.map((command) => one.replica.propose(command)));
   one.release();
   return done;
-}
-
-function heartbeat(
-  one: SingleCoordinator,
-  worker: string,
-  more: Partial<Heartbeat> = {},
-): Heartbeat {
-  const record = one.state.tx.worker(worker);
-  return {
-    kind: "heartbeat",
-    worker,
-    bootId: record?.bootId ?? "",
-    token: record?.token ?? 0,
-    echoTerm: one.replica.softState.term,
-    echoNo: 0,
-    fences: [],
-    threads: 2,
-    inFlight: 0,
-    lagMs: 0,
-    level: FEATURE_LEVEL,
-    ...more,
-  };
 }
 
 const whole = ({ body, ...head }: DispatchItem) => ({ ...head, ...decodeDispatchBody(body) });

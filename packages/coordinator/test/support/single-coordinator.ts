@@ -3,7 +3,7 @@
  * and commits when the test says so, and the messenger records what was sent. Tests can examine
  * every step between a proposal and its result.
  */
-import type { InboxMessage } from "@triad/protocol";
+import { FEATURE_LEVEL, type Heartbeat, type InboxMessage } from "@triad/protocol";
 import { LogClock } from "../../src/leader/commit/log-clock.ts";
 import { type AppliedState, Replica } from "../../src/leader/replica.ts";
 import type { Clock, Messenger, ServiceMetrics } from "../../src/ports.ts";
@@ -229,4 +229,26 @@ export class SingleCoordinator {
         { index, term: this.term, type: "EntryNormal", data: new Uint8Array(0) },
       ]);
   }
+}
+
+export function heartbeat(
+  one: SingleCoordinator,
+  worker: string,
+  more: Partial<Heartbeat> = {},
+): Heartbeat {
+  const record = one.state.tx.worker(worker);
+  return {
+    kind: "heartbeat",
+    worker,
+    bootId: record?.bootId ?? "",
+    token: record?.token ?? 0,
+    echoTerm: one.replica.softState.term,
+    echoNo: 0,
+    fences: [],
+    threads: 2,
+    inFlight: 0,
+    lagMs: 0,
+    level: FEATURE_LEVEL,
+    ...more,
+  };
 }

@@ -28,6 +28,8 @@ const FIRST_DISCOVER_MS = 400;
  */
 const PACE_MS_MIN = 500;
 const PACE_MS_MAX = 15_000;
+/** The wait doubles with each repetition of a request to the leader, up to this factor. */
+const BACKOFF_MAX = 4;
 
 type Silence = NonNullable<RepeatedRequest<unknown>["silence"]>;
 
@@ -83,11 +85,14 @@ export class CoordinatorDirectory {
    * @param usualMs a wait counts as long beyond this time
    */
   silenceOfLeader(clock: Clock, workMs: number = 0, usualMs: number = workMs): Silence {
+    let backoff = 1;
     return (coordinator, over) => {
-      const overAtMs = clock.monotonicMs() + workMs + this.paceMs;
+      const paceMs = Math.min(PACE_MS_MAX, backoff * this.paceMs);
+      const overAtMs = clock.monotonicMs() + workMs + paceMs;
       const look = (): void => {
         const leftMs = overAtMs - clock.monotonicMs();
         if (leftMs < 1) {
+          backoff = Math.min(BACKOFF_MAX, 2 * backoff);
           this.doubt(coordinator);
           over();
           return;

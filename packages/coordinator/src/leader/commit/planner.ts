@@ -218,7 +218,7 @@ export class Planner {
     if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
 
     const party = getParty(task);
-    const blocker = this.findBlocker(task, party.space, outages, at);
+    const blocker = this.findBlocker(task, party.space, outages, at, batch);
     if (blocker !== undefined) return { kind: "blocked", ...blocker, party };
 
     const { picks, full: fullAgent } = this.router.placeTask(tx, task, at, batch.picks);
@@ -246,9 +246,10 @@ export class Planner {
     space: string,
     outages: OutageLines,
     at: number,
+    { picks }: PickBatch,
   ): Blocker | undefined {
     if (waitsForBudget(this.state, task, at)) return { by: "budget", space };
-    if (this.router.newTasks?.holdsBack(task) === true) return { by: "busyLeader" };
+    if (this.router.newTasks?.holdsBack(task, picks.length) === true) return { by: "busyLeader" };
 
     const wouldProbe = outages.has(task.id) && isProbeDue(task, at);
     if (!wouldProbe) return undefined;

@@ -87,12 +87,13 @@ const QUEUE_MAX = 16_384;
 const BATCH_COMMANDS_MAX = 128;
 const SLICE_MS = 5;
 const IN_FLIGHT_MAX = 512;
-/** Every fourth command of a batch is a new task, if one waits (Q5). */
-const NEW_TASK_EVERY = 4;
 /**
- * Long enough for a burst, and shorter than the 8 s for which a coordinator waits for the leader.
+ * While new tasks wait, every second command of a batch is one (Q5). Accepting a burst costs less
+ * than refusing its requests again and again. If they keep waiting, more arrive than the cluster
+ * can run, and they get every fourth place.
  */
-const NEW_TASK_WAIT_MS_MAX = 5_000;
+const NEW_TASK_EVERY = { burst: 2, overload: 4 } as const;
+const BURST_MS_MAX = 30_000;
 /**
  * Workers send their commands in bursts, between which the queue is empty. So a wait is remembered
  * for this time.
@@ -112,6 +113,8 @@ export class ProposalQueue {
    */
   private readonly pending = new Map<number, PendingEntry>();
   private inFlight = 0;
+  /** When a new task last found none waiting before it. */
+  private burstSinceMs = 0;
   private scheduled = false;
   private stopped = false;
 
@@ -128,9 +131,10 @@ export class ProposalQueue {
     if (!this.ports.leads()) return Promise.reject(new ProposalError("notLeader"));
     const sinceMs = this.ports.clock.monotonicMs();
     const queue = command.type === "OpenTask" ? this.newTasks : this.runningWork;
-    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > NEW_TASK_WAIT_MS_MAX;
+    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > limits.NEW_TASK_WAIT_MS_MAX;
     if (queue.length >= QUEUE_MAX || (isBehind && queue === this.newTasks))
       return Promise.reject(new ProposalError("busy"));
+    if (queue === this.newTasks && queue.length === 0) this.burstSinceMs = sinceMs;
     return new Promise((resolve, reject) => {
       queue.push({ command, resolve, reject, sinceMs });
       this.schedule();
@@ -156,8 +160,9 @@ export class ProposalQueue {
       { waitedMs, atMs },
     ];
     const newTasks = this.getAdmittedTasks();
+    const every = NEW_TASK_EVERY[atMs - this.burstSinceMs > BURST_MS_MAX ? "overload" : "burst"];
     for (let taken = 1; taken <= BATCH_COMMANDS_MAX; taken++) {
-      const isNewTasksTurn = taken % NEW_TASK_EVERY === 0;
+      const isNewTasksTurn = taken % every === 0;
       const next =
         (isNewTasksTurn ? newTasks.shift() : undefined) ??
         this.runningWork.shift() ??

@@ -60,7 +60,7 @@ export class TaskAssigner {
   pass(at: number): void {
     if (this.ports.index.outages.hasOpened(at)) this.applied(true);
     if (this.isRefused) this.schedule();
-    if (this.ports.newTasks.hasCaughtUp()) this.applied(true);
+    if (this.ports.newTasks.update()) this.applied(true);
   }
 
   /** Assigns at the end of this iteration of the event loop. */

@@ -97,6 +97,11 @@ export class Load {
     return this.listPicks(task).some((pick) => pick.step === step && pick.member === member);
   }
 
+  /** The steps of all agents. One that has ended does not count beside its successor. */
+  countSteps(): number {
+    return this.index.countSteps() + this.counts.total - this.workersBefore.size;
+  }
+
   countAgentSteps(agent: string, entryPicks: readonly Assignment[]): number {
     return (
       this.index.countAgentSteps(agent) +

@@ -5,7 +5,7 @@
  *
  * A space is a tenant, a pool is a named group of workers, and a place is capacity for one step.
  *
- * - N1: While commands of running work wait for too long, no task begins. New ones wait in the
+ * - N1: While the leader is overloaded, few tasks begin (start-limit.ts). The others wait in the
  *   queue for places, which costs no commands.
  * - N2: If the operator has set a limit for waiting, and a space's oldest new task has exceeded it,
  *   further tasks of that space are refused. If it waits for a pool, only the tasks for that pool are.
@@ -13,17 +13,13 @@
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-
-/** If commands of running work wait longer than this, the leader is overloaded (N1). */
-export const COMMAND_WAIT_MS_MAX = 250;
+import { StartLimit, type StartLimitPorts } from "./start-limit.ts";
 
 /** For tasks that wait for the leader, and for those of a team without pools. */
 const ANY_POOL = "";
 
-export interface NewTaskPorts {
+export interface NewTaskPorts extends StartLimitPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** How long commands of running work have lately waited. */
-  readonly queueMs: () => number;
   /** The operator's limit for waiting (N2). If absent, tasks wait however long it takes. */
   readonly waitMsMax?: number | undefined;
 }
@@ -40,24 +36,32 @@ export class NewTasks {
   private readonly ports: NewTaskPorts;
   /** Space → pool → task → since when it waits, oldest first. */
   private readonly waiting = new Map<string, Map<string, Map<string, number>>>();
+  private readonly startLimit: StartLimit;
   private hasHeldBack = false;
 
   constructor(ports: NewTaskPorts) {
     this.ports = ports;
+    this.startLimit = new StartLimit(ports);
   }
 
-  /** Whether held-back tasks may begin now. Returns true only once for each overload. */
-  hasCaughtUp(): boolean {
-    if (!this.hasHeldBack || this.ports.queueMs() > COMMAND_WAIT_MS_MAX) return false;
+  /** Call this at regular intervals. Returns true if held-back tasks should be tried again. */
+  update(): boolean {
+    this.startLimit.update();
+    if (!this.hasHeldBack || !this.startLimit.hasRoom(0)) return false;
     this.hasHeldBack = false;
     return true;
   }
 
-  /** Whether the task must not begin yet, because the leader is overloaded (N1). */
-  holdsBack(task: TaskRecord): boolean {
-    const isHeld = isNew(task) && this.ports.queueMs() > COMMAND_WAIT_MS_MAX;
+  /** Whether a task from the queue must not begin yet, because the leader is overloaded (N1). */
+  holdsBack(task: TaskRecord, plannedSteps: number): boolean {
+    const isHeld = isNew(task) && !this.startLimit.hasRoom(plannedSteps);
     this.hasHeldBack ||= isHeld;
     return isHeld;
+  }
+
+  /** The same for a task that has just arrived. It must not overtake those that are held back. */
+  mustQueue(task: TaskRecord, plannedSteps: number): boolean {
+    return (this.hasHeldBack && isNew(task)) || this.holdsBack(task, plannedSteps);
   }
 
   /** @param task undefined if it waits for no place */

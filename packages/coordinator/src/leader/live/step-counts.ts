@@ -15,6 +15,7 @@ export class StepCounts {
     string,
     { steps: number; readonly agents: Map<string, number> }
   >();
+  private steps = 0;
 
   add(agent: string, worker: string, by: 1 | -1): void {
     let there = this.workers.get(worker);
@@ -25,12 +26,18 @@ export class StepCounts {
     addTo(this.agents, agent, by);
     addTo(there.agents, agent, by);
     there.steps += by;
+    this.steps += by;
     if (there.steps <= 0) this.workers.delete(worker);
   }
 
   clear(): void {
     this.agents.clear();
     this.workers.clear();
+    this.steps = 0;
+  }
+
+  get total(): number {
+    return this.steps;
   }
 
   ofAgent(agent: string): number {

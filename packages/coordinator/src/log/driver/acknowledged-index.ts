@@ -28,7 +28,8 @@ export function acknowledgedIndex(
         if (!(error instanceof ReadIndexError)) throw error;
         if (error.reason === "stopped")
           throw new TriadError("TRIAD_NO_LEADER", "this coordinator stops");
-        if (error.reason === "timeout") limitMs = Math.max(limitMs, limits.SILENT_LEADER_MS);
+        // A silent leader is replaced later than a dead one.
+        if (error.reason === "leaderChanged") limitMs = Math.max(limitMs, limits.SILENT_LEADER_MS);
         return { kind: "again" };
       }
     },

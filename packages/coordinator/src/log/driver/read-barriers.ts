@@ -1,100 +1,120 @@
 /**
- * Tracks linearizable reads that wait for their index. All reads of one iteration share one
- * ReadIndex request to the core.
+ * Tracks linearizable reads that wait for their index. Reads share numbered ReadIndex requests. The
+ * answer to a request is valid for every read that began before the request was sent, however late
+ * it comes.
  *
+ * - Only a few requests are unanswered at a time, and further reads share the next one. So the
+ *   number of reads does not add to the work of a slow leader.
  * - Every promise is settled: by an index, by loss of leadership, by timeout, or when the driver
  *   stops.
  * - The context of a request contains a random number drawn at the start of the process. An answer
  *   to an earlier process of this node may have a stale index, and so matches no request.
  */
+import { limits } from "@triad/protocol";
+import type { Clock } from "../../ports.ts";
 import type { ReadState } from "../../raft/types.ts";
 import { ReadIndexError, type ReadIndexFailure } from "./ports.ts";
 
 /** Most reads waiting at the same time. Further ones are refused. */
-const WAITERS_MAX = 65_536;
+const READS_MAX = 65_536;
+const UNANSWERED_REQUESTS_MAX = 2;
+/** A request or its answer may be lost. Another request is sent after this time. */
+const REPEAT_MS = 600;
 const CONTEXT_BYTES = 16;
 
-interface Waiter {
+interface WaitingRead {
+  /** The number of the first request whose answer is valid for this read. */
+  readonly firstRequest: number;
+  readonly sinceMs: number;
   readonly resolve: (index: number) => void;
   readonly reject: (error: ReadIndexError) => void;
 }
 
-interface Asked {
-  readonly waiters: readonly Waiter[];
-  ticksLeft: number;
-}
-
 export class ReadBarriers {
+  readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #nonce: readonly [number, number];
-  readonly #timeoutTicks: number;
-  #counter = 0;
-  #gathering: Waiter[] = [];
-  /** Counter → request, in the order asked. */
-  readonly #asked = new Map<number, Asked>();
-  #waiting = 0;
+  /** Oldest first. */
+  readonly #reads: WaitingRead[] = [];
+  #lastRequest = 0;
+  #lastRequestMs = 0;
+  /** No request up to this number needs an answer any more. */
+  #lastSettledRequest = 0;
+  /** When an entry was last committed. A leader that commits entries is busy, and not lost. */
+  #lastCommitMs = Number.NEGATIVE_INFINITY;
 
-  constructor(rng: () => number, timeoutTicks: number) {
+  constructor(clock: Pick<Clock, "monotonicMs">, rng: () => number) {
     const draw = (): number => Math.floor(rng() * 0x1_0000_0000);
+    this.#clock = clock;
     this.#nonce = [draw(), draw()];
-    this.#timeoutTicks = timeoutTicks;
   }
 
   get waiting(): number {
-    return this.#waiting;
+    return this.#reads.length;
   }
 
   add(): Promise<number> {
-    if (this.#waiting >= WAITERS_MAX) return Promise.reject(new ReadIndexError("busy"));
-    this.#waiting++;
-    return new Promise((resolve, reject) => this.#gathering.push({ resolve, reject }));
+    if (this.#reads.length >= READS_MAX) return Promise.reject(new ReadIndexError("busy"));
+    const firstRequest = this.#lastRequest + 1;
+    const sinceMs = this.#clock.monotonicMs();
+    return new Promise((resolve, reject) => {
+      this.#reads.push({ firstRequest, sinceMs, resolve, reject });
+    });
   }
 
-  /** Sends one request for all collected reads. `ask` returns the reason if the core dropped it. */
-  ask(ask: (context: Uint8Array) => ReadIndexFailure | undefined): void {
-    if (this.#gathering.length === 0) return;
-    const waiters = this.#gathering;
-    this.#gathering = [];
-    this.#counter++;
-    this.#asked.set(this.#counter, { waiters, ticksLeft: this.#timeoutTicks });
-    const failure = ask(this.#context(this.#counter));
-    if (failure !== undefined) this.#fail(this.#counter, failure);
+  /** Sends a request if one is due. `send` returns the reason if the core has dropped it. */
+  ask(send: (context: Uint8Array) => ReadIndexFailure | undefined): void {
+    const newest = this.#reads.at(-1);
+    if (newest === undefined) return;
+
+    const nowMs = this.#clock.monotonicMs();
+    const hasNewReads = newest.firstRequest > this.#lastRequest;
+    const hasRoom = this.#lastRequest - this.#lastSettledRequest < UNANSWERED_REQUESTS_MAX;
+    const isOverdue = nowMs - this.#lastRequestMs >= REPEAT_MS;
+    if (!(hasNewReads && hasRoom) && !isOverdue) return;
+
+    this.#lastRequest++;
+    this.#lastRequestMs = nowMs;
+    const failure = send(this.#context(this.#lastRequest));
+    if (failure !== undefined) this.failAsked(failure);
   }
 
   answer({ index, requestContext }: ReadState): void {
-    const counter = this.#counterOf(requestContext);
-    const asked = counter === undefined ? undefined : this.#asked.get(counter);
-    if (counter === undefined || asked === undefined) return;
-    this.#asked.delete(counter);
-    this.#waiting -= asked.waiters.length;
-    for (const { resolve } of asked.waiters) resolve(index);
+    const request = this.#counterOf(requestContext);
+    if (request === undefined) return;
+    for (const { resolve } of this.#settleUpTo(request)) resolve(index);
   }
 
+  noteCommit(): void {
+    this.#lastCommitMs = this.#clock.monotonicMs();
+  }
+
+  /** Fails the reads that have waited for too long. */
   tick(): void {
-    for (const [counter, asked] of this.#asked) {
-      asked.ticksLeft--;
-      if (asked.ticksLeft <= 0) this.#fail(counter, "timeout");
-    }
+    if (this.#reads.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    const isLeaderBusy = nowMs - this.#lastCommitMs < limits.FORWARD_MS;
+    const waitMsMax = isLeaderBusy ? limits.BUSY_LEADER_MS : limits.SILENT_LEADER_MS;
+    const expired = this.#takeWhile(({ sinceMs }) => nowMs - sinceMs >= waitMsMax);
+    rejectAll(expired, "timeout");
   }
 
-  /** Fails the reads already asked. Those still being collected go to the next leader. */
+  /** Fails the reads for which a request was sent. The others go to the next leader. */
   failAsked(reason: ReadIndexFailure): void {
-    for (const counter of [...this.#asked.keys()]) this.#fail(counter, reason);
+    rejectAll(this.#settleUpTo(this.#lastRequest), reason);
   }
 
   failAll(reason: ReadIndexFailure): void {
-    this.failAsked(reason);
-    const waiters = this.#gathering;
-    this.#gathering = [];
-    this.#waiting -= waiters.length;
-    for (const { reject } of waiters) reject(new ReadIndexError(reason));
+    rejectAll(this.#reads.splice(0), reason);
   }
 
-  #fail(counter: number, reason: ReadIndexFailure): void {
-    const asked = this.#asked.get(counter);
-    if (asked === undefined) return;
-    this.#asked.delete(counter);
-    this.#waiting -= asked.waiters.length;
-    for (const { reject } of asked.waiters) reject(new ReadIndexError(reason));
+  #settleUpTo(request: number): readonly WaitingRead[] {
+    this.#lastSettledRequest = Math.max(this.#lastSettledRequest, request);
+    return this.#takeWhile(({ firstRequest }) => firstRequest <= request);
+  }
+
+  #takeWhile(matches: (read: WaitingRead) => boolean): readonly WaitingRead[] {
+    const end = this.#reads.findIndex((read) => !matches(read));
+    return this.#reads.splice(0, end === -1 ? this.#reads.length : end);
   }
 
   #context(counter: number): Uint8Array {
@@ -113,4 +133,8 @@ export class ReadBarriers {
       return undefined;
     return view.getFloat64(8, true);
   }
+}
+
+function rejectAll(reads: readonly WaitingRead[], reason: ReadIndexFailure): void {
+  for (const { reject } of reads) reject(new ReadIndexError(reason));
 }

@@ -62,3 +62,11 @@ export function readServerRequest(caller: Caller, body: unknown): ServerRequest 
     undefinedFacts: Object.fromEntries(removed.map((name) => [name, null])),
   };
 }
+
+/** Whether the request brings a user's message, and does not continue an answer. */
+export function isNewMessage({ page, route }: Pick<ServerRequest, "page" | "route">): boolean {
+  if (route?.hasBegun === true || route?.resume !== undefined) return false;
+  const { messages, message } = Object(page) as { messages?: unknown; message?: unknown };
+  const last: unknown = Array.isArray(messages) ? messages.at(-1) : message;
+  return Object(last).role === "user";
+}

@@ -179,11 +179,11 @@ export class Session {
       traceparent: caller.traceparent,
       ...(sender === undefined ? {} : { sender }),
     };
-    const { task } = await commands.submit(
+    const { task, commitIndex } = await commands.submit(
       { ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) },
       from,
     );
-    await reads.current();
+    await reads.applied(commitIndex);
     return task;
   }
 
