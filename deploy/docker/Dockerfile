@@ -5,6 +5,11 @@
 
 # The Node of the first stage's image only runs npm. Triad itself runs on the Node that pnpm-lock.yaml pins, which is installed like any other dependency.
 FROM node:22-bookworm-slim AS build
+# The pinned Node links to libatomic1, which this image lacks. See below for the version.
+# hadolint ignore=DL3008
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends libatomic1 \
+  && rm -rf /var/lib/apt/lists/*
 WORKDIR /triad
 COPY . .
 # Builds the package, whose bundles the image runs, and then removes everything that is only for building and testing. The pinned Node is an

@@ -12,6 +12,7 @@ import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
 import { existingApp } from "./existing-app/part.ts";
 import { frameworks } from "./frameworks.ts";
+import { image } from "./image/part.ts";
 import { judges, providers } from "./judges.ts";
 import { kubernetes } from "./kubernetes/part.ts";
 import { mcpConformance } from "./mcp-conformance.ts";
@@ -51,6 +52,7 @@ function readJson(file: string): unknown {
 const PAGE_TESTS = [
   "dashboard",
   "dashboard-states",
+  "dashboard-outcomes",
   "dashboard-questions",
   "dashboard-rounds",
   "dashboard-team",
@@ -249,6 +251,7 @@ export const PARTS: readonly Part[] = [
   tarballs,
   adoption,
   existingApp,
+  image,
   realModel,
   stories,
   mutants,

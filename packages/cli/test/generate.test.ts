@@ -33,7 +33,7 @@ it("writes each target for a package of a monorepo, and overwrites nothing", asy
   expect(unit.err.includes("as root")).toBe(process.getuid?.() === 0);
   const dockerfile = read("docker/Dockerfile");
   expect(dockerfile).toContain('COPY ["apps/web/ops/docker/triad.tgz","/triad.tgz"]');
-  expect(dockerfile).toContain("pnpm install --frozen-lockfile");
+  expect(dockerfile).toContain("RUN npx --yes pnpm install --frozen-lockfile");
   expect(dockerfile).toContain("TRIAD_TEAM=/triad/apps/web/team.ts");
   expect(read("compose/compose.yaml")).toContain(
     "context: ../../../.., dockerfile: apps/web/ops/docker/Dockerfile",
@@ -49,6 +49,19 @@ it("writes each target for a package of a monorepo, and overwrites nothing", asy
     "Dockerfile: kept, but it differs",
   );
   expect([read("docker/Dockerfile"), read("compose/secrets/context-key")]).toEqual(["mine", key]);
+});
+
+it("gives the image the project's version of pnpm", async () => {
+  const readInstall = async (out: string): Promise<string | undefined> => {
+    await generate("docker", "--out", out);
+    const dockerfile = readFileSync(join(app, out, "docker/Dockerfile"), "utf8");
+    return /^RUN (.*) install --frozen/m.exec(dockerfile)?.[1];
+  };
+  mkdirSync(join(folder, "repo/node_modules"));
+  writeFileSync(join(folder, "repo/node_modules/.modules.yaml"), "packageManager: pnpm@9.15.0\n");
+  expect(await readInstall("installed")).toBe("npx --yes pnpm@9.15.0");
+  writeFileSync(join(folder, "repo/package.json"), '{ "packageManager": "pnpm@10.1.0" }');
+  expect(await readInstall("pinned")).toBe("corepack pnpm");
 });
 
 it.each([

@@ -1,8 +1,8 @@
 /** The parts of an image that depend on the project: its files, and how they are installed. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { TriadError } from "@triad/protocol/words";
-import { listDependencies, type UserProject } from "../init/user-project.ts";
+import { listDependencies, readManifest, type UserProject } from "../init/user-project.ts";
 import type { DeploymentPlan } from "./deployment-plan.ts";
 
 const BASE_IMAGE = "node:24-bookworm-slim";
@@ -11,12 +11,26 @@ const BASE_IMAGE = "node:24-bookworm-slim";
 export const toImagePath = ({ root, folder }: UserProject, path: string): string =>
   join("/triad", relative(root, resolve(folder, path)));
 
+/**
+ * Corepack runs the version that package.json names in `packageManager`. Without that field it would
+ * run the newest one, so the image gets the version that has installed the project.
+ */
+function choosePnpm(root: string): string {
+  // The root of a pnpm workspace needs no package.json.
+  if (existsSync(join(root, "package.json")) && readManifest(root).packageManager !== undefined)
+    return "corepack pnpm";
+  const record = join(root, "node_modules/.modules.yaml");
+  const text = existsSync(record) ? readFileSync(record, "utf8") : "";
+  const [, installed = "pnpm"] = /packageManager"?: "?(pnpm@[\w.-]+)/.exec(text) ?? [];
+  return `npx --yes ${installed}`;
+}
+
 function chooseInstallCommand({ manager, root }: UserProject): string {
   switch (manager) {
     case "npm":
       return "npm ci";
     case "pnpm":
-      return "corepack pnpm install --frozen-lockfile";
+      return `${choosePnpm(root)} install --frozen-lockfile`;
     case "yarn":
       return existsSync(join(root, ".yarnrc.yml"))
         ? "YARN_NODE_LINKER=node-modules corepack yarn install --immutable"

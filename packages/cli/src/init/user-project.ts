@@ -10,6 +10,7 @@ type Names = Readonly<Record<string, string>>;
 export interface Manifest {
   readonly name?: string;
   readonly type?: string;
+  readonly packageManager?: string;
   readonly scripts?: Names;
   readonly dependencies?: Names;
   readonly devDependencies?: Names;
@@ -54,7 +55,8 @@ const isWorkspaceRoot = (folder: string): boolean =>
   existsSync(join(folder, "pnpm-workspace.yaml")) ||
   (existsSync(join(folder, "package.json")) && "workspaces" in readManifest(folder));
 
-function readManifest(folder: string): Manifest {
+/** @throws TriadError TRIAD_USAGE */
+export function readManifest(folder: string): Manifest {
   const file = join(folder, "package.json");
   try {
     const manifest: unknown = JSON.parse(new TextDecoder().decode(readFileSync(file)));
