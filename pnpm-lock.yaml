@@ -108,6 +108,9 @@ catalogs:
     devalue:
       specifier: 6.0.4
       version: 6.0.4
+    diff:
+      specifier: 8.0.4
+      version: 8.0.4
     dingbat-to-unicode:
       specifier: 1.0.2
       version: 1.0.2
@@ -219,9 +222,6 @@ catalogs:
     unpdf:
       specifier: 3.1.0
       version: 3.1.0
-    uplot:
-      specifier: 1.6.32
-      version: 1.6.32
     vitest:
       specifier: 5.1.1
       version: 5.1.1
@@ -314,6 +314,9 @@ importers:
       devalue:
         specifier: 6.0.4
         version: 6.0.4
+      diff:
+        specifier: 8.0.4
+        version: 8.0.4
       dingbat-to-unicode:
         specifier: 1.0.2
         version: 1.0.2
@@ -414,9 +417,6 @@ importers:
       typescript:
         specifier: 7.0.2
         version: 7.0.2
-      uplot:
-        specifier: 1.6.32
-        version: 1.6.32
 
   packages/agent-worker:
     dependencies:
@@ -562,6 +562,9 @@ importers:
       csv-stringify:
         specifier: 'catalog:'
         version: 6.9.0
+      diff:
+        specifier: 'catalog:'
+        version: 8.0.4
       listr2:
         specifier: 'catalog:'
         version: 11.4.0
@@ -685,6 +688,9 @@ importers:
       '@triad/protocol':
         specifier: workspace:*
         version: link:../protocol
+      diff:
+        specifier: 'catalog:'
+        version: 8.0.4
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -694,9 +700,6 @@ importers:
       preact:
         specifier: 'catalog:'
         version: 11.2.0
-      uplot:
-        specifier: 'catalog:'
-        version: 1.6.32
 
   packages/protocol:
     dependencies:
@@ -4001,9 +4004,6 @@ packages:
     resolution: {integrity: sha512-LUO6VZ6fCzkDbdMev0/fOhoIeVGKaOkTIOoYxVLE0SQjfvmAHK+oywl7lfhloSZIsdGJ25mJ18Mtd9CyTASjrA==}
     engines: {node: '>=8.0.0'}
 
-  uplot@1.6.32:
-    resolution: {integrity: sha512-KIMVnG68zvu5XXUbC4LQEPnhwOxBuLyW1AHtpm6IKTXImkbLgkMy+jabjLgSLMasNuGGzQm/ep3tOkyTxpiQIw==}
-
   util-deprecate@1.0.2:
     resolution: {integrity: sha512-EPD5q1uXyFxJpCrLnCc1nHnq3gOa6DZBocAIiI2TaSCA7VCJ1UJDMagCzIkXNsUYfD1daK//LTEQ8xiIbrHtcw==}
 
@@ -7117,8 +7117,6 @@ snapshots:
     dependencies:
       graceful-fs: 4.2.12
       node-int64: 0.4.0
-
-  uplot@1.6.32: {}
 
   util-deprecate@1.0.2:
     optional: true

@@ -49,8 +49,7 @@ it("groups equal stops, takes one answer for them, and retries the others after 
   expect(await (await fetch(`${second.url}/metrics`)).text()).toContain("triad_tasks_stopped 3");
 
   const { out } = await stops();
-  // The first effect is the record of the typed input.
-  expect(out).toMatch(/Recorded \(effect 2\): book .*\n.*Now: reserve/);
+  expect(out).toMatch(/- call: book\n.*\+ call: reserve\n +guests: \d/);
   expect(out).toMatch(/1 task of a.*\n.*guests: Too big/);
 
   const [group = ""] = /\w+(?= +2 tasks)/.exec(out) ?? [];

@@ -1,6 +1,5 @@
 /** Entry of the page: renders the current view and follows the cluster. */
 import "./styles/page.css";
-import "uplot/dist/uPlot.min.css";
 import { render } from "preact";
 import { App } from "./app.tsx";
 import { keepOut } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /** Says in a sentence how a question ended that the reader did not answer. Pure. */
 
-import { answererWords } from "@triad/protocol/internal";
+import { answererWords, summarizeJson } from "@triad/protocol/internal";
 import { textOf, type WaitingView } from "@triad/protocol/words";
 import { clockTime } from "./format.ts";
 import type { ShownStep } from "./step-times.ts";
@@ -25,5 +25,5 @@ export function questionEnd(
   if (isLate) return `Nobody answered in time. The question ended${at}.`;
   if (output === undefined)
     return answeredBy === undefined ? `Decided${at}.` : `${answeredBy} decided this${at}.`;
-  return `${answeredBy === undefined ? "Answered" : `${answeredBy} answered this`}${at}: ${textOf(output)}`;
+  return `${answeredBy === undefined ? "Answered" : `${answeredBy} answered this`}${at}: ${summarizeJson(textOf(output))}`;
 }

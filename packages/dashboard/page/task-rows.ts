@@ -55,7 +55,7 @@ export function fits(row: TaskRow, filter: Filter): boolean {
   if (refused === true && row.refusal === undefined) return false;
   if (
     status.length > 0 &&
-    !status.includes(row.status) &&
+    !status.includes(row.waitsForPerson ? "waiting" : row.status) &&
     !(row.queued && status.includes("running"))
   )
     return false;

@@ -49,9 +49,18 @@ export { hasThoughts } from "./conversation/refused-thoughts.ts";
 export type { AnyLivePart, InputPiece } from "./conversation/shown.ts";
 export { listFaults } from "./display/cluster-words.ts";
 export { answererWords } from "./display/effect-words.ts";
+export { isRetriedCall } from "./display/failed-calls.ts";
 export { isCostUnknown, sumUsage } from "./display/figures.ts";
+export { formatPath, listFields, parseObject, summarizeJson } from "./display/json-fields.ts";
+export {
+  type DiffLine,
+  describeStopQuestion,
+  diffStop,
+  NO_RECORDED_DIFFERENCE,
+} from "./display/stop-diff.ts";
 export {
   type Branch,
+  countOwnFailures,
   linkRows,
   listLines,
   listMarks,

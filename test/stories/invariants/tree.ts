@@ -15,6 +15,12 @@ export async function checkTrees({ tasks, client, trace }: Play): Promise<void> 
       trace.fail("accounts/tree-row-twice", task);
     if (status === "failed" && rows[0]?.failures === undefined)
       trace.fail("accounts/tree-hides-failure", task);
+    const wrong = linkRows(rows).find(
+      ({ row, failures, waitsForPerson }) =>
+        failures < 0 || waitsForPerson || (row.isRetried && row.state === "done"),
+    );
+    if (wrong !== undefined)
+      trace.fail("accounts/tree-marks-row-wrongly", JSON.stringify(wrong.row));
     // A retry replaces the call of a cancelled subagent.
     const missing = tasks.rows.find(
       (called) =>

@@ -40,6 +40,8 @@ export interface InputStop {
   readonly reason: string;
   /** The step could go on with its recorded input. */
   readonly mayKeep: boolean;
+  /** The fields that would change, as JSON. */
+  readonly input?: { readonly recorded: string; readonly current: string };
   /** The error with which the step fails after "redo". Without it, the step gets the new value. */
   readonly end?: TaskError;
 }

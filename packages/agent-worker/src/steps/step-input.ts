@@ -28,6 +28,7 @@ import type { AnswerSchema } from "../authoring/turn.ts";
 import type { InputNotes } from "../effects/input-notes.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import { findIgnoredField, HANDOFF_ADVICE, needsHandoffInput } from "./handoff-output.ts";
+import { describeInputChange } from "./input-change.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 
 /** The value of a PARSED_INPUT_NOTE, as JSON. */
@@ -138,7 +139,9 @@ export class StepInput implements OpenInput {
 
     const field = conflict.length === 0 ? "its input" : `the field "${conflict.join(".")}"`;
     const reason = `the new \`input\` of agent "${dispatch.agent}" would change ${field}`;
-    const answer = isChangeShown ? await notes.stop({ reason, mayKeep: true }) : "keep";
+    const answer = isChangeShown
+      ? await notes.stop({ reason, mayKeep: true, input: describeInputChange(kept, changed) })
+      : "keep";
     return this.record(answer === "keep" ? kept : changed);
   }
 

@@ -19,8 +19,8 @@ import { data, json, note, styled, table } from "../terminal/output.ts";
 const HASH_SHOWN = 12;
 const LAST_MAX = 1_000_000;
 
-function eventCells(event: TranscriptEvent): readonly string[] {
-  const { type, by, text } = event;
+function eventCells(event: TranscriptEvent, by: string): readonly string[] {
+  const { type, text } = event;
   if (type !== "round")
     return [type === "observed" && by === CLUSTER_VOICE ? "note" : type, by, text];
   const round = describeRound(getRoundMessages(event));
@@ -68,7 +68,7 @@ export async function runConversationsShow(
   if (conversation.events.length > 0) {
     const rows = conversation.events.map((e) => [
       e.seq,
-      ...eventCells(e),
+      ...eventCells(e, conversation.callers?.[e.seq] ?? e.by),
       e.id.slice(0, HASH_SHOWN),
     ]);
     data(

@@ -4,6 +4,7 @@
  */
 
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
+import { isRetriedCall } from "@triad/protocol/internal";
 import {
   costWords,
   describeWait,
@@ -114,7 +115,8 @@ function statusOf(row: TaskRow): string {
   const { status, startAt, refusal, steeredBy, failedCalls } = row;
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
-  if (status === "completed" && failedCalls !== undefined) return `${status}, a call failed`;
+  if (status === "completed" && failedCalls !== undefined)
+    return `${status}, ${failedCalls.every(isRetriedCall) ? "after a retry" : "a call failed"}`;
   const wait = status === "queued" ? undefined : findMainWait(row);
   if (row.waitingFor !== undefined) return status;
   if (wait?.calledTask !== undefined) return `${status}, ${describeWait(wait, minuteOf)}`;

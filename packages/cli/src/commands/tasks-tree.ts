@@ -23,7 +23,10 @@ export async function runTasksTree(
 function printTree({ task, rows, nowMs, isCut }: RunTree, showsAll: boolean): void {
   const branches = linkRows(rows);
   const lines: readonly TreeLine[] = showsAll
-    ? branches.map(({ key, row }) => ({ key, row, isOpen: !row.hasMore, isFold: false }))
+    ? branches.map((branch) => {
+        const { key, row } = branch;
+        return { key, row, isOpen: !row.hasMore, isFold: false, marks: listMarks(branch) };
+      })
     : listLines(branches);
   const figures = lines.map(({ row: { startMs, endMs = nowMs, usage } }) => [
     duration(startMs),
@@ -40,7 +43,7 @@ function printTree({ task, rows, nowMs, isCut }: RunTree, showsAll: boolean): vo
   data(styled("bold", `${align(HEAD)}  RUN`));
   for (const [i, line] of lines.entries()) {
     const text = fitToWindow(`${align(figures[i])}  ${describeLine(line)}`);
-    data(line.row.state === "failed" ? styled("red", text) : text);
+    data(line.row.state === "failed" && !line.row.isRetried ? styled("red", text) : text);
   }
   if (lines.length < rows.length)
     data(`\nTo open the rows with +: ${hint(`tasks tree ${task} --all`)}`);
@@ -49,12 +52,11 @@ function printTree({ task, rows, nowMs, isCut }: RunTree, showsAll: boolean): vo
   if (isCut) data("\nThe run has more rows than a tree holds. The later ones are left out.");
 }
 
-function describeLine({ row, isOpen }: TreeLine): string {
-  const marks = listMarks(row).map(({ words }) => `[${words}]`);
+function describeLine({ row, isOpen, marks }: TreeLine): string {
   const parts = [
     row.name,
     row.hasMore && row.task,
-    ...marks,
+    ...marks.map(({ words }) => `[${words}]`),
     row.note && `(${row.note})`,
     row.text,
   ];

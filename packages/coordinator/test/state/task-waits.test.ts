@@ -42,5 +42,7 @@ it.each<[string, Partial<EffectIntended>]>([
 
   const view = showWaits(state.tx, state.tx.task("lead")!);
   expect(describeWait(findMainWait(view)!)).toBe(words);
-  expect(Object.keys(view)).toEqual(["waits"]);
+  expect(Object.keys(view)).toEqual(
+    effect.kind === "question" ? ["waits", "waitsForPerson"] : ["waits"],
+  );
 });

@@ -32,7 +32,7 @@ export function ComparedAnswer({ title, task }: { readonly title: string; readon
         {(view) => (
           <>
             <p class="badges">
-              <TaskStatus status={view.status} refusal={view.refusal} />
+              <TaskStatus of={view} />
               <span class="quiet">{listFigures(view).join(" · ")}</span>
               <a href={hrefs.conversation(view.conversation, task)}>See its run</a>
             </p>

@@ -26,7 +26,7 @@ import { Id } from "../parts/values/copy-id.tsx";
 import { Files } from "../parts/values/files.tsx";
 import { LongText } from "../parts/values/long-text.tsx";
 import { Markdown } from "../parts/values/markdown.tsx";
-import { NamedValues } from "../parts/values/named-values.tsx";
+import { FieldsOr, NamedValues } from "../parts/values/named-values.tsx";
 import { TaskStatus } from "../parts/values/status.tsx";
 import { hrefs, withQuery } from "../route.ts";
 import { useStore } from "../store.ts";
@@ -161,12 +161,7 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
         </p>
       ))}
       <div class="field-line turn-end">
-        <TaskStatus
-          status={status}
-          refusal={view.refusal}
-          steeredBy={view.steeredBy}
-          sleeps={view.sleepsUntil !== undefined}
-        />
+        <TaskStatus of={view} />
         <GoesOn of={view} />
         {endedAt === undefined ? null : (
           <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>
@@ -252,7 +247,9 @@ export function Turn({
   return (
     <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
-        <LongText text={view?.input ?? input} label="Asked" />
+        <FieldsOr text={view?.input ?? input}>
+          <LongText text={view?.input ?? input} label="Asked" />
+        </FieldsOr>
         <Files of={view?.files} />
       </div>
       {steps.length > STEPS_SHOWN ? (

@@ -1,5 +1,11 @@
 /** Shows the runs of a conversation as one tree, and opens the chosen row beside it. */
-import { type Branch, linkRows, listLines, type TreeLine } from "@triad/protocol/internal";
+import {
+  type Branch,
+  countOwnFailures,
+  linkRows,
+  listLines,
+  type TreeLine,
+} from "@triad/protocol/internal";
 import type { TimelineView } from "@triad/protocol/words";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
@@ -46,14 +52,17 @@ export function useRuns({ tasks }: TimelineView, { task, run }: Selection): Runs
   };
 }
 
-const isFailure = ({ row, children }: Branch): boolean =>
-  row.failures !== undefined && children.every((child) => child.row.failures === undefined);
+const isRetry = ({ retries, children }: Branch): boolean =>
+  retries > children.reduce((sum, child) => sum + child.retries, 0);
+const isInRetry = (branch: Branch | undefined): boolean =>
+  branch !== undefined && (branch.row.isRetried === true || isInRetry(branch.parent));
+const isFailure = (branch: Branch): boolean => countOwnFailures(branch) > 0 && !isInRetry(branch);
 const isCrash = ({ row }: Branch): boolean => row.kind === "crash";
 
 interface JumpProps {
   readonly to: readonly Branch[];
   readonly words: readonly [one: string, many: string];
-  readonly tone: "bad" | "warn";
+  readonly tone: "bad" | "warn" | "off";
   readonly selected: Branch | undefined;
   readonly open: (branch: Branch) => void;
 }
@@ -137,7 +146,16 @@ export function RunTree(props: RunTreeProps) {
         <Jump
           to={branches.filter(isFailure)}
           words={["failure", "failures"]}
-          tone="bad"
+          tone={
+            branches.some(({ row }) => row.depth === 0 && row.state === "failed") ? "bad" : "warn"
+          }
+          selected={selected}
+          open={open}
+        />
+        <Jump
+          to={branches.filter(isRetry)}
+          words={["retry", "retries"]}
+          tone="off"
           selected={selected}
           open={open}
         />

@@ -1,5 +1,5 @@
 /** One line of a run's tree: what ran, its bar on the time axis, and its figures. */
-import { listMarks, type TreeLine } from "@triad/protocol/internal";
+import { summarizeJson, type TreeLine } from "@triad/protocol/internal";
 import type { TreeRow } from "@triad/protocol/words";
 import { costWords, duration, usd, whole } from "../format.ts";
 import type { TimeAxis } from "./time-axis.ts";
@@ -33,8 +33,9 @@ interface LineProps {
   readonly hasCursor: boolean;
 }
 
-function Label({ line: { row, isOpen, isFold } }: Pick<LineProps, "line">) {
-  const { kind, name, note, text, depth } = row;
+function Label({ line: { row, isOpen, isFold, marks } }: Pick<LineProps, "line">) {
+  const { kind, name, note, depth } = row;
+  const text = summarizeJson(row.text);
   // A task is known by its message.
   const isMessage = kind === "task" && depth === 0 && text !== "";
   return (
@@ -47,7 +48,7 @@ function Label({ line: { row, isOpen, isFold } }: Pick<LineProps, "line">) {
         </svg>
       )}
       <bdi class="tree-name">{isMessage ? text : name}</bdi>{" "}
-      {listMarks(row).map(({ tone, words }) => (
+      {marks.map(({ tone, words }) => (
         <span key={words} class={`badge tone-${tone}`}>
           {words}
         </span>
@@ -71,7 +72,7 @@ export function Line({ id, line, axis, nowMs, isSelected, hasCursor }: LineProps
       class={hasCursor ? "tree-line has-cursor" : "tree-line"}
       data-key={line.key}
       data-kind={line.isFold ? "fold" : kind}
-      data-state={state}
+      data-state={line.row.isRetried ? "retried" : state}
       aria-level={depth + 1}
       aria-expanded={line.isOpen}
       aria-selected={isSelected}

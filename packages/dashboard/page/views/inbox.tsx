@@ -6,7 +6,8 @@
  * I2: A new question gets the focus itself, never one of its answers. So a key that is pressed
  * twice answers only once.
  */
-import { limits, type OpenQuestion, type QuestionList, questionWords } from "@triad/protocol/words";
+import { summarizeJson } from "@triad/protocol/internal";
+import { limits, type OpenQuestion, type QuestionList } from "@triad/protocol/words";
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { plural, whole } from "../format.ts";
@@ -22,6 +23,7 @@ import { QuestionContext } from "../parts/questions/question-context.tsx";
 import { askedOf, Name, nameOf } from "../parts/questions/questions.tsx";
 import { Due } from "../parts/values/ago.tsx";
 import { Shape } from "../parts/values/status.tsx";
+import { summarizeQuestion } from "../question-text.ts";
 import { useMay } from "../reader.ts";
 import { hrefs, withQuery } from "../route.ts";
 import { useStore } from "../store.ts";
@@ -30,6 +32,7 @@ const PAGE = 50;
 /** More questions are read when fewer than these are left below the chosen one. */
 const AHEAD = 10;
 const RECEIPTS_SHOWN = 5;
+const TITLE_LENGTH = 160;
 
 /** What became of an answer of this reader. */
 interface Receipt {
@@ -53,7 +56,7 @@ function Receipts({ of: receipts }: { readonly of: readonly Receipt[] }) {
               refusalOf(sent.said, sent.error)
             ) : null}
             <a class="one-line" href={hrefs.conversation(conversation, task)}>
-              <bdi>{input || task}</bdi>
+              <bdi>{summarizeJson(input) || task}</bdi>
             </a>
           </p>
         ))}
@@ -87,13 +90,11 @@ function List({ open, at, choose }: ListProps) {
       {open.map((asked, i) => (
         <li key={nameOf(asked)}>
           <button type="button" aria-current={i === at} onClick={() => choose(asked)}>
-            <strong class="one-line" dir="auto">
-              {asked.input || asked.task}
-            </strong>
-            <Due at={asked.dueAt} />
+            <strong dir="auto">{summarizeQuestion(asked.waiting).slice(0, TITLE_LENGTH)}</strong>
             <span class="one-line quiet">
-              {asked.waiting.agent}: <bdi>{questionWords(asked.waiting).slice(0, 120)}</bdi>
+              {asked.waiting.agent} · <bdi>{summarizeJson(asked.input) || asked.task}</bdi>
             </span>
+            <Due at={asked.dueAt} />
           </button>
         </li>
       ))}

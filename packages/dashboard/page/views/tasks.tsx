@@ -2,12 +2,12 @@
  * The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and
  * updates without moving rows under the mouse.
  */
+import { isRetriedCall, summarizeJson } from "@triad/protocol/internal";
 import {
   type AgentView,
   describeFailedCall,
   type FailedCallView,
   findFailedCall,
-  questionWords,
   RATING_SCORE,
   TASK_STATUSES,
   type TaskRow,
@@ -19,10 +19,11 @@ import { Columns } from "../parts/charts/columns.tsx";
 import { Empty, Failed, Loading } from "../parts/controls/states.tsx";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
 import { useKeys } from "../parts/hooks/use-keys.ts";
-import { GoesOn } from "../parts/tasks/goes-on.tsx";
+import { GoesOn, SUBAGENT_ASKS } from "../parts/tasks/goes-on.tsx";
 import { Ago } from "../parts/values/ago.tsx";
 import { Id } from "../parts/values/copy-id.tsx";
-import { Shape, TaskStatus, toneOf } from "../parts/values/status.tsx";
+import { getFailedCallClass, Shape, TaskStatus, toneOf } from "../parts/values/status.tsx";
+import { summarizeQuestion } from "../question-text.ts";
 import { useMay, useSeesAll } from "../reader.ts";
 import { hrefs, parseRoute } from "../route.ts";
 import { type Filter, LOW_SCORE, letIn, listsSubagents } from "../task-rows.ts";
@@ -250,12 +251,13 @@ function RowNote({
   if (waitingFor !== undefined)
     return (
       <span class="quiet row-note" dir="auto">
-        {questionWords(waitingFor).slice(0, NOTE_LENGTH)}
+        {summarizeQuestion(waitingFor).slice(0, NOTE_LENGTH)}
       </span>
     );
+  if (row.waitsForPerson) return <span class="quiet row-note">{SUBAGENT_ASKS}</span>;
   if (failed === undefined) return null;
   return (
-    <span class="tone-bad row-note" title={failed.error}>
+    <span class={`${getFailedCallClass(failed, row.status)} row-note`} title={failed.error}>
       {describeFailedCall(failed)}
     </span>
   );
@@ -270,7 +272,13 @@ function Row({
   readonly index: number;
   readonly filter: Filter;
 }) {
-  const failed = findFailedCall(row, filter.failedCall ?? "any") ?? row.failedBelow?.[0];
+  const failedCalls = [...(row.failedCalls ?? []), ...(row.failedBelow ?? [])];
+  const failed =
+    filter.failedCall === undefined
+      ? (failedCalls.find((call) => !isRetriedCall(call)) ?? failedCalls[0])
+      : findFailedCall(row, filter.failedCall);
+  const input = summarizeJson(row.input);
+  const answer = row.answer && summarizeJson(row.answer);
   const via =
     row.firstAgent === row.lastAgent || row.firstAgent === null
       ? row.lastAgent
@@ -281,23 +289,17 @@ function Row({
   return (
     <tr aria-rowindex={index + 2} data-task={row.task} onClick={(event) => openRow(event, href)}>
       <td class="col-status">
-        <TaskStatus
-          status={row.status}
-          refusal={row.refusal}
-          steeredBy={row.steeredBy}
-          queued={row.queued}
-          sleeps={row.sleepsUntil !== undefined}
-        />
+        <TaskStatus of={row} isShort />
       </td>
       <td class="col-input">
-        <a href={href} title={row.input} dir="auto">
-          {row.input === "" ? "(empty)" : row.input}
+        <a href={href} title={input} dir="auto">
+          {input || "(empty)"}
         </a>{" "}
-        <GoesOn of={row} />
+        {row.waitsForPerson ? null : <GoesOn of={row} />}
         <RowNote row={row} failed={failed} />
       </td>
-      <td class="col-answer" title={row.answer} dir="auto">
-        {row.answer ?? "–"}
+      <td class="col-answer" title={answer} dir="auto">
+        {answer ?? "–"}
       </td>
       <td class="col-user" title={row.user}>
         {row.user === undefined ? (
@@ -435,7 +437,7 @@ function NamedTask({ id }: { readonly id: string }) {
   return value === undefined ? null : (
     <p>
       <a href={hrefs.conversation(value.conversation, value.task)}>Open task {value.task}</a>{" "}
-      <TaskStatus status={value.status} refusal={value.refusal} steeredBy={value.steeredBy} />
+      <TaskStatus of={value} />
     </p>
   );
 }

@@ -7,6 +7,7 @@ import { useState } from "preact/hooks";
 import { costWords, duration, percent, plural, whole } from "../format.ts";
 import { FailureCount } from "../parts/agents/failure-count.tsx";
 import { Columns } from "../parts/charts/columns.tsx";
+import { UsageCharts } from "../parts/charts/usage-charts.tsx";
 import { ScrollBox } from "../parts/controls/scroll-box.tsx";
 import { Empty } from "../parts/controls/states.tsx";
 import { useAnswer } from "../parts/hooks/use-answer.ts";
@@ -16,6 +17,7 @@ import { hrefs, type UsageChoice, withQuery } from "../route.ts";
 
 const READ_EVERY_MS = 10_000;
 const ROWS_SHOWN = 15;
+const DEFAULT_DAYS = "30";
 const SPANS = {
   1: "today",
   7: "last 7 days",
@@ -177,12 +179,13 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
 }
 
 function Report({
-  report: { total, agents, models, tools, days, incompleteUntil },
+  report,
   choice,
 }: {
   readonly report: UsageReport;
   readonly choice: UsageChoice;
 }) {
+  const { total, agents, models, tools, days, incompleteUntil } = report;
   if (days.length === 0) return <Empty title="No agent has worked in this time" />;
   const sums = choice.model === "" ? ALL_SUMS : MODEL_SUMS;
   const shareOf = (part: number, all: number, what: string): string =>
@@ -216,6 +219,11 @@ function Report({
             </div>
           ))}
       </div>
+      <UsageCharts
+        report={report}
+        days={Number(choice.days || DEFAULT_DAYS)}
+        isOfOneModel={choice.model !== ""}
+      />
       <Sums
         of="Agent"
         rows={agents}
@@ -237,7 +245,7 @@ function Report({
 
 export function UsageView(choice: UsageChoice) {
   const answer = useAnswer<UsageReport>(
-    withQuery("/v1/usage", { ...choice }),
+    withQuery("/v1/usage", { ...choice, agentDays: "true" }),
     useChanges(() => true, READ_EVERY_MS),
   );
   return (
@@ -258,7 +266,7 @@ export function UsageView(choice: UsageChoice) {
           ))}
         <select
           aria-label="Time"
-          value={choice.days || "30"}
+          value={choice.days || DEFAULT_DAYS}
           onChange={(event) =>
             location.replace(hrefs.usage({ ...choice, days: event.currentTarget.value }))
           }

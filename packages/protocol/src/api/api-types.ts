@@ -327,6 +327,8 @@ export interface ConversationView {
   readonly eventsLeftOut?: number;
   /** With `last` or `before`: the number of all its events. */
   readonly eventsTotal?: number;
+  /** For each event that is a subagent's input, by its `seq`: the agent that has written it. */
+  readonly callers?: Readonly<Record<string, string>>;
   readonly facts: Readonly<Record<string, Json>>;
   /** For each fact: its version, and the task, step and agent that set it. */
   readonly provenance: Readonly<Record<string, {
@@ -574,6 +576,8 @@ export interface FailedCallView {
   readonly name: string;
   /** How often it has failed in this task. The other fields are those of the last time. */
   readonly count: number;
+  /** How many of these failures were retried, by an equal call or by a fallback model. */
+  readonly retries?: number;
   readonly agent: string;
   readonly step: number;
   readonly error: string;
@@ -609,6 +613,8 @@ export interface FileView {
 export interface GoesOnView {
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
   readonly waits?: readonly TaskWait[];
+  /** It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`. */
+  readonly waitsForPerson?: true;
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -820,6 +826,8 @@ export interface OpenStepView {
   readonly outcome: "open" | "failed";
   /** Its agent is `internal`. */
   readonly isInternal?: true;
+  /** A chat agent has the task. Only its application can continue, retry or repeat it. */
+  readonly isForChatAgent?: true;
   readonly input: string;
   readonly agent: string | null;
   /** null if no worker has had it yet. */
@@ -834,6 +842,8 @@ export interface OpenStepView {
   readonly waitingFor?: readonly WaitingView[];
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
   readonly waits?: readonly TaskWait[];
+  /** It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`. */
+  readonly waitsForPerson?: true;
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1241,6 +1251,8 @@ export interface StepDetailView {
   readonly conversation: string;
   /** Its agent is `internal`. */
   readonly isInternal?: true;
+  /** A chat agent has the task. Only its application can continue, retry or repeat it. */
+  readonly isForChatAgent?: true;
   readonly requires: Requirements;
   /** What the prompt contained and left out. null if the step built no prompt. */
   readonly view: ViewReport | null;
@@ -1476,6 +1488,8 @@ export type TaskEventName = "accepted" | "routed" | "started" | "delta" | "step"
 
 export interface TaskFilter {
   readonly status?: readonly TaskStatus[];
+  /** With `run`, `status` treats a task with `waitsForPerson` as `waiting`, also if only its subagent asks. Default: `task`. */
+  readonly statusOf?: "task" | "run";
   /** Name of the task's first or last agent. */
   readonly agent?: string;
   /** Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of the id of the task, its conversation or its stored chat. Case and accents do not count. */
@@ -1541,6 +1555,8 @@ export interface TaskRow {
   readonly usage?: Usage;
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
   readonly waits?: readonly TaskWait[];
+  /** It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`. */
+  readonly waitsForPerson?: true;
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1602,6 +1618,8 @@ export interface TaskTimelineView {
   readonly usage?: Usage;
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
   readonly waits?: readonly TaskWait[];
+  /** It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`. */
+  readonly waitsForPerson?: true;
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1621,6 +1639,8 @@ export interface TaskTimelineView {
   readonly ratings?: readonly RatingView[];
   /** The variant of each agent that has some, also in tasks that it called. */
   readonly variants?: Readonly<Record<string, string>>;
+  /** A chat agent has the task. Only its application can continue, retry or repeat it. */
+  readonly isForChatAgent?: true;
   readonly queued: boolean;
   readonly input: string;
   /** The tools and models that have failed in it, the latest first. The task may still complete. */
@@ -1658,6 +1678,8 @@ export interface TaskView {
   readonly usage?: Usage;
   /** Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits. */
   readonly waits?: readonly TaskWait[];
+  /** It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`. */
+  readonly waitsForPerson?: true;
   /** While the status is `queued`: the task does not start before this time. */
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
@@ -1797,6 +1819,8 @@ export interface TreeRow {
   readonly usage?: Usage;
   /** The failed calls, attempts and tasks in it and below it. A failure that only follows from another does not count. */
   readonly failures?: number;
+  /** It has failed, and was retried: by another try or attempt, by a fallback model, or by an equal call. It still counts in `failures`. */
+  readonly isRetried?: true;
   /** For people: why this agent got the task, who has answered, and the like. */
   readonly note?: string;
   /** `kept`: its result was recorded before a crash, and it was not called again. `repeated`: it was under way. */
@@ -1835,6 +1859,8 @@ export interface UsageFilter {
   readonly agent?: string;
   /** Only calls of this model. */
   readonly model?: string;
+  /** `true` adds `agentDays` to the report. Default: `false`. */
+  readonly agentDays?: boolean;
   /** Only what is in this space. */
   readonly space?: string;
 }
@@ -1849,6 +1875,15 @@ export interface UsageReport {
   readonly models: readonly UsageRow[];
   /** One for each agent and tool, those with most failures first. Absent with `model`, and if no tool was called. */
   readonly tools?: readonly ToolUsageRow[];
+  /** One for each agent and day on which it has worked, the newest day first. Only if the request asks for it. */
+  readonly agentDays?: readonly {
+    readonly day: string;
+    readonly agent: string;
+    /** Tasks that the agent has answered or handed off, or that have ended otherwise while it had them. Counted from version 1.0 on, and 0 with `model`. */
+    readonly tasks: number;
+    readonly tokens: number;
+    readonly costUsd: number;
+  }[];
   /** Sums up to this day have been removed to make room. */
   readonly incompleteUntil?: string;
 }
@@ -2048,6 +2083,21 @@ export interface WaitingView {
   };
   /** Set if the task has stopped because its code has changed. Equal stops have the same value. */
   readonly stop?: string;
+  /** For a stop: the recorded call or typed input, and what the code has now. Only the view of a single task or step has it. */
+  readonly change?: {
+    readonly recorded?: {
+      /** The name of the call. Absent for a typed input. */
+      readonly name?: string;
+      /** Its beginning, as JSON text. */
+      readonly input: string;
+    };
+    readonly current?: {
+      /** The name of the call. Absent for a typed input. */
+      readonly name?: string;
+      /** Its beginning, as JSON text. */
+      readonly input: string;
+    };
+  };
   /** Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole. */
   readonly wholeAt?: string;
   /** It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets. */

@@ -24,7 +24,13 @@ export function findFailedCall(
   );
 }
 
-export function describeFailedCall({ kind, name, count, error }: FailedCallView): string {
+/** Whether each of its failures was retried. In a task that has completed, none then remains. */
+export const isRetriedCall = ({ count, retries }: FailedCallView): boolean => retries === count;
+
+export function describeFailedCall(call: FailedCallView): string {
+  const { kind, name, count, error } = call;
+  if (isRetriedCall(call))
+    return `${kind} ${name} needed ${plural(count, "retry", "retries")}, after: ${error}`;
   return `${kind} ${name} failed${count === 1 ? "" : ` ${whole(count)} times`}: ${error}`;
 }
 

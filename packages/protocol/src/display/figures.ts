@@ -62,18 +62,14 @@ export function duration(ms: number): string {
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${whole(count)} ${count === 1 ? one : many}`;
 
-/** The time left until a deadline, rounded down: "in 19 min". */
+/**
+ * The time left until a deadline: "in 19 min", "in 2 d 12 h". It is rounded to its smaller unit, so
+ * a new deadline of three days reads "in 3 d".
+ */
 export function dueWords(dueAt: string | undefined, now: number): string {
   if (dueAt === undefined) return "no deadline";
   const ms = Date.parse(dueAt) - now;
   if (ms < SECOND) return "now";
-  const [size, unit] =
-    ms < MINUTE
-      ? [SECOND, "s"]
-      : ms < 2 * HOUR
-        ? [MINUTE, "min"]
-        : ms < 2 * DAY
-          ? [HOUR, "h"]
-          : [DAY, "d"];
-  return `in ${Math.floor(ms / size)} ${unit}`;
+  const unit = ms < MINUTE ? SECOND : ms < DAY ? MINUTE : HOUR;
+  return `in ${duration(Math.round(ms / unit) * unit).replace(/ 0 \w+$/, "")}`;
 }

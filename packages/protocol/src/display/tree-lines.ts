@@ -23,6 +23,11 @@ export interface Branch {
   size: number;
   /** It or a row below it has more to say than that a call has run. */
   isRemarkable: boolean;
+  /** The failures in it and below it that were retried, and those that were not. */
+  retries: number;
+  failures: number;
+  /** It is an open question, or has one below it. */
+  waitsForPerson: boolean;
 }
 
 export interface TreeLine {
@@ -32,6 +37,7 @@ export interface TreeLine {
   /** Undefined if nothing is below it. */
   readonly isOpen: boolean | undefined;
   readonly isFold: boolean;
+  readonly marks: readonly RowMark[];
 }
 
 function getKey(
@@ -56,7 +62,7 @@ const isRemarkable = ({ kind, state, failures, afterCrash }: TreeRow): boolean =
 /** Returns a branch for each row, in their order. */
 export function linkRows(rows: readonly TreeRow[]): readonly Branch[] {
   const path: Branch[] = [];
-  return rows.map((row) => {
+  const branches = rows.map((row) => {
     path.length = row.depth;
     const parent = path.at(-1);
     const key = getKey(row, path[0]?.row);
@@ -67,15 +73,34 @@ export function linkRows(rows: readonly TreeRow[]): readonly Branch[] {
       children: [],
       size: 1,
       isRemarkable: isRemarkable(row),
+      retries: 0,
+      failures: 0,
+      waitsForPerson: row.kind === "question" && row.state === "waiting",
     };
     parent?.children.push(branch);
     for (const above of path) {
       above.size++;
       above.isRemarkable ||= branch.isRemarkable;
+      above.waitsForPerson ||= branch.waitsForPerson;
     }
     path.push(branch);
     return branch;
   });
+  for (const branch of branches.toReversed()) countFailures(branch);
+  return branches;
+}
+
+/** The row's `failures` without those of the rows below it. */
+export const countOwnFailures = ({ row, children }: Branch): number =>
+  children.reduce((rest, child) => rest - (child.row.failures ?? 0), row.failures ?? 0);
+
+/** The children must have been counted. The retry of a row covers all that has failed below it. */
+function countFailures(branch: Branch): void {
+  const { row, children } = branch;
+  const failures = children.reduce((sum, child) => sum + child.failures, countOwnFailures(branch));
+  const isRetry = row.isRetried === true && failures > 0;
+  branch.retries = children.reduce((sum, child) => sum + child.retries, isRetry ? 1 : 0);
+  branch.failures = isRetry ? 0 : failures;
 }
 
 /**
@@ -100,7 +125,7 @@ export function listLines(
     const isOpenAtFirst = !row.hasMore && (isSmallRun || !isOneOfMany || mustShow(branch));
     const isOpen =
       children.length > 0 || row.hasMore ? (toggled.get(key) ?? isOpenAtFirst) : undefined;
-    lines.push({ key, row, isOpen, isFold: false });
+    lines.push({ key, row, isOpen, isFold: false, marks: listMarks(branch) });
     if (!isOpen) return;
     for (const group of groupSiblings(children))
       addFolded(group, `fold ${group[0]?.key}`, isSmallRun);
@@ -110,8 +135,11 @@ export function listLines(
     // The chosen row splits its fold, and either half opens both.
     if (group.length < FOLD_MIN || toggled.get(key) || toggled.get(`${key} rest`))
       for (const child of group) addBranch(child, isSmallRun);
-    else if (at < 0) lines.push({ key, row: sumRows(group), isOpen: false, isFold: true });
-    else {
+    else if (at < 0) {
+      const row = sumRows(group);
+      const marks = listMarks({ row, retries: 0, failures: 0, waitsForPerson: false });
+      lines.push({ key, row, isOpen: false, isFold: true, marks });
+    } else {
       addFolded(group.slice(0, at), key, isSmallRun);
       addBranch(group[at] as Branch, isSmallRun);
       addFolded(group.slice(at + 1), `${key} rest`, isSmallRun);
@@ -191,13 +219,28 @@ const CRASH_MARKS = {
   repeated: { tone: "warn", words: "repeated" },
 } as const;
 
-/** The few words that stand beside a row's name. */
-export function listMarks({ kind, state, failures = 0, afterCrash }: TreeRow): readonly RowMark[] {
-  const hasSum = (kind === "task" || kind === "agent") && failures > (state === "failed" ? 1 : 0);
-  const sum: RowMark | undefined = hasSum
-    ? { tone: "bad", words: plural(failures, "failure") }
-    : undefined;
-  return [STATE_MARKS[state], sum, afterCrash && CRASH_MARKS[afterCrash]].filter(
-    (mark) => mark !== undefined,
-  );
+const RETRIED: RowMark = { tone: "off", words: "retried" };
+const WAITS_FOR_PERSON: RowMark = { tone: "warn", words: "waiting for a person" };
+
+/** The few words that stand beside a row's name. Only a row that has itself failed for good is red. */
+export function listMarks({
+  row: { kind, state, isRetried, afterCrash },
+  retries,
+  failures,
+  waitsForPerson,
+}: Pick<Branch, "row" | "retries" | "failures" | "waitsForPerson">): readonly RowMark[] {
+  const isOpen = state === "running" || state === "waiting";
+  const hasFailed = state === "failed";
+  const hasSum = (kind === "task" || kind === "agent") && failures > (hasFailed ? 1 : 0);
+  const marks: readonly (RowMark | false | undefined)[] = [
+    hasFailed && isRetried
+      ? RETRIED
+      : isOpen && waitsForPerson && kind !== "question"
+        ? WAITS_FOR_PERSON
+        : STATE_MARKS[state],
+    hasSum && { tone: hasFailed ? "bad" : "warn", words: plural(failures, "failure") },
+    !isRetried && retries > 0 && { tone: "off", words: plural(retries, "retry", "retries") },
+    afterCrash && CRASH_MARKS[afterCrash],
+  ];
+  return marks.flatMap((mark) => mark || []);
 }

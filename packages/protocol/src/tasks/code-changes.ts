@@ -21,6 +21,13 @@ export const stopSchema = z.object({
   call: optional(
     z.object({ name: text(limits.NAME_LENGTH_MAX), arguments: text(limits.INPUT_SHOWN_BYTES_MAX) }),
   ),
+  /** The fields of a typed input that the new schema would change, as JSON. From level 9 on. */
+  input: optional(
+    z.object({
+      recorded: text(limits.INPUT_SHOWN_BYTES_MAX),
+      current: text(limits.INPUT_SHOWN_BYTES_MAX),
+    }),
+  ),
   /** What the code has thrown. */
   error: optional(taskErrorSchema),
 });

@@ -46,6 +46,8 @@ export interface Stop {
   readonly maySkip?: boolean;
   /** The agent's `input` schema does not fit the task. `mayKeep` then means the recorded input. */
   readonly isAboutInput?: boolean;
+  /** For such a stop: the fields that would change, as JSON. */
+  readonly input?: { readonly recorded: string; readonly current: string };
   /** How the step ends if an operator lets it go on: with its result, or with this error. */
   readonly end?: "result" | TaskError;
 }
@@ -103,6 +105,7 @@ export function toStopQuestion(stop: Stop): EffectCall {
     stop: {
       ...(recorded && { recorded: recorded.n }),
       ...(current && { call: { name: current.call.name, arguments: current.input.shown() } }),
+      ...(stop.input && { input: stop.input }),
       ...(typeof end === "object" && { error: end }),
     },
   };

@@ -1,6 +1,7 @@
 /** Builds the one-line view of a task for lists and live updates. */
-import type { Body, TaskRow } from "@triad/protocol";
+import type { Body, FailedCallView, TaskRow } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { FailedCall } from "../../rules/state/records/report-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
 import { inputOf, taskSummary, waitingOf } from "./task-summary.ts";
@@ -17,6 +18,9 @@ export function beginning(text: string, length: number = INPUT_SHOWN_LENGTH): st
 
 export const readHead = (body: Body): string => (typeof body === "string" ? body : body.head);
 
+export const showFailedCalls = (calls: readonly FailedCall[]): readonly FailedCallView[] =>
+  calls.map(({ failedInput: _, ...call }) => call);
+
 export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
   const [waitingFor, ...alsoWaitingFor] = task.status === "waiting" ? waitingOf(state, task) : [];
   return {
@@ -26,8 +30,8 @@ export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
     queued: task.phase === "queued",
     input: beginning(inputOf(state, task)),
     ...(task.output !== null && { answer: beginning(readHead(task.output)) }),
-    ...(task.failedCalls && { failedCalls: task.failedCalls }),
-    ...(task.failedBelow && { failedBelow: task.failedBelow }),
+    ...(task.failedCalls && { failedCalls: showFailedCalls(task.failedCalls) }),
+    ...(task.failedBelow && { failedBelow: showFailedCalls(task.failedBelow) }),
     firstAgent: task.firstAgent,
     lastAgent: lastAgent(state, task),
     steps: task.steps,

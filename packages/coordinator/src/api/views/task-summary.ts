@@ -18,6 +18,7 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
+import { showStopChange } from "./stop-change.ts";
 import { showWaits } from "./task-waits.ts";
 import type { TextOf } from "./whole-texts.ts";
 
@@ -78,16 +79,21 @@ export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
   };
 }
 
-/** What the task waits for a person to decide. */
+/**
+ * What the task waits for a person to decide.
+ * @param restore for the view of a single task or step, which has whole questions and the changes
+ *   of stops. They are too large for a list
+ */
 export function waitingOf(
   state: StateReader,
   { id, step }: TaskRecord,
-  restore: (effect: EffectRecord) => EffectRecord = (effect) => effect,
+  restore?: (effect: EffectRecord) => EffectRecord,
 ): readonly WaitingView[] {
   if (step === null) return [];
-  return listStepQuestions(state, id, step).map(({ member, effect }) =>
-    buildWaitingView(id, step.n, member, restore(effect)),
-  );
+  return listStepQuestions(state, id, step).map(({ member, effect }) => ({
+    ...buildWaitingView(id, step.n, member, restore?.(effect) ?? effect),
+    ...(restore && showStopChange(effect, (n) => state.effect(id, step.n, member.member, n))),
+  }));
 }
 
 /** Without `textOf`, a large input has only its beginning. */

@@ -7,6 +7,7 @@ import { iso } from "../../iso-time.ts";
 import { findWakeTime } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
+import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import { showOwnOutage } from "./outage-view.ts";
@@ -40,23 +41,49 @@ export function listWaits(
 }
 
 function listOwnWaits(state: StateReader, task: TaskRecord): TaskWait[] {
-  const { id, phase, status, step, startAt } = task;
+  const { phase, startAt } = task;
   if (phase === "queued") {
     if (startAt !== undefined) return [{ kind: "start", until: iso(startAt) }];
     const name = findTaskAhead(state, task);
     return [{ kind: "queue", ...(name !== undefined && { name }) }];
   }
-  const isAsking =
-    status === "waiting" && step !== null && listStepQuestions(state, id, step).length > 0;
   const outage = showOwnOutage(task);
   const wakesAt = findWakeTime(task);
   return [
-    ...(isAsking ? [{ kind: "person" }] : []),
+    ...(isAsking(state, task) ? [{ kind: "person" }] : []),
     ...(outage === undefined ? [] : [{ kind: "outage", outage }]),
     ...listOwnSignalWaits(state, task).map((signal) => ({ kind: "signal", signal })),
     ...(wakesAt === undefined ? [] : [{ kind: "sleep", until: iso(wakesAt) }]),
   ];
 }
+
+/**
+ * Whether the task or one that it awaits, at any depth, has a question for a person. A suspended
+ * task stores the answer, so this reads only subagents of tasks that are still working.
+ * @param reads gets the number of tasks that were read added to it
+ */
+export function waitsForPerson(
+  state: StateReader,
+  task: TaskRecord,
+  reads: { tasks: number } = { tasks: 0 },
+): boolean {
+  const { id, step, rests } = task;
+  if (rests !== undefined) return rests.isForPerson;
+  if (step === null) return false;
+  if (isAsking(state, task)) return true;
+  for (const { member } of step.members) {
+    if ((state.journal(id, step.n, member)?.calls ?? 0) === 0) continue;
+    for (const call of readOpenCalls(state, { task: id, step: step.n, member })) {
+      reads.tasks++;
+      const called = state.task(call);
+      if (called !== undefined && waitsForPerson(state, called, reads)) return true;
+    }
+  }
+  return false;
+}
+
+const isAsking = (state: StateReader, { id, status, step }: TaskRecord): boolean =>
+  status === "waiting" && step !== null && listStepQuestions(state, id, step).length > 0;
 
 /** The task before this queued one in the same conversation. */
 function findTaskAhead(state: StateReader, { id, conversation }: TaskRecord): string | undefined {
@@ -86,6 +113,7 @@ export function showWaits(state: StateReader, task: TaskRecord): GoesOnView {
     waits: waits
       .toSorted((a, b) => RANKS.indexOf(a.kind) - RANKS.indexOf(b.kind))
       .slice(0, WAITS_SHOWN),
+    ...(waitsForPerson(state, task) && { waitsForPerson: true }),
     ...pickOutageAndSignals(waits.filter(({ calledTask }) => calledTask === undefined)),
     ...(startAt !== undefined && { startAt }),
     ...(wakesAt !== undefined && { sleepsUntil: wakesAt }),

@@ -1,7 +1,7 @@
 /** The state of an agent: its prompt P, its context C and its capability matrix M. */
 import type { AgentView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
-import { number, plural, whole } from "../../format.ts";
+import { number, whole } from "../../format.ts";
 import { Variants } from "../scores/variants.tsx";
 import { LongText } from "../values/long-text.tsx";
 import { Matrix } from "./matrix.tsx";
@@ -51,22 +51,22 @@ function Prompt({ agent: { instructed, triple } }: AgentProps) {
   );
 }
 
+/** The vector is the mean of one vector of length 1 for each of this many latest steps. */
+const CONTEXT_STEPS = 8;
+
 function Context({ agent }: AgentProps) {
   const { dim, norm, steps } = agent.triple.context;
   if (steps === 0)
     return <p class="quiet">Not measured yet: this agent has not finished a step.</p>;
-  if (steps === 1)
-    return (
-      <p class="quiet">
-        A vector sums up its latest results. One step is too few to say how they vary.
-      </p>
-    );
+  if (steps === 1) return <p class="quiet">Not measured yet: one step is too few to compare.</p>;
   if (dim === 0) return <p class="quiet">Not measured: no step of this agent is kept.</p>;
+  const count = Math.min(steps, CONTEXT_STEPS);
+  // The mean cosine between any two of these vectors follows from the length of their mean.
+  const likeness = (count * norm ** 2 - 1) / (count - 1);
+  const words = likeness > 0.8 ? "almost alike" : likeness > 0.4 ? "partly alike" : "differently";
   return (
     <p>
-      A vector of {whole(dim)} numbers sums up its latest results. They are{" "}
-      <strong>{norm > 0.5 ? "similar" : "varied"}</strong>: its length is {number(norm)} of at most
-      1, after {plural(steps, "step")}.
+      The results of its last {whole(count)} steps are <strong>worded {words}</strong>.
     </p>
   );
 }
@@ -84,6 +84,11 @@ export function Triple({ agent }: AgentProps) {
       </Part>
       <Part letter="C" name="Context">
         <Context agent={agent} />
+        <p class="quiet">
+          The context vector shows whether an agent keeps giving the same kind of result. It says
+          nothing about quality. No decision depends on it: the router ignores it, and no model sees
+          it.
+        </p>
       </Part>
       <Part letter="M" name="Capability matrix">
         <Matrix agents={[agent]} />

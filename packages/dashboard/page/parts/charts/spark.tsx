@@ -3,8 +3,7 @@
  * one row per minute.
  */
 import type { Sample } from "@triad/protocol/words";
-import { useEffect, useRef } from "preact/hooks";
-import uPlot from "uplot";
+import { useState } from "preact/hooks";
 import { clockTime } from "../../format.ts";
 import { minutesShown } from "../../samples.ts";
 
@@ -13,51 +12,6 @@ export interface Series {
   readonly of: (sample: Sample) => number | null;
   /** Draws the second of two lines more faintly. */
   readonly isFaint?: boolean;
-}
-
-const HEIGHT = 46;
-
-/** Reads colours from the stylesheet, which defines them for light and dark mode. */
-function colour(name: string): string {
-  return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
-}
-
-function optionsOf(
-  width: number,
-  series: readonly Series[],
-  minutes: () => number,
-  onPoint: (index: number | null) => void,
-): uPlot.Options {
-  return {
-    width,
-    height: HEIGHT,
-    padding: [4, 0, 2, 0],
-    legend: { show: false },
-    cursor: {
-      x: true,
-      y: false,
-      points: { size: 5 },
-      drag: { x: false, y: false, setScale: false },
-    },
-    axes: [{ show: false }, { show: false }],
-    scales: {
-      x: { time: true, range: (_plot, _min, max) => [max - minutes() * 60, max] },
-      y: { range: (_plot, _min, max) => [0, Math.max(1, max * 1.1)] },
-    },
-    series: [
-      {},
-      ...series.map(
-        ({ isFaint = false }): uPlot.Series => ({
-          stroke: colour(isFaint ? "--faint-line" : "--accent"),
-          width: 1.5,
-          spanGaps: true,
-          points: { show: false },
-          ...(isFaint ? {} : { fill: colour("--accent-wash") }),
-        }),
-      ),
-    ],
-    hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },
-  };
 }
 
 export interface SparkProps {
@@ -90,57 +44,63 @@ function peakOf(samples: readonly Sample[], series: readonly Series[]): number |
   return peak === null || peak === 0 ? null : peak;
 }
 
-export function Spark({ label, samples, series, unit }: SparkProps) {
-  const place = useRef<HTMLDivElement>(null);
-  const told = useRef<HTMLParagraphElement>(null);
-  const plot = useRef<uPlot | undefined>(undefined);
-  const shown = useRef(samples);
-  shown.current = samples;
-  useEffect(() => {
-    const element = place.current;
-    if (element === null) return undefined;
-    const tell = (index: number | null): void => {
-      const sample = index === null ? undefined : shown.current[index];
-      const values =
-        sample === undefined ? [] : series.map(({ name, of }) => [name, of(sample)] as const);
-      const text = values
-        .map(([name, value]) => `${name} ${value === null ? "–" : unit(value)}`)
-        .join(" · ");
-      if (told.current !== null)
-        told.current.textContent = sample === undefined ? "" : `${clockTime(sample.at)} · ${text}`;
-    };
-    const build = (): void => {
-      plot.current?.destroy();
-      plot.current = new uPlot(
-        optionsOf(element.clientWidth, series, () => minutesShown(shown.current), tell),
-        dataOf(shown.current, series),
-        element,
-      );
-    };
-    build();
-    const resized = new ResizeObserver(() =>
-      plot.current?.setSize({ width: element.clientWidth, height: HEIGHT }),
-    );
-    resized.observe(element);
-    const scheme = matchMedia("(prefers-color-scheme: dark)");
-    scheme.addEventListener("change", build);
-    return () => {
-      resized.disconnect();
-      scheme.removeEventListener("change", build);
-      plot.current?.destroy();
-      plot.current = undefined;
-    };
-  }, []);
-  useEffect(() => plot.current?.setData(dataOf(samples, series)), [samples]);
+/** Draws in a box of 100 by 100, which the stylesheet stretches. */
+function Plot({ samples, series, unit }: Omit<SparkProps, "label">) {
+  const [pointedX, point] = useState<number>();
   const peak = peakOf(samples, series);
+  const minutes = minutesShown(samples);
+  const endAt = samples.at(-1)?.at ?? 0;
+  const toX = ({ at }: Sample): number => 100 - (100 * (endAt - at)) / (minutes * 60_000);
+  const toY = (value: number): number => 98 - (90 * value) / Math.max(1, peak ?? 0);
+  const pointed = pointedX === undefined ? undefined : samples.find((one) => toX(one) >= pointedX);
+  const describe = (sample: Sample): string => {
+    const values = series.map(({ name, of }) => {
+      const value = of(sample);
+      return `${name} ${value === null ? "–" : unit(value)}`;
+    });
+    return [clockTime(sample.at), ...values].join(" · ");
+  };
   return (
-    <div class="spark">
-      <div ref={place} class="spark-plot" aria-hidden="true" />
+    <>
+      <svg
+        class="spark-plot"
+        viewBox="0 0 100 100"
+        preserveAspectRatio="none"
+        aria-hidden="true"
+        onPointerMove={({ clientX, currentTarget }) => {
+          const { left, width } = currentTarget.getBoundingClientRect();
+          point((100 * (clientX - left)) / width);
+        }}
+        onPointerLeave={() => point(undefined)}
+      >
+        {series.map(({ name, of, isFaint }) => {
+          const known = samples.filter((sample) => of(sample) !== null);
+          if (known[0] === undefined) return null;
+          const line = `M${known.map((one) => `${toX(one)} ${toY(of(one) ?? 0)}`).join("L")}`;
+          return (
+            <g key={name} class={isFaint ? "is-faint" : ""}>
+              {isFaint ? null : <path class="spark-area" d={`${line}V98H${toX(known[0])}Z`} />}
+              <path d={line} />
+            </g>
+          );
+        })}
+        {pointed && <path class="is-faint" d={`M${toX(pointed)} 0V100`} />}
+      </svg>
       <p class="spark-scale" aria-hidden="true">
-        <span>{minutesShown(samples)} min</span>
+        <span>{minutes} min</span>
         <span>{peak === null ? "" : `peak ${unit(peak)}`}</span>
       </p>
-      <p ref={told} class="spark-told" aria-hidden="true" />
+      <p class="spark-told" aria-hidden="true">
+        {pointed && describe(pointed)}
+      </p>
+    </>
+  );
+}
+
+export function Spark({ label, samples, series, unit }: SparkProps) {
+  return (
+    <div class="spark">
+      <Plot samples={samples} series={series} unit={unit} />
       <div class="only-read">
         <table>
           <caption>{label}, the last ten minutes, means by the minute</caption>
@@ -169,11 +129,4 @@ export function Spark({ label, samples, series, unit }: SparkProps) {
       </div>
     </div>
   );
-}
-
-function dataOf(samples: readonly Sample[], series: readonly Series[]): uPlot.AlignedData {
-  return [
-    samples.map(({ at }) => at / 1000),
-    ...series.map(({ of }) => samples.map(of)),
-  ] as uPlot.AlignedData;
 }

@@ -1,4 +1,5 @@
 /** The buttons, the text field or the form with which a person answers a question. */
+import { summarizeJson } from "@triad/protocol/internal";
 import { type Json, limits, type WaitingView } from "@triad/protocol/words";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type AnswerKind, answerKind } from "../../answer-kind.ts";
@@ -35,7 +36,7 @@ export function AnswerControls(props: AnswerControlsProps) {
           name={name}
           fields={fields}
           isOpen={isOpen}
-          send={(done) => send({ done }, JSON.stringify(done))}
+          send={(done) => send({ done }, summarizeJson(JSON.stringify(done)))}
         >
           {(isChanged) => (
             <button
@@ -80,7 +81,7 @@ function Choices({
       ? send({ done: { no: reason } }, `no: ${reason}`)
       : send({ done: value }, name);
   const approve = (changed: Json): void =>
-    send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
+    send({ done: { arguments: changed } }, `yes, with ${summarizeJson(JSON.stringify(changed))}`);
   return (
     <div ref={place} class="choices">
       {isChanging === true ? (

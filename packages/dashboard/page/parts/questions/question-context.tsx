@@ -16,7 +16,7 @@ const EVENTS_SHOWN = 20;
 const READ_EVERY_MS = 1_000;
 
 function Said({
-  view: { conversation, facts, events, eventsLeftOut = 0, root },
+  view: { conversation, facts, events, eventsLeftOut = 0, root, callers },
 }: {
   readonly view: ConversationView;
 }) {
@@ -42,7 +42,14 @@ function Said({
           {events.map(
             (event) =>
               event.type !== "ended" &&
-              event.text !== "" && <Event key={event.seq} event={event} id={conversation} />,
+              event.text !== "" && (
+                <Event
+                  key={event.seq}
+                  event={event}
+                  id={conversation}
+                  caller={callers?.[event.seq]}
+                />
+              ),
           )}
         </ol>
       </section>

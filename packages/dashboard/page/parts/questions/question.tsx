@@ -1,13 +1,15 @@
 /** A question to a person, with the means to answer it, and what became of it. */
 
 import type { OpenStepView } from "@triad/protocol";
-import { type OpenQuestion, questionWords, textOf, type WaitingView } from "@triad/protocol/words";
+import { describeStopQuestion } from "@triad/protocol/internal";
+import { type OpenQuestion, textOf, type WaitingView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { RequestError } from "../../cluster.ts";
 import { dateTime } from "../../format.ts";
 import { personName } from "../../person.ts";
 import { questionEnd } from "../../question-end.ts";
+import { splitQuestion } from "../../question-text.ts";
 import { useMay } from "../../reader.ts";
 import { hrefs } from "../../route.ts";
 import type { ShownStep } from "../../step-times.ts";
@@ -18,9 +20,10 @@ import { useChanges } from "../hooks/use-changes.ts";
 import { idempotencyKey, type Sent, useSending } from "../hooks/use-sending.ts";
 import { Ago, Due } from "../values/ago.tsx";
 import { LongText } from "../values/long-text.tsx";
-import { NamedValues } from "../values/named-values.tsx";
+import { FieldsOr, NamedValues } from "../values/named-values.tsx";
 import { AnswerControls, type Word } from "./answer-controls.tsx";
 import { EqualStops } from "./equal-stops.tsx";
+import { StopChange } from "./stop-change.tsx";
 
 /** A longer question gets a box of its own. */
 const LINE_LENGTH = 400;
@@ -49,6 +52,10 @@ export interface QuestionProps extends Asked {
   readonly children?: ComponentChildren;
 }
 
+/** The question's step, with only the question's own effect. */
+const toEffectPath = (task: string, { step, n }: WaitingView): string =>
+  `/v1/tasks/${encodeURIComponent(task)}/steps/${step}?request=false&after=${n - 1}&limit=1`;
+
 /**
  * How the question ended without this reader. Reads the step only if the view's data no longer has
  * the question.
@@ -58,7 +65,7 @@ function useEnd(
   isAnswered: boolean,
 ): string | undefined {
   const version = useChanges((row) => row.task === task, READ_EVERY_MS, task);
-  const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false&after=${waiting.n - 1}&limit=1`;
+  const path = toEffectPath(task, waiting);
   const { value } = useAnswer<ShownStep>(isListed || isAnswered ? undefined : path, version);
   return value === undefined ? undefined : questionEnd(waiting, value);
 }
@@ -96,12 +103,17 @@ function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }
   return { sent, answer, miss };
 }
 
-/** A list has only the beginning of a long question. Nobody answers before all of it is here. */
-function useWholeQuestion(listed: WaitingView): {
+/**
+ * A list has only the beginning of a long question, and lacks the change of a stop. Nobody answers
+ * before all of a question's text is here.
+ */
+function useWholeQuestion({ task, waiting: listed }: Asked): {
   readonly waiting: WaitingView;
   readonly error: unknown;
 } {
-  const { value, error } = useAnswer<OpenStepView>(listed.wholeAt, listed.questionId);
+  const lacksChange = listed.stop !== undefined && listed.change === undefined;
+  const path = listed.wholeAt ?? (lacksChange ? toEffectPath(task, listed) : undefined);
+  const { value, error } = useAnswer<OpenStepView>(path, listed.questionId);
   const whole = value?.waitingFor?.find(
     ({ n, member, questionId }) =>
       n === listed.n && member === listed.member && questionId === listed.questionId,
@@ -109,8 +121,81 @@ function useWholeQuestion(listed: WaitingView): {
   return { waiting: whole ?? listed, error };
 }
 
+/** What is asked, and all that belongs to it. @param label the id for the question's title */
+function Text({ waiting, label }: { readonly waiting: WaitingView; readonly label: string }) {
+  const { agent, question, error, change, stop, tool } = waiting;
+  const {
+    title,
+    warning,
+    input = question === undefined ? waiting.input : undefined,
+  } = splitQuestion(waiting);
+  const isLong = title.length > LINE_LENGTH;
+  return (
+    <>
+      <p id={label} class="question-text" dir="auto">
+        <span class="quiet">{agent} asks:</span>{" "}
+        <strong>
+          <bdi>{isLong ? "" : title}</bdi>
+        </strong>
+      </p>
+      {isLong ? <LongText text={title} label="Question" /> : null}
+      {tool !== undefined ? (
+        <NamedValues of={tool.arguments} />
+      ) : input === undefined || input === "{}" ? null : (
+        <FieldsOr text={input}>
+          <LongText text={input} label="Input of the call" />
+        </FieldsOr>
+      )}
+      {warning ? <LongText text={warning} label="Earlier calls" /> : null}
+      {error === undefined ? null : <LongText text={error} label="Error of the call" />}
+      {change === undefined ? null : <StopChange change={change} />}
+      {stop === undefined ? null : (
+        <ul class="stop-advice quiet">
+          {describeStopQuestion(question ?? "").advice.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      )}
+    </>
+  );
+}
+
+/** The task in which the question came up. */
+function About({
+  task,
+  about,
+  id,
+}: Required<Pick<Asked, "task" | "about">> & { readonly id: string }) {
+  return (
+    <div id={id} class="question-about">
+      <FieldsOr text={about.text}>
+        <p dir="auto">{about.text}</p>
+      </FieldsOr>
+      <small class="quiet">
+        <a href={about.href}>
+          Task <code>{task}</code>
+        </a>
+        {about.user === undefined ? null : (
+          <>
+            {" "}
+            for{" "}
+            <a href={hrefs.user(about.user, task)}>
+              <bdi>{about.user}</bdi>
+            </a>
+          </>
+        )}
+        {about.askedAt === undefined ? null : (
+          <>
+            , asked <Ago at={about.askedAt} />
+          </>
+        )}
+      </small>
+    </div>
+  );
+}
+
 export function Question(props: QuestionProps) {
-  const { waiting, error } = useWholeQuestion(props.waiting);
+  const { waiting, error } = useWholeQuestion(props);
   const { task, name, about, dueAt: until = waiting.until } = props;
   const { sent, answer, miss } = useAnswering(props);
   // The reader's own answer may be in the view's data before the cluster has confirmed it.
@@ -122,13 +207,6 @@ export function Question(props: QuestionProps) {
     sent.state === "stored" ||
     (sent.state === "refused" && isFinal(sent.error));
   const isOpen = end === undefined && !isAnswered;
-  const { agent, input, question, tool } = waiting;
-  // The first line of an approval has the arguments as JSON. They are shown one by one instead.
-  const text =
-    tool === undefined
-      ? questionWords(waiting)
-      : questionWords(waiting).replace(/^[^\n]*/, () => `May the tool “${tool.name}” be called?`);
-  const isLong = text.length > LINE_LENGTH;
   return (
     <fieldset
       class={`question ${isOpen ? "" : "is-over"}`}
@@ -136,41 +214,7 @@ export function Question(props: QuestionProps) {
       aria-describedby={about && `${label}-about`}
       tabIndex={-1}
     >
-      {about === undefined ? null : (
-        <div id={`${label}-about`}>
-          <p class="question-about" dir="auto">
-            <a href={about.href}>{about.text}</a>
-          </p>
-          <small class="quiet">
-            Task <code>{task}</code>
-            {about.user === undefined ? null : (
-              <>
-                {" "}
-                for{" "}
-                <a href={hrefs.user(about.user, task)}>
-                  <bdi>{about.user}</bdi>
-                </a>
-              </>
-            )}
-            {about.askedAt === undefined ? null : (
-              <>
-                , asked <Ago at={about.askedAt} />
-              </>
-            )}
-          </small>
-        </div>
-      )}
-      <p id={label} class="question-text" dir="auto">
-        <strong>{agent} asks:</strong> <bdi>{isLong ? "" : text}</bdi>
-      </p>
-      {isLong ? <LongText text={text} label="Question" /> : null}
-      {question !== undefined || input === undefined ? null : (
-        <LongText text={input} label="Input of the call" />
-      )}
-      {waiting.error === undefined ? null : (
-        <LongText text={waiting.error} label="Error of the call" />
-      )}
-      {tool === undefined ? null : <NamedValues of={tool.arguments} />}
+      <Text waiting={waiting} label={label} />
       {until === undefined ? null : (
         <p class="quiet">
           It waits until <time dateTime={until}>{dateTime(until)}</time> (<Due at={until} />
@@ -199,6 +243,7 @@ export function Question(props: QuestionProps) {
       {mayAnswer && waiting.stop !== undefined ? (
         <EqualStops group={waiting.stop} choices={waiting.choices ?? []} isOpen={isOpen} />
       ) : null}
+      {about && <About task={task} about={about} id={`${label}-about`} />}
       {props.children}
     </fieldset>
   );

@@ -3,9 +3,12 @@ import { describeWait, findMainWait, type GoesOnView } from "@triad/protocol/wor
 import { dateTime } from "../../format.ts";
 import { AwaitedSignals } from "./awaited-signals.tsx";
 
+export const SUBAGENT_ASKS = "A subagent is waiting for a person";
+
 export function GoesOn({ of: view }: { readonly of: GoesOnView }) {
   const wait = findMainWait(view);
   if (wait === undefined || wait.kind === "queue" || wait.kind === "agent") return null;
+  if (wait.kind === "person") return <span class="quiet goes-on">{SUBAGENT_ASKS}</span>;
   const { outage, signal, until } = wait;
   if (signal !== undefined) return <AwaitedSignals waits={view.awaitedSignals ?? [signal]} />;
   const at = outage?.since ?? until;

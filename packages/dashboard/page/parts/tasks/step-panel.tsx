@@ -219,7 +219,7 @@ function StateBadge({ step }: { readonly step: ShownStep }) {
 }
 
 const isWaiting = (step: ShownStep): boolean =>
-  !isCommitted(step) && (step.waitingFor ?? []).length > 0;
+  !isCommitted(step) && (step.waitsForPerson ?? (step.waitingFor ?? []).length > 0);
 
 /** An agent's steps share a row of the tree, so their panel leads from one to the next. */
 function Neighbours({

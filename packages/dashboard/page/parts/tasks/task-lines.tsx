@@ -3,17 +3,17 @@
  * change them.
  */
 
-import { answererWords } from "@triad/protocol/internal";
+import { answererWords, summarizeJson } from "@triad/protocol/internal";
 import {
   type AskedView,
   answerWords,
   describeFailedCall,
   END_STATUSES,
-  questionWords,
   refusalWords,
   type TaskTimelineView,
 } from "@triad/protocol/words";
 import { costWords, duration, plural, shortId, whole } from "../../format.ts";
+import { summarizeQuestion } from "../../question-text.ts";
 import { useMay } from "../../reader.ts";
 import { hrefs } from "../../route.ts";
 import { Aimed } from "../controls/aimed.tsx";
@@ -24,7 +24,7 @@ import { TaskScores } from "../scores/task-scores.tsx";
 import { Ago } from "../values/ago.tsx";
 import { Id } from "../values/copy-id.tsx";
 import { Files } from "../values/files.tsx";
-import { TaskStatus } from "../values/status.tsx";
+import { getFailedCallClass, TaskStatus } from "../values/status.tsx";
 import { GoesOn } from "./goes-on.tsx";
 
 const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
@@ -76,7 +76,7 @@ export function Asked({
   return (
     <li>
       <a href={hrefs.conversation(conversation, task, step)}>{agent}</a> asked:{" "}
-      <span dir="auto">{questionWords(asked)}</span>{" "}
+      <span dir="auto">{summarizeQuestion(asked)}</span>{" "}
       {endedAt === undefined ? (
         <span class="quiet">not answered</span>
       ) : (
@@ -123,15 +123,9 @@ function TaskLine({
   const failedStep = stepCount(task) + 1;
   return (
     <li class="task-line">
-      <TaskStatus
-        status={status}
-        refusal={refusal}
-        steeredBy={steeredBy}
-        queued={task.queued}
-        sleeps={task.sleepsUntil !== undefined}
-      />
+      <TaskStatus of={task} isShort />
       <div class="task-line-text">
-        <p dir="auto">{task.input === "" ? "(empty)" : task.input}</p>
+        <p dir="auto">{summarizeJson(task.input) || "(empty)"}</p>
         <p class="quiet">
           <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> ·{" "}
           {figuresOf(task)}
@@ -168,7 +162,7 @@ function TaskLine({
           </ul>
         )}
         {task.failedCalls?.map((call) => (
-          <p key={`${call.kind}:${call.name}`} class="tone-bad">
+          <p key={`${call.kind}:${call.name}`} class={getFailedCallClass(call, status)}>
             <a href={hrefs.conversation(conversation, task.task, call.step)}>In step {call.step}</a>
             , the {describeFailedCall(call)}
           </p>
@@ -186,7 +180,9 @@ function TaskLine({
         {status === "failed" ? (
           <div class="field-line">
             <a href={hrefs.conversation(conversation, task.task, failedStep)}>See what it did</a>
-            <Change name="Retry" method="POST" path={`${path}/retry`} />
+            {task.isForChatAgent ? null : (
+              <Change name="Retry" method="POST" path={`${path}/retry`} />
+            )}
           </div>
         ) : ENDED.has(status) ? null : (
           <Change name="Cancel" method="DELETE" path={path} />

@@ -16,7 +16,7 @@ import { Files } from "../values/files.tsx";
 import { JsonValue } from "../values/json-value.tsx";
 import { LongText } from "../values/long-text.tsx";
 import { Link, Markdown } from "../values/markdown.tsx";
-import { NamedValues } from "../values/named-values.tsx";
+import { FieldsOr, NamedValues } from "../values/named-values.tsx";
 import { TaskStatus } from "../values/status.tsx";
 import { FactChips } from "./fact-chips.tsx";
 
@@ -90,11 +90,13 @@ function Kind({
 interface EventProps {
   readonly event: TranscriptEvent;
   readonly id: string;
+  /** For the input of a subagent: the agent that has written it. */
+  readonly caller: string | undefined;
   readonly isChosen?: boolean;
   readonly next?: TranscriptEvent | undefined;
 }
 
-export function Event({ event, id, isChosen, next }: EventProps) {
+export function Event({ event, id, caller, isChosen, next }: EventProps) {
   const { seq, type, task, step, by, text, at, facts, files, user } = event;
   const round = useMemo(
     () => (type === "round" ? describeRound(getRoundMessages(event)) : undefined),
@@ -108,23 +110,32 @@ export function Event({ event, id, isChosen, next }: EventProps) {
     >
       <p class="event-head">
         {type === "ended" ? (
-          <TaskStatus status={text.split(":", 1)[0] ?? ""} />
+          <TaskStatus of={{ status: text.split(":", 1)[0] ?? "" }} />
         ) : (
-          <strong>{(type === "opened" && user) || by}</strong>
+          <strong>{caller ?? ((type === "opened" && user) || by)}</strong>
         )}
         <span class="quiet">
-          {seq} · <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} /> ·{" "}
-          <Ago at={at} />
+          {seq} ·{" "}
+          {caller === undefined ? (
+            <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} />
+          ) : (
+            "input for a subagent"
+          )}{" "}
+          · <Ago at={at} />
         </span>
       </p>
       {round !== undefined ? (
         <Round round={next?.text === round.text ? { ...round, text: "" } : round} label={label} />
       ) : type === "step" && text === "" ? (
         <p class="quiet">no text for the user</p>
-      ) : text === "" || type === "ended" ? null : type === "step" ? (
-        <Markdown text={text} label={label} />
-      ) : (
-        <LongText text={text} label={label} />
+      ) : text === "" || type === "ended" ? null : (
+        <FieldsOr text={text}>
+          {type === "step" ? (
+            <Markdown text={text} label={label} />
+          ) : (
+            <LongText text={text} label={label} />
+          )}
+        </FieldsOr>
       )}
       <Files of={files} />
       <FactChips of={facts} label="Facts set" />
@@ -176,8 +187,7 @@ export function Transcript(props: TranscriptProps) {
   const isChosen = (event: TranscriptEvent): boolean =>
     (event.type === "step" || event.type === "round") && event.task === task && event.step === step;
   return (
-    <section aria-labelledby="transcript">
-      <h2 id="transcript">Transcript</h2>
+    <>
       <Pages {...props} />
       {first === 0 ? null : (
         <p>
@@ -193,10 +203,11 @@ export function Transcript(props: TranscriptProps) {
             next={events[first + i + 1]}
             event={event}
             id={conversation.conversation}
+            caller={conversation.callers?.[event.seq]}
             isChosen={isChosen(event)}
           />
         ))}
       </ol>
-    </section>
+    </>
   );
 }

@@ -5,14 +5,15 @@ import { hrefs } from "../../route.ts";
 import type { ShownStep } from "../../step-times.ts";
 import { useAnswer } from "../hooks/use-answer.ts";
 
-export function TryAgain({ step: { task, n, agent, isInternal } }: { readonly step: ShownStep }) {
+export function TryAgain({ step }: { readonly step: ShownStep }) {
+  const { task, n, agent, isInternal, isForChatAgent } = step;
   const [maySubmit, isOperator] = [useMay("submit"), useIsOperator()];
   const mayEdit = isOperator && !isInternal && agent !== null;
   // An agent that has left the team has no instructions to edit.
   const { value } = useAnswer<AgentView>(
     mayEdit ? `/v1/agents/${encodeURIComponent(agent)}` : undefined,
   );
-  if (!maySubmit) return null;
+  if (!maySubmit || isForChatAgent) return null;
   if (isInternal && !isOperator)
     return (
       <p class="step-again quiet">

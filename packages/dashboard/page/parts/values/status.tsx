@@ -1,4 +1,6 @@
 /** Shows a state by colour, shape and word, so that no reader depends on one of them alone. */
+import { isRetriedCall } from "@triad/protocol/internal";
+import type { FailedCallView } from "@triad/protocol/words";
 
 type Tone = "ok" | "run" | "warn" | "bad" | "off";
 
@@ -49,25 +51,33 @@ export function toneOf(status: string): Tone {
   return TASK_TONES[status] ?? "off";
 }
 
-interface TaskStatusProps {
+/** Any view of a task fits. */
+interface TaskState {
   readonly status: string;
-  readonly refusal?: string | undefined;
-  readonly steeredBy?: string | undefined;
+  readonly refusal?: string;
+  readonly steeredBy?: string;
   readonly queued?: boolean;
-  /** The task waits for a time, not for a person. */
-  readonly sleeps?: boolean;
+  readonly sleepsUntil?: string;
+  readonly waitsForPerson?: true;
 }
 
+/** @param isShort for a narrow column, beside which the row says what the task waits for */
 export function TaskStatus({
-  status,
-  refusal,
-  steeredBy,
-  queued = false,
-  sleeps = false,
-}: TaskStatusProps) {
+  of: { status, refusal, steeredBy, queued, sleepsUntil, waitsForPerson },
+  isShort = false,
+}: {
+  readonly of: TaskState;
+  readonly isShort?: boolean;
+}) {
   if (refusal !== undefined) return <Badge tone="warn">refused</Badge>;
   if (steeredBy !== undefined) return <Badge tone="off">taken over</Badge>;
-  if (sleeps) return <Badge tone="off">sleeps</Badge>;
+  if (waitsForPerson)
+    return <Badge tone="warn">{isShort ? "waiting" : "waiting for a person"}</Badge>;
+  if (sleepsUntil !== undefined) return <Badge tone="off">sleeps</Badge>;
   const word = queued && status === "running" ? "queued" : status;
   return <Badge tone={toneOf(word)}>{word}</Badge>;
 }
+
+/** A failed call is red only if its task has failed too. */
+export const getFailedCallClass = (call: FailedCallView, status: string): string =>
+  isRetriedCall(call) ? "quiet" : toneOf(status) === "bad" ? "tone-bad" : "tone-warn";

@@ -31,6 +31,9 @@ export const failedCallView = z.object({
   count: whole.describe(
     "How often it has failed in this task. The other fields are those of the last time.",
   ),
+  retries: optional(whole).describe(
+    "How many of these failures were retried, by an equal call or by a fallback model.",
+  ),
   agent: z.string(),
   step: whole,
   error: z.string(),
@@ -121,8 +124,13 @@ export const awayView = z.object({
   call: optional(calledView).describe("The called task. Absent if the step slept."),
 });
 
+const isForChatAgent = optional(z.literal(true)).describe(
+  "A chat agent has the task. Only its application can continue, retry or repeat it.",
+);
+
 export const taskTimelineView = z.object({
   ...taskSummarySchema.shape,
+  isForChatAgent,
   queued: z.boolean(),
   input: z.string(),
   failedCalls,
@@ -235,6 +243,7 @@ export const openStepView = z
     n: whole,
     outcome: z.enum(["open", "failed"]),
     isInternal,
+    isForChatAgent,
     input: z.string(),
     agent: z.string().nullable(),
     worker: optional(z.string().nullable()).describe("null if no worker has had it yet."),
@@ -255,6 +264,7 @@ export const stepDetailView = stepView
     task: z.string(),
     conversation: z.string(),
     isInternal,
+    isForChatAgent,
     requires: requirements,
     view: viewReport
       .nullable()

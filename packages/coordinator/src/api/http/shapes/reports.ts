@@ -99,6 +99,9 @@ export const usageFilter = z.strictObject({
     .describe("How many days, today included. Days are in UTC."),
   agent,
   model: optional(z.string().max(limits.KEY_LENGTH_MAX)).describe("Only calls of this model."),
+  agentDays: optional(z.enum(["true", "false"])).describe(
+    "`true` adds `agentDays` to the report. Default: `false`.",
+  ),
   space,
 });
 export const usageSums = z.object({
@@ -118,6 +121,15 @@ export const toolUsageRow = z.object({
   failedCalls: whole,
   totalMs: z.number().describe("The duration of all these calls."),
 });
+const agentDay = z.object({
+  day: z.string(),
+  agent: z.string(),
+  tasks: whole.describe(
+    "Tasks that the agent has answered or handed off, or that have ended otherwise while it had them. Counted from version 1.0 on, and 0 with `model`.",
+  ),
+  tokens: whole,
+  costUsd: z.number(),
+});
 export const usageReport = z
   .object({
     total: usageSums,
@@ -132,6 +144,9 @@ export const usageReport = z
       ),
     tools: optional(z.array(toolUsageRow)).describe(
       "One for each agent and tool, those with most failures first. Absent with `model`, and if no tool was called.",
+    ),
+    agentDays: optional(z.array(agentDay)).describe(
+      "One for each agent and day on which it has worked, the newest day first. Only if the request asks for it.",
     ),
     incompleteUntil: optional(z.string()).describe(
       "Sums up to this day have been removed to make room.",

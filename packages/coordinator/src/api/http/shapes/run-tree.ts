@@ -34,6 +34,9 @@ export const treeRow = z.object({
   failures: optional(whole).describe(
     "The failed calls, attempts and tasks in it and below it. A failure that only follows from another does not count.",
   ),
+  isRetried: optional(z.literal(true)).describe(
+    "It has failed, and was retried: by another try or attempt, by a fallback model, or by an equal call. It still counts in `failures`.",
+  ),
   note: optional(z.string()).describe(
     "For people: why this agent got the task, who has answered, and the like.",
   ),

@@ -61,6 +61,11 @@ const pageLength = z
 /** GET /v1/tasks. Each field narrows the list. */
 export const taskFilter = z.strictObject({
   status: z.exactOptional(statusList),
+  statusOf: z
+    .exactOptional(z.enum(["task", "run"]))
+    .describe(
+      "With `run`, `status` treats a task with `waitsForPerson` as `waiting`, also if only its subagent asks. Default: `task`.",
+    ),
   agent: z
     .exactOptional(
       z

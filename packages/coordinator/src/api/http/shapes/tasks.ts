@@ -169,6 +169,11 @@ export const taskError = z.object({
   details: optional(json),
 });
 
+const stopSide = z.object({
+  name: optional(z.string()).describe("The name of the call. Absent for a typed input."),
+  input: z.string().describe("Its beginning, as JSON text."),
+});
+
 export const waitingView = z.object({
   n: whole.describe("Number of the effect within its step, for POST /v1/tasks/:id/effects/:n."),
   questionId: optional(z.string()).describe(
@@ -192,6 +197,11 @@ export const waitingView = z.object({
   ),
   stop: optional(z.string()).describe(
     "Set if the task has stopped because its code has changed. Equal stops have the same value.",
+  ),
+  change: optional(
+    z.object({ recorded: optional(stopSide), current: optional(stopSide) }),
+  ).describe(
+    "For a stop: the recorded call or typed input, and what the code has now. Only the view of a single task or step has it.",
   ),
   wholeAt: optional(z.string()).describe(
     "Set if `question` is only its beginning, and `tool` is left out. The `waitingFor` at this path has both whole.",
@@ -318,6 +328,9 @@ export const taskWait = z.object({
 export const goesOnView = z.object({
   waits: optional(z.array(taskWait)).describe(
     "Why it waits, the most pressing reason first. Up to 20, with those of the first 100 tasks that it awaits.",
+  ),
+  waitsForPerson: optional(z.literal(true)).describe(
+    "It waits for a person, or a task that it awaits does, at any depth. In the second case, its status stays `running`.",
   ),
   startAt: optional(time).describe(
     "While the status is `queued`: the task does not start before this time.",

@@ -59,7 +59,10 @@ export function createCallNode(
       startedAt,
       endedAt,
       failures: 1,
-      note: nextAt === retryAt && !goesOn ? undefined : `next try at ${iso(nextAt)}`,
+      ...((nextAt !== retryAt || goesOn) && {
+        isRetried: true,
+        note: `next try at ${iso(nextAt)}`,
+      }),
     }),
   );
   const failures = children.length + (retryAt === undefined ? node.failures : 0);

@@ -64,16 +64,21 @@ export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
   });
 }
 
+/** Whether this call's error has ended the attempt. */
+export const hasEndedAttempt = (
+  { attempt: of, outcome }: EffectRecord,
+  { attempt, error }: FailureRecord,
+): boolean =>
+  of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message);
+
 /** @param effects those of its step. If one of them has ended the attempt, only that one counts */
 export function createAttemptNode(
-  { attempt, agent, endedAt, error }: FailureRecord,
+  failure: FailureRecord,
   part: StepPart,
   effects: readonly EffectRecord[],
 ): TreeNode {
-  const isCausedByCall = effects.some(
-    ({ attempt: of, outcome }) =>
-      of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message),
-  );
+  const { attempt, agent, endedAt, error } = failure;
+  const isCausedByCall = effects.some((effect) => hasEndedAttempt(effect, failure));
   // A call that each attempt repeats has only its last record.
   const tool = effects.find(
     (effect) =>

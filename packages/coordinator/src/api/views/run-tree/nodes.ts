@@ -16,6 +16,7 @@ export interface TreeNode extends Pick<TreeRow, "kind" | "name" | "text" | "stat
   readonly usage?: Usage | undefined;
   /** With those of its children. */
   readonly failures: number;
+  readonly isRetried?: true;
   readonly note?: string | undefined;
   readonly afterCrash?: TreeRow["afterCrash"] | undefined;
   readonly hasMore?: true;
@@ -63,6 +64,7 @@ function toRow(node: TreeNode, depth: number, openedAt: number): TreeRow {
     ...(endedAt !== undefined && { endMs: Math.max(endedAt, node.startedAt) - openedAt }),
     ...(isPaid && { usage }),
     ...(failures > 0 && { failures }),
+    ...(node.isRetried && { isRetried: true }),
     ...(note !== undefined && { note }),
     ...(afterCrash && { afterCrash }),
     ...(node.hasMore && { hasMore: true }),

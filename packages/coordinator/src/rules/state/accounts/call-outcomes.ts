@@ -8,6 +8,7 @@ import {
   calledName,
   type EffectDone,
   effectKind,
+  encodeCanonical,
   kindOf,
   limits,
   modelName,
@@ -36,14 +37,22 @@ export function noteCallOutcome(
   // A tool that has only asked a person has not ended yet.
   if (target === undefined || isQuestionOutcome(outcome)) return;
   const agent = member.agent ?? "";
-  const note = (called: CallTarget, error: string | undefined): void => {
+  // A model is only ever retried with the same request, so its input needs no digest.
+  const digestInput = (): string =>
+    target.kind === "model" ? "" : app.sha256(encodeCanonical(effect.input ?? "")).slice(0, 8);
+  /** @param failedInput undefined if the failure has had its retry already */
+  const note = (called: CallTarget, error: string | undefined, failedInput?: string): void => {
     if (command.isCustomersFault !== true)
       app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
-    if (error !== undefined) keepFailure(app, task, { ...called, agent, step, error });
+    if (error === undefined) return;
+    const failure = { ...called, agent, step, error };
+    updateFailedCalls(app, task, (calls) => addFailure(calls, failure, failedInput));
   };
 
+  noteRetry(app, task, target, digestInput);
   for (const { model, error } of failedModels) note(createModelTarget(model), error);
-  note(target, outcome.kind === "threw" ? outcome.error.message : undefined);
+  if (outcome.kind === "threw") note(target, outcome.error.message, digestInput());
+  else note(target, undefined);
   if (target.kind === "tool")
     addUsageOfTool(app, agent, target.name, {
       task,
@@ -51,7 +60,7 @@ export function noteCallOutcome(
       serviceMs,
     });
   for (const name of invalidCalls) {
-    note({ kind: "tool", name }, INVALID_INPUT);
+    note({ kind: "tool", name }, INVALID_INPUT, "");
     addUsageOfTool(app, agent, name, { task, hasFailed: true, serviceMs: 0 });
   }
 }
@@ -70,27 +79,53 @@ function createModelTarget(model: string): CallTarget {
   return { kind: "model", name: shortenName(withoutServer(model)) };
 }
 
-function keepFailure(app: Application, id: string, failure: Omit<FailedCall, "count">): void {
+const isOf = (call: CallTarget, { kind, name }: CallTarget): boolean =>
+  call.kind === kind && call.name === name;
+
+/** Counts a call as a retry if it repeats the task's latest failed call of its tool or model. */
+function noteRetry(
+  app: Application,
+  id: string,
+  target: CallTarget,
+  digestInput: () => string,
+): void {
+  const { failedInput } = app.tx.task(id)?.failedCalls?.find((call) => isOf(call, target)) ?? {};
+  if (failedInput === undefined || (failedInput !== "" && failedInput !== digestInput())) return;
+  updateFailedCalls(app, id, (calls) =>
+    calls.map((call) => {
+      if (!isOf(call, target)) return call;
+      const { failedInput: _, retries = 0, ...rest } = call;
+      return { ...rest, retries: Math.min(call.count, retries + 1) };
+    }),
+  );
+}
+
+function updateFailedCalls(
+  app: Application,
+  id: string,
+  update: (calls: readonly FailedCall[]) => readonly FailedCall[],
+): void {
   const task = app.tx.task(id);
   if (task === undefined) return;
-  app.putTask({ ...task, failedCalls: addFailure(task.failedCalls ?? [], failure) });
+  app.putTask({ ...task, failedCalls: update(task.failedCalls ?? []) });
   // A list that leaves out the tasks of subagents must still show their failures.
   const root = findRootTask(app.tx, task);
-  if (root.id !== id)
-    app.putTask({ ...root, failedBelow: addFailure(root.failedBelow ?? [], failure) });
+  if (root.id !== id) app.putTask({ ...root, failedBelow: update(root.failedBelow ?? []) });
 }
 
 function addFailure(
   failedCalls: readonly FailedCall[],
   failure: Omit<FailedCall, "count">,
+  failedInput: string | undefined,
 ): readonly FailedCall[] {
-  const earlier = failedCalls.find(
-    ({ kind, name }) => kind === failure.kind && name === failure.name,
-  );
+  const earlier = failedCalls.find((call) => isOf(call, failure));
+  const retries = (earlier?.retries ?? 0) + (failedInput === undefined ? 1 : 0);
   const latest: FailedCall = {
     ...failure,
     count: (earlier?.count ?? 0) + 1,
     error: shortenError(failure.error),
+    ...(retries > 0 && { retries }),
+    ...(failedInput !== undefined && { failedInput }),
   };
   const others = failedCalls.filter((call) => call !== earlier);
   return [latest, ...others].slice(0, limits.FAILED_CALLS_KEPT);

@@ -145,8 +145,14 @@ export interface EffectRecord {
   readonly keyOrigins?: readonly string[];
   /** The random values that the code drew before this call. */
   readonly draws?: NonNullable<EffectIntended["draws"]>;
-  /** The question of a step whose code no longer fits (stops.ts). Equal stops share a group. */
-  readonly stop?: { readonly version: string; readonly group: string };
+  /**
+   * The question of a step whose code no longer fits (stops.ts). Equal stops share a group. A stop
+   * from before level 9 has only `version` and `group`.
+   */
+  readonly stop?: { readonly version: string; readonly group: string } & Omit<
+    NonNullable<EffectIntended["stop"]>,
+    "error"
+  >;
   /** The effect of this step that has taken over its key (repeated-effects.ts). */
   readonly keyHeir?: number;
   /** So many tries in place have failed, and the call has not ended (call-tries.ts). */

@@ -21,6 +21,7 @@ import {
   type TaskError,
   type TaskStatus,
 } from "@triad/protocol";
+import { addUnansweredTask } from "../../accounts/usage-sums.ts";
 import { getOpenStatus, isFree, waitsForPeople } from "../../conversations/conversation-order.ts";
 import { readSeenEvents } from "../../conversations/copied-events.ts";
 import { appendHistory, appendMessage } from "../../conversations/opening-events.ts";
@@ -227,6 +228,7 @@ export function endTask(
     app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }),
   );
   countTask(app, ended, -1);
+  if (status !== "completed") addUnansweredTask(app, task.id, ended.failedStep?.members ?? []);
   tx.remove(keys.open(task.id));
   removeContext(app, task.id);
   rememberExchange(app, ended, conversation.lastAgent ?? "");

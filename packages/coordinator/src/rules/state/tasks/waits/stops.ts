@@ -45,7 +45,8 @@ export function describeStop(
     comparesInputs ? listAddedWords(before, now) : [],
   ];
   const group = app.sha256(encodeCanonical(cause)).slice(0, GROUP_LENGTH);
-  return { question: paragraphs.join("\n\n"), stop: { version, group } };
+  const { error: _, ...change } = command.stop ?? {};
+  return { question: paragraphs.join("\n\n"), stop: { version, group, ...change } };
 }
 
 /** A thrown error counts in a version's trial, as it would without the stop. */

@@ -1,0 +1,139 @@
+/** What the dashboard and the terminal say about runs that wait, were retried, failed or stopped. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Browser } from "playwright-core";
+import { startTriad, type Triad } from "triad";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { runTriad } from "../../packages/cli/test/run-triad.ts";
+import { START_MS } from "./support/orders-cluster.ts";
+import { LOOKS, openPage, overflow, startBrowser, violations } from "./support/page-browser.ts";
+
+const folder = mkdtempSync(join(import.meta.dirname, "teams/.dev-"));
+let triad: Triad;
+let browser: Browser;
+
+async function deploy(isEdited: boolean): Promise<void> {
+  const team = join(folder, "team.ts");
+  const source = `import { createTeam } from "../claims.ts";\nexport default createTeam(${isEdited});`;
+  writeFileSync(team, source);
+  triad = await startTriad({ team, folder: join(folder, "data"), threads: 1, log: "error" });
+}
+
+const open = (path: string) => openPage(browser, `${triad.url}/#/${path}`);
+
+beforeAll(async () => {
+  [browser] = await Promise.all([startBrowser(), deploy(false)]);
+}, START_MS);
+afterAll(async () => {
+  await browser?.close();
+  await triad?.[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true, force: true });
+}, START_MS);
+
+it("shows a run as waiting while a subagent of its subagent asks", async () => {
+  await using one = await open("tasks");
+  const { page } = one;
+  await page.getByText("No tasks yet").waitFor();
+  const task = await triad.submit({ to: "intake", input: "My bike was stolen" });
+  await page.getByRole("button", { name: "1 new task" }).click();
+  await page.getByText("A subagent is waiting for a person").waitFor();
+  expect(await task.view()).toMatchObject({ status: "running", waitsForPerson: true });
+  await page.goto(`${triad.url}/#/tasks?status=running`);
+  await page.getByText("No tasks found").waitFor();
+  await page.goto(`${triad.url}/#/tasks?status=waiting`);
+  await page.getByRole("link", { name: "My bike was stolen" }).waitFor();
+
+  await page.goto(`${triad.url}/#/inbox`);
+  const listed = page.getByRole("list", { name: "Open questions" }).getByRole("button");
+  expect(await listed.textContent()).toMatch(/^Is claim 7 genuine\?.*claim: 7.*in 3 d$/);
+  await page.locator(".question dd").getByText("<b>Ada</b>").waitFor();
+  await expect
+    .poll(() => page.locator(".event-head strong").allInnerTexts())
+    .toEqual(["user", "intake", "assessor"]);
+
+  await page.goto(`${triad.url}/#/conversations/${task.conversation}`);
+  await page.locator(".view-head").getByText("waiting for a person").waitFor();
+  await page.getByRole("button", { name: "yes" }).press("Enter");
+  await page.locator(".view-head").getByText("completed").waitFor();
+  expect(one.mistakes).toEqual([]);
+});
+
+it.each([
+  ["archivist", "Is claim 7 covered?", "completed", ["2 retries"]],
+  ["mailer", "Send it", "completed", ["2 retries"]],
+  ["mailer", "never", "failed", ["1 failure", "2 retries"]],
+])("leads with the outcome, and counts retries: %s, %s", async (to, input, status, buttons) => {
+  const task = await triad.submit({ to, input });
+  await task.ended();
+  await using one = await open(`conversations/${task.conversation}`);
+  const { page } = one;
+  await page.getByRole("treeitem").first().waitFor();
+  expect(await page.locator(".view-head .badge").allInnerTexts()).toEqual([status]);
+  const texts = await page.locator(".tree-tools button").allInnerTexts();
+  expect(texts.map((text) => text.trim())).toEqual(buttons);
+  expect((await page.locator(".run-tree .tone-bad").count()) > 0).toBe(status === "failed");
+  // The API counts all of them as before.
+  const [root] = (await triad.client.tree(task.id)).rows;
+  expect(root?.failures).toBe(status === "failed" ? 3 : 2);
+});
+
+it("counts the retries of a tool in the list of tasks", async () => {
+  const { tasks } = await triad.client.tasks({ failedCall: "tool:findPolicy" });
+  const error = "The archive timed out";
+  expect(tasks[0]?.failedCalls).toEqual([
+    { kind: "tool", name: "findPolicy", agent: "archivist", step: 2, error, count: 2, retries: 2 },
+  ]);
+});
+
+it("shows a chat agent's inner calls, and the approval that it has asked for", async () => {
+  const messages = [{ id: "m1", role: "user", parts: [{ type: "text", text: "Claim 7?" }] }];
+  await Array.fromAsync(await triad.client.runChat({ id: "c1", user: "ada", messages }));
+  const [{ task = "" } = {}] = (await triad.client.tasks({ agent: "assistant" })).tasks;
+  await (await triad.client.follow(task)).ended();
+  const { rows } = await triad.client.tree(task);
+  expect(
+    rows.filter(({ kind }) => kind !== "model").map(({ depth, name }) => [depth, name]),
+  ).toEqual([
+    [0, "task"],
+    [1, "assistant"],
+    [2, "investigate"],
+    [3, "findPolicy"],
+    [2, "approval of pay"],
+  ]);
+});
+
+it("draws cost and tasks by agent", async () => {
+  await using one = await open("usage?days=90");
+  const { page } = one;
+  const findSum = (chart: string, agent: string): Promise<string | null> =>
+    page.getByLabel(chart).getByRole("listitem").filter({ hasText: agent }).textContent();
+  // The archivist's four rounds are one task, and the mailer's failed task counts too.
+  expect(await findSum("Tasks per day", "archivist")).toBe("archivist1");
+  expect(await findSum("Tasks per day", "mailer")).toBe("mailer2");
+  expect(await findSum("Cost per day", "archivist")).toMatch(/\$0\.01$/);
+  for (const look of LOOKS) {
+    await page.setViewportSize(look);
+    await page.emulateMedia({ colorScheme: look.scheme });
+    expect(await violations(page, look)).toEqual([]);
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
+  }
+});
+
+it("shows what an edit has changed in a prompt and in a typed input", async () => {
+  await triad.submit({ to: "writer", input: "Accept claim 7" });
+  await triad.submit({ to: "accountant", input: { claim: 7, amount: 40 } });
+  await expect.poll(() => triad.client.cluster()).toMatchObject({ awaitingSignals: 2 });
+  await triad[Symbol.asyncDispose]();
+  await deploy(true);
+  await triad.client.signal("delivered", true);
+  await expect.poll(() => triad.client.cluster()).toMatchObject({ stoppedTasks: 2 });
+
+  const { out } = await runTriad(["stops", "--url", triad.url]);
+  expect(out).toContain('- system: Use at most 200 words, and say "thank you".\n  + system: Use');
+  expect(out).toContain("- amount: 40\n  + amount: 4000\n");
+  await using one = await open("inbox?agent=writer");
+  const diff = one.page.getByLabel("What has changed");
+  await diff.waitFor();
+  expect(await diff.locator("del, ins").allInnerTexts()).toEqual(["200", "80"]);
+  expect(await violations(one.page)).toEqual([]);
+});
