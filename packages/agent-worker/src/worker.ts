@@ -20,6 +20,7 @@ import {
   TriadError,
   withUniqueKeys,
 } from "@triad/protocol";
+import { startCacheSweeps } from "@triad/protocol/internal";
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
@@ -39,6 +40,7 @@ import { NatsBodyUploader } from "./process/cluster/body-uploader.ts";
 import { CoordinatorDirectory, discoverCluster } from "./process/cluster/coordinator-directory.ts";
 import { LeaderLink } from "./process/cluster/leader-link.ts";
 import { ModelQueue } from "./process/cluster/model-queue.ts";
+import { TextSharer } from "./process/cluster/text-sharer.ts";
 import { transcriptSource } from "./process/cluster/transcript-source.ts";
 import type { WorkerHealth } from "./process/http/worker-http.ts";
 import { serveWorkerHttp, type WorkerHttp } from "./process/http/worker-http.ts";
@@ -190,10 +192,11 @@ async function start(
     soon: endOfTurn,
   });
   closers.push(() => link.close());
+  startCacheSweeps(setInterval);
   const uploader = new NatsBodyUploader({ bus, clock: PROCESS_CLOCK, directory, log });
   const sink = createStepSettler({
     bus,
-    link,
+    link: new TextSharer(link, () => session.clusterLevel),
     uploader,
     metrics,
     log,

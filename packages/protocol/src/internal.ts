@@ -13,6 +13,7 @@ export {
   CHAT_ANSWER_NOTE,
   CHAT_APPROVALS_MAX,
   CHAT_PIECES_MAX,
+  CHATS_KEPT_BYTES_MAX,
   type ChatAgentRequest,
   type ChatApproval,
   type ChatSpan,
@@ -20,7 +21,13 @@ export {
   TOOL_CHUNKS_FIELD,
 } from "./commands/chat-agents.ts";
 export type { FreeKey } from "./commands/free-key.ts";
+export { PACK_BYTES_MAX } from "./commands/large-values.ts";
 export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
+export {
+  INPUT_TEXT_LENGTH_MIN,
+  SHARED_TEXTS_MAX,
+  type StoreTexts,
+} from "./commands/shared-texts.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
 export { guessSharedJobs } from "./compat/guessed-jobs.ts";
 export { createCallId, isUniqueCallId } from "./conversation/call-ids.ts";
@@ -68,6 +75,13 @@ export {
 } from "./display/tree-lines.ts";
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
+export {
+  CACHE_IDLE_MS,
+  CACHE_SWEEP_MS,
+  ExpiringMap,
+  startCacheSweeps,
+  sweepCaches,
+} from "./runtime/expiring-map.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";
 export { DRAW_RUNS_MAX, type DrawRun } from "./tasks/code-changes.ts";
 export { PICKED_MODEL, SHOW_CALLS_NOTE, writeApprovalQuestion } from "./tasks/effect-kinds.ts";

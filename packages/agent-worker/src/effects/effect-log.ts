@@ -150,7 +150,7 @@ export class EffectLog {
       more.retry === undefined && more.staysOpen !== true
         ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
         : this.room.borrow(outcome);
-    const sent = prepareRequestRecord(this.dispatch, this.recorder, call?.request?.());
+    const sent = prepareRequestRecord(call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();
     const beside = {
@@ -169,7 +169,6 @@ export class EffectLog {
         isApart,
       )
       .then((result) => {
-        if (result.outcome === "ok") sent?.stored();
         if (result.outcome === "refused") this.broken ??= toRefusalError(result);
         const { usage, fallback: model } = more;
         if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")

@@ -236,7 +236,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
       },
       sent: {
         selection: JSON.stringify(selection),
-        texts: known === undefined ? texts : [...texts, known],
+        texts: listRecordedTexts(texts, known, dispatch.level),
       },
       tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
       released: () => buildReleasedRequest(model, changes),
@@ -271,13 +271,32 @@ function buildSystem(
   return agent.output === undefined ? text : `${text}\n\n${describeOutputSchema(agent.output)}`;
 }
 
-/** `texts` are recorded to show the request: its instructions, and its setup as JSON. */
+/** What is recorded to show a request. */
+interface RequestTexts {
+  readonly system: string;
+  /** The fields `settings` and `tools`, as JSON. */
+  readonly setup: string;
+  /** The field `messages`, if they don't follow from the transcript. */
+  readonly messages: string | undefined;
+}
+
+/** See SentRequest. The messages differ in each round, so they are not stored with the tools. */
+function listRecordedTexts(
+  { system, setup, messages }: RequestTexts,
+  known: string | undefined,
+  level = 0,
+): readonly string[] {
+  if (messages !== undefined && level >= 9) return [system, `{${setup}}`, "", `{${messages}}`];
+  const fields = messages === undefined ? `{${setup}}` : `{${setup},${messages}}`;
+  return known === undefined ? [system, fields] : [system, fields, known];
+}
+
 function assembleRequest(
   input: RequestInput,
   allTools: readonly OfferedTool[],
   flags: Flags,
   { messages, isSummary, changes, settings }: Draft,
-): { readonly request: ModelRequest; readonly texts: readonly string[] } {
+): { readonly request: ModelRequest; readonly texts: RequestTexts } {
   const { agent, dispatch, history } = input;
   const { toolChoice } = changes;
   const tools = selectActiveTools(allTools, changes);
@@ -314,11 +333,13 @@ function assembleRequest(
     `"tools":[${tools.map(({ json }) => json).join()}]`,
   ];
   // The messages of a member and those of `prepareStep` don't follow from the transcript.
-  if (dispatch.ensemble)
-    setup.push(`"messages":${shortenPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)}`);
-  else if (changes.messages !== undefined)
-    setup.push(`"messages":${JSON.stringify(changes.messages)}`);
-  return { request, texts: [system, `{${setup.join()}}`] };
+  const ownMessages = dispatch.ensemble
+    ? shortenPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)
+    : changes.messages && JSON.stringify(changes.messages);
+  return {
+    request,
+    texts: { system, setup: setup.join(), messages: ownMessages && `"messages":${ownMessages}` },
+  };
 }
 
 /** The last instructions of each agent. Most agents have the same ones in every round. */

@@ -5,10 +5,12 @@
  * The worker can learn of an abort in several ways, and not all of them carry a reason. So it
  * always asks a coordinator whether the task has ended.
  */
+
 import { type Dispatch, messageOf } from "@triad/protocol";
 import type { Logger } from "pino";
 import { StepAborted } from "../effects/step-aborted.ts";
 import type { Clock, EffectRecorder } from "../ports.ts";
+import { readTaskState } from "./task-end.ts";
 import type { TurnSurroundings } from "./turn-surroundings.ts";
 
 /** Long enough for an election. The model keeps writing meanwhile. */
@@ -47,14 +49,13 @@ export class ChatAbort {
 
   private async willRestart(): Promise<boolean> {
     const { task, surroundings, clock } = this;
-    const request = { kind: "readMemory", task, before: 0, most: 0, taskEnd: true } as const;
     const timeout = Promise.withResolvers<never>();
     const cancelTimeout = clock.schedule(REPLY_TIMEOUT_MS, () =>
       timeout.reject(new Error("no coordinator has said whether its task has ended")),
     );
     try {
-      const reply = await Promise.race([surroundings.memory.reader.ask(request), timeout.promise]);
-      return reply.kind !== "memory" || (reply.hasEnded !== true && reply.isUndoing !== true);
+      const reading = readTaskState(surroundings.memory.reader, task);
+      return (await Promise.race([reading, timeout.promise])) === "running";
     } finally {
       cancelTimeout();
     }

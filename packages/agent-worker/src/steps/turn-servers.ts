@@ -1,4 +1,5 @@
 /** The MCP servers that a step uses. */
+
 import { type Dispatch, getDefaults, withoutLogins } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { McpServer, Tool } from "../authoring/turn.ts";
@@ -7,6 +8,7 @@ import type { UsedServer } from "../loop/round-context.ts";
 import type { McpLink } from "../ports.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { askForServer } from "../tools/server-question.ts";
+import { readTaskState } from "./task-end.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 
 interface Ports {
@@ -68,11 +70,8 @@ export class TurnServers {
 
   private async hasTaskEnded(): Promise<boolean> {
     const { dispatch, surroundings, warn } = this.ports;
-    const { task } = dispatch;
     try {
-      const request = { kind: "readMemory", task, before: 0, most: 0, taskEnd: true } as const;
-      const reply = await surroundings.memory.reader.ask(request);
-      return reply.kind === "memory" && reply.hasEnded === true;
+      return (await readTaskState(surroundings.memory.reader, dispatch.task)) === "ended";
     } catch (error) {
       warn(`a call of an MCP server stays open, as its task can't be read: ${String(error)}`);
       return false;

@@ -11,6 +11,8 @@ const inline = text(limits.INLINE_BODY_BYTES_MAX);
 
 /** A request's `body`, its messages and their pictures are its pieces. */
 export const CHAT_PIECES_MAX = 8_192;
+/** The size of the requests that the leader expects one worker to keep. */
+export const CHATS_KEPT_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Of one answer, and of the open ones in one request. */
 export const CHAT_APPROVALS_MAX = 1_024;
 /** The name of the notes that hold an answer's chunks. */
@@ -48,6 +50,15 @@ export const chatDispatchSchema = z.object({
     z.union([inline, z.object({ body: storedBodySchema, from: whole, to: whole })]),
     CHAT_PIECES_MAX,
   ),
+});
+
+/**
+ * The spans that a dispatch leaves out, because the one with `fence` has brought them. Each run is
+ * a range of that request's spans, and belongs before the sent span at the position `at`.
+ */
+export const keptSpansSchema = z.object({
+  fence: whole,
+  runs: list(z.object({ at: whole, from: whole, to: whole }), CHAT_PIECES_MAX),
 });
 
 export const chatApproval = z.object({

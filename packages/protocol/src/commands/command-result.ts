@@ -41,6 +41,8 @@ export const resultSchema = z.object({
   hasTimedOut: optional(z.literal(true)),
   /** For an intent with `more`: the call must not be made, because a person decides about it. */
   isAsked: optional(z.literal(true)),
+  /** The command names a text by its digest, and the state lacks it. From feature level 9. */
+  lacksTexts: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });

@@ -81,6 +81,7 @@ import { outageSchema, serviceSchema } from "./outages.ts";
 import { noticesSent, setNoticeAddresses, setSpaceWebhook } from "./outbox.ts";
 import { noteRequest, sender } from "./requests.ts";
 import { forgetConversation, setConfig, tick } from "./retention-commands.ts";
+import { inputTextsSchema, neededTextsSchema, storeTexts } from "./shared-texts.ts";
 import { removeSignals, sendSignal, signalWaitSchema } from "./signals.ts";
 import {
   drainWorker,
@@ -239,6 +240,8 @@ const stepFinished = z.object({
    * its calls. From feature level 4.
    */
   files: optional(answerFiles),
+  /** The command changes nothing unless the state has these texts. From feature level 9. */
+  needsTexts: optional(neededTextsSchema),
   next: nextSchema,
   assign,
 });
@@ -361,6 +364,8 @@ const effectIntended = z.object({
   like: optional(digest),
   /** The beginning of the input as JSON text, for people. */
   input: optional(text(limits.INPUT_SHOWN_BYTES_MAX)),
+  /** For a model. From feature level 9. */
+  inputTexts: optional(inputTextsSchema),
   answer: optional(answerRulesSchema),
   /**
    * With `question`: the step also asks or awaits something else. StepWaits then says when there is
@@ -605,6 +610,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   effectDone,
   callPaid,
   toolEnded,
+  storeTexts,
   chatApproval,
   freeKey,
   effectResolved,

@@ -25,7 +25,7 @@ const REFERENCE_BYTES = 200;
 /** The events of an imported chat. They share their entry with an input and its facts. */
 const IMPORTED_BYTES_MAX = 320 * 1024;
 /** Each later request of the chat reads the record that has it. */
-const PACK_BYTES_MAX = 8 * 1024;
+export const PACK_BYTES_MAX: number = 8 * 1024;
 
 /** If the command has no large value, `store` is not called. */
 export function moveLargeValues(command: Command, store: StoreText): Command {

@@ -16,12 +16,13 @@ export interface SentRequest {
   readonly selection: string;
   /**
    * The instructions, the settings and the tools as JSON, and what is remembered about the user, if
-   * anything.
+   * anything. From feature level 9, a fourth text has the messages if they don't follow from the
+   * transcript. Before, these are a field of the second text.
    */
   readonly texts: readonly string[];
 }
 
-/** A text that the task has recorded before is named by its digest. */
+/** A text that was recorded before is named by its digest (commands/shared-texts.ts). */
 export const sentRequestSchema = z.object({
   selection: text(SELECTION_LENGTH_MAX),
   texts: list(

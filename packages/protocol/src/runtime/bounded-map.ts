@@ -1,5 +1,6 @@
 /**
  * A cache whose values have a size. Above its limit, it drops the values that were set longest ago.
+ * A cache that may hold a user's text or name must be an ExpiringMap.
  */
 
 /**
@@ -46,6 +47,10 @@ export class BoundedMap<V> {
     if (before === undefined) return;
     this.total -= before.bytes;
     this.entries.delete(key);
+  }
+
+  deleteIf(isDropped: (value: V) => boolean): void {
+    for (const [key, { value }] of this.entries) if (isDropped(value)) this.delete(key);
   }
 
   clear(): void {

@@ -10,8 +10,10 @@
  * - H2: Byte fields are converted to plain Uint8Arrays in place. This is safe because nobody else
  *   holds the decoded objects.
  */
+
 import type { CommandResult } from "../commands/command-result.ts";
 import type { Command } from "../commands/commands.ts";
+import { SHARED_TEXTS_MAX } from "../commands/shared-texts.ts";
 import {
   SELECTION_LENGTH_MAX,
   SENT_DIGEST_LENGTH,
@@ -168,7 +170,10 @@ function isNext(value: unknown): boolean {
 const isInline = (value: unknown): boolean => isText(value, limits.INLINE_BODY_BYTES_MAX);
 const isTrue = (value: unknown): boolean => value === true;
 
+const isTextDigest = (value: unknown): boolean => isText(value, SENT_DIGEST_LENGTH);
+
 const FINISHED_OPTIONAL: Checks = [
+  ["needsTexts", (digests) => isListOf(digests, SHARED_TEXTS_MAX, isTextDigest)],
   ["round", isInline],
   ["goesOn", (how) => how === "round" || how === "summary"],
   ["evidence", isEvidence],
@@ -206,7 +211,14 @@ function isEquality(value: unknown): boolean {
   return hasSize(value, hasRule ? 2 : 1);
 }
 
+const isInputText = (value: unknown): boolean =>
+  isObject(value) &&
+  hasSize(value, 2) &&
+  isWhole(value.at) &&
+  (isTextDigest(value.digest) || isText(value.text, limits.INPUT_SHOWN_BYTES_MAX));
+
 const INTENDED_OPTIONAL: Checks = [
+  ["inputTexts", (texts) => isListOf(texts, SHARED_TEXTS_MAX, isInputText)],
   ["equality", isEquality],
   ["kind", (kind) => KINDS.has(kind)],
   ["like", isDigest],
@@ -238,7 +250,7 @@ function isIntendedCall(value: Loose): boolean {
 const isSentText = (value: unknown): boolean =>
   isObject(value) &&
   hasSize(value, 1) &&
-  (isText(value.digest, SENT_DIGEST_LENGTH) || isText(value.text, SENT_TEXT_LENGTH_MAX));
+  (isTextDigest(value.digest) || isText(value.text, SENT_TEXT_LENGTH_MAX));
 const isSentRequest = (value: unknown): boolean =>
   isObject(value) &&
   hasSize(value, 2) &&

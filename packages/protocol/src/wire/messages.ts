@@ -4,7 +4,7 @@
  */
 
 import { z } from "zod";
-import { chatDispatchSchema } from "../commands/chat-agents.ts";
+import { chatDispatchSchema, keptSpansSchema } from "../commands/chat-agents.ts";
 import { resultSchema } from "../commands/command-result.ts";
 import { commandSchema } from "../commands/commands.ts";
 import {
@@ -167,6 +167,8 @@ export const dispatchBodySchema = z.object({
   staffTry: optional(staffTrySchema),
   /** The request for a chat agent. From feature level 8. */
   chat: optional(chatDispatchSchema),
+  /** Only for a worker that supports feature level 9. */
+  keptSpans: optional(keptSpansSchema),
   /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
   hasRoute: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. From feature level 4, like `checked`. */

@@ -20,7 +20,10 @@ import { readSentText } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "./pace.ts";
 
-/** Undefined if the effect has recorded no request. @throws what `readBody` throws */
+/**
+ * Undefined if the effect has recorded no request, or one of its texts has not arrived.
+ * @throws what `readBody` throws
+ */
 export async function requestView(
   state: StateReader,
   conversation: string,
@@ -30,14 +33,11 @@ export async function requestView(
   if (request === undefined) return undefined;
   const [selected, ...digests] = request;
   const selection = JSON.parse(selected) as Selection;
-  const [instructions = "", setup = "", known] = digests.map((digest) =>
-    readSentText(state, digest),
-  );
-  const {
-    settings = {},
-    tools = [],
-    messages: own,
-  } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
+  const texts = digests.map((digest) => readSentText(state, digest));
+  if (texts.includes(undefined)) return undefined;
+  const [instructions = "", setup = "", known, ownMessages] = texts;
+  const { settings = {}, tools = [], messages: inSetup } = readFields(setup);
+  const own = ownMessages === undefined ? inSetup : readFields(ownMessages).messages;
   // Those of `prepareStep` don't follow from the transcript.
   if (own !== undefined) return { instructions, tools, settings, messages: own };
   const entries: DecodedEvent[] = [];
@@ -59,3 +59,7 @@ export async function requestView(
   );
   return { instructions, tools, settings, messages: messages as unknown as Json[] };
 }
+
+/** The end of a long text is cut off. */
+const readFields = (json: string): Partial<RequestView> =>
+  (parsedJson(json) ?? jsonBeginning(json) ?? {}) as Partial<RequestView>;

@@ -21,6 +21,7 @@ import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../rules/state/store/journal.ts";
+import { readWholeInput } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import {
   listCalls,
@@ -112,6 +113,7 @@ export async function stepWork(
       : undefined;
     effects.push({
       ...view,
+      ...(effect.inputTexts && { input: readWholeInput(history, effect) ?? "" }),
       ...(inCheck && { inCheck }),
       ...(request && { request }),
       ...(callState && { callState }),

@@ -21,13 +21,13 @@ import { describeChoice } from "../router/doubt.ts";
 import { buildAgentInputFields } from "./agent-input.ts";
 import {
   buildBudgetFields,
-  buildChatFields,
   buildGuardrailFields,
   buildJoinFields,
   buildMemoryFields,
   buildOutageFields,
   buildUndoFields,
 } from "./dispatch-fields.ts";
+import { buildChatFields, type SentChat } from "./dispatched-chat.ts";
 import { buildContextFields } from "./dispatched-context.ts";
 import {
   readLastEvents,
@@ -44,6 +44,7 @@ type TranscriptSource = (member: Member, view: PinnedView) => SentTranscript;
  * Undefined if the task has no such open step any more.
  * @param readTranscript may leave out what the worker has already
  * @param mayResume false if the worker may have lost the step that it has kept
+ * @param sentChat the request for a chat agent that the worker has already
  */
 export function buildDispatch(
   tx: StateReader,
@@ -51,9 +52,10 @@ export function buildDispatch(
   memberIndex: number,
   readTranscript?: TranscriptSource,
   mayResume = false,
+  sentChat?: SentChat,
 ): BuiltDispatch | undefined {
   const task = tx.task(id);
-  return task && buildTaskDispatch(tx, task, memberIndex, readTranscript, mayResume);
+  return task && buildTaskDispatch(tx, task, memberIndex, readTranscript, mayResume, sentChat);
 }
 
 /** The same for a task's record that need not be the stored one. */
@@ -63,6 +65,7 @@ export function buildTaskDispatch(
   memberIndex: number,
   readTranscript: TranscriptSource = (_member, view) => readWholeTranscript(tx, view),
   mayResume = false,
+  sentChat?: SentChat,
 ): BuiltDispatch | undefined {
   const { id } = task;
   const member = task.step?.members[memberIndex];
@@ -112,7 +115,7 @@ export function buildTaskDispatch(
     ...(input.files === undefined ? {} : { files: input.files }),
     ...((task.parent !== undefined || input.staffTry?.isCalled) && { called: true as const }),
     ...(conversation.sessions && { sessions: [...conversation.sessions.list] }),
-    ...buildChatFields(tx, task, input),
+    ...buildChatFields(tx, task, input, sentChat),
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(hasRoute(tx, task) && { hasRoute: true as const }),
 

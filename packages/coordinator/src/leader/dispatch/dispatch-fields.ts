@@ -8,8 +8,6 @@
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
-import { listChatSpans } from "../../rules/state/conversations/chat-agents.ts";
-import { findTaskChat } from "../../rules/state/conversations/chat-store.ts";
 import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
 import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
@@ -136,16 +134,4 @@ export function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<Dispatc
       agents: listAnswersToJoin({ tx }, task).map(({ agent }) => agent),
     },
   };
-}
-
-/** The request for a chat agent. */
-export function buildChatFields(
-  tx: StateReader,
-  task: TaskRecord,
-  { chatRequest }: InputRecord,
-): Pick<DispatchBody, "chat"> {
-  const spans = listChatSpans(tx, task, chatRequest);
-  return spans === undefined
-    ? {}
-    : { chat: { id: findTaskChat(tx, task)?.id ?? task.conversation, spans } };
 }

@@ -6,6 +6,7 @@
  * it 7 and 8, and it reports 8 and 9, then 7 is sent again and 9 is aborted. A new leader catches
  * up in the same way, so it needs nothing that the old one remembered.
  */
+
 import {
   CHECK_STEP,
   type DispatchItem,
@@ -23,6 +24,7 @@ import type { Member } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { AssignedStep, LiveIndex } from "../live/live-index.ts";
 import { buildDispatch } from "./dispatch-body.ts";
+import { estimateKeptBytes, type SentChat } from "./dispatched-chat.ts";
 import {
   readLastEvents,
   readWholeTranscript,
@@ -66,6 +68,9 @@ const SENT_MIN = 4_096;
  */
 const SLICE_MS = 20;
 
+/** Workers that support this feature level keep the requests of chat agents. */
+const KEPT_CHATS_LEVEL = 9;
+
 export class Dispatcher {
   private readonly ports: DispatcherPorts;
   /** Worker → highest message number used in this term. */
@@ -73,6 +78,8 @@ export class Dispatcher {
   /** By fence. */
   private readonly sent = new Map<number, SentDispatch>();
   private readonly transcripts = new SentTranscripts();
+  /** Worker → the token of its registration, if its heartbeats say that it keeps chats. */
+  private readonly chatKeepers = new Map<string, number>();
   private readonly queuedFences = new Map<string, Set<number>>();
   private pruneAtSize = SENT_MIN;
   private scheduled = false;
@@ -86,6 +93,7 @@ export class Dispatcher {
     this.lastMessageNumbers.clear();
     this.sent.clear();
     this.transcripts.clear();
+    this.chatKeepers.clear();
     this.queuedFences.clear();
   }
 
@@ -95,6 +103,7 @@ export class Dispatcher {
    */
   forgetWorker(worker: string): void {
     this.transcripts.forget(worker);
+    this.chatKeepers.delete(worker);
     const tx = this.ports.state;
     for (const id of this.lastMessageNumbers.keys())
       if (tx.worker(id) === undefined) this.lastMessageNumbers.delete(id);
@@ -143,6 +152,8 @@ export class Dispatcher {
    * whether they are void.
    */
   compare(heartbeat: Heartbeat, fenceMax: number): void {
+    if ((heartbeat.level ?? 0) >= KEPT_CHATS_LEVEL)
+      this.chatKeepers.set(heartbeat.worker, heartbeat.token);
     const assigned = this.ports.index.getAssignedSteps(heartbeat.worker);
     const running = new Set(heartbeat.fences);
     const nowMs = this.ports.clock.monotonicMs();
@@ -243,8 +254,31 @@ export class Dispatcher {
       assigned.member,
       (member, view) => this.selectTranscript(tx, worker, assigned, fence, member, view),
       !this.sent.has(fence),
+      this.replaceSentChat(worker, assigned, fence),
     );
     return dispatch && { no, ...dispatch.head, body: encodeDispatchBody(dispatch.body) };
+  }
+
+  /**
+   * For a chat agent: notes that the worker gets this request, and returns the one that the dispatch
+   * may build on. A repeated dispatch is complete, because the worker may lack that one.
+   */
+  private replaceSentChat(
+    worker: string,
+    { task: id, member, agent, token }: AssignedStep,
+    fence: number,
+  ): SentChat | undefined {
+    const tx = this.ports.state;
+    const task = tx.task(id);
+    if (task?.isForChatAgent !== true || task.step?.members[member]?.alone) return undefined;
+    const request = tx.input(id)?.chatRequest;
+    if (request === undefined) return undefined;
+
+    const actor = keys.context(task.conversation, agent);
+    const before = this.transcripts.getSentChat(worker, token, actor);
+    const sent = { fence, task: id, openedAt: task.openedAt };
+    this.transcripts.noteChat(worker, token, actor, sent, estimateKeptBytes(request));
+    return this.chatKeepers.get(worker) === token && !this.sent.has(fence) ? before : undefined;
   }
 
   /**

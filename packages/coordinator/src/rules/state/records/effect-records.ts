@@ -51,6 +51,11 @@ export interface EffectRecord {
    */
   readonly like?: string;
   readonly input?: string;
+  /**
+   * For a model: the parts that `input` lacks, because they are stored once for all calls. Read the
+   * input with `readWholeInput` (sent-texts.ts). From level 9 on.
+   */
+  readonly inputTexts?: readonly (readonly [at: number, digest: string])[];
   readonly answer?: AnswerRules;
   /** The log time after which the question can no longer be answered. */
   readonly until?: number;
@@ -227,6 +232,8 @@ export interface SentTextRecord {
 
 export interface SentUsesRecord {
   readonly uses: number;
+  /** Calls refer to the text, and their worker has yet to send it. From level 9 on. */
+  readonly isMissing?: true;
 }
 
 /** A failed attempt of a step. From level 1 on. */

@@ -23,6 +23,7 @@ import type { EffectRecord, Member } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import { putJournal, readJournal, writeEffect } from "../../store/journal.ts";
 import { ensureIndex, noteAsked, noteCalling } from "../../store/journal-index.ts";
+import { releaseInputTexts, retainInputTexts } from "../../store/sent-texts.ts";
 import type { OwnedStep } from "../execution/step-owner.ts";
 import { updateOpenApprovals } from "../repeats/approval-warnings.ts";
 import { compareWithEqualCalls } from "../repeats/equal-calls.ts";
@@ -118,10 +119,14 @@ export function beginEffect(
   const compared = compareWithEqualCalls(app, task, command, fresh);
   const replaced = app.tx.effect(command.task, command.step, command.member, command.n);
   const draws = replaced?.draws ?? command.draws;
-  const record = inheritStepKey(app, command, draws ? { ...compared, draws } : compared, replaced);
+  const record = {
+    ...inheritStepKey(app, command, draws ? { ...compared, draws } : compared, replaced),
+    ...retainInputTexts(app, command),
+  };
 
   app.retain(record.questionBody, record.argumentsBody);
   app.release(replaced?.questionBody, replaced?.argumentsBody);
+  releaseInputTexts(app, replaced);
 
   if (question !== undefined) return waitForAnswer(app, owner, record, command);
   if (subagentCall !== undefined) {

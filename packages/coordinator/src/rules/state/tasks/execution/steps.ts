@@ -21,6 +21,7 @@ import { keys } from "../../records/keys.ts";
 import type { PartialRecord, TaskRecord } from "../../records/records.ts";
 import { type Application, ok } from "../../store/application.ts";
 import { isInGuardrailStep } from "../../store/guardrail-state.ts";
+import { lacksText } from "../../store/sent-texts.ts";
 import { removePartials } from "../../store/step-outputs.ts";
 import { NO_USAGE } from "../../store/usage.ts";
 import { noteVersionSuccess } from "../../team/version-trial.ts";
@@ -53,6 +54,8 @@ export function applyStepFinished(app: Application, command: StepFinished): Comm
   const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   const { task, member } = found;
+  if (command.needsTexts?.some((digest) => lacksText(app.tx, digest)))
+    return { outcome: "conflict", task: task.id, lacksTexts: true };
   if (task.undoing !== undefined) {
     const needsPerson =
       isInFirstPass(task) && (command.hasUndoQuestions || hasSkippedSubagent(app.tx, task));

@@ -2,9 +2,11 @@
  * A step stops if its code no longer fits its records. It then asks the staff. Only the state has
  * the input of the recorded call, so the question gets both calls here.
  */
+
 import { type EffectIntended, encodeCanonical, isAgentsDeed } from "@triad/protocol";
 import type { EffectRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
+import { readWholeInput } from "../../store/sent-texts.ts";
 import { findVersionByWorkerId } from "../../store/version-choice.ts";
 import { noteVersionFailure } from "../../team/version-trial.ts";
 import { replaceMember } from "../execution/assignment.ts";
@@ -23,7 +25,8 @@ export function describeStop(
 ): Pick<EffectRecord, "question" | "stop"> {
   const { recorded: n = 0, call } = command.stop ?? {};
   const recorded = app.tx.effect(command.task, command.step, command.member, n);
-  const before = recorded?.input ?? recorded?.question ?? "(its input is not stored)";
+  const before =
+    readWholeInput(app.tx, recorded ?? {}) ?? recorded?.question ?? "(its input is not stored)";
   const now = call?.arguments ?? "";
 
   const from = Math.max(0, countEqualStart(before, now) - LEAD_LENGTH);
