@@ -225,7 +225,9 @@ describe("the texts of model calls", () => {
 });
 
 describe("the request of a chat agent", () => {
-  const agents = manifest().agents.map((agent) => agent.name === "alice" ? { ...agent, isChat: true as const } : agent);
+  const agents = manifest().agents.map((agent) =>
+    agent.name === "alice" ? { ...agent, isChat: true as const } : agent,
+  );
 
   class Chat {
     readonly state = new Chats(undefined, { agents });

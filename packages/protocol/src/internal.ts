@@ -75,11 +75,12 @@ export {
 } from "./display/tree-lines.ts";
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
+export { startCacheSweeps } from "./runtime/cache-sweeps.ts";
 export {
   CACHE_IDLE_MS,
   CACHE_SWEEP_MS,
   ExpiringMap,
-  startCacheSweeps,
+  onCacheSweep,
   sweepCaches,
 } from "./runtime/expiring-map.ts";
 export { CALL_STATES, type CallState, describeState } from "./tasks/call-state.ts";

@@ -2,17 +2,21 @@
  * Redirects `console` in a step thread to the worker's log, with agent and task, like `turn.log`.
  * Output from outside a step, such as a team file that is being loaded, has only the worker's name.
  */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Console } from "node:console";
 import { Writable } from "node:stream";
+import type { Logger } from "pino";
 import type { TeamDefinition } from "../authoring/define.ts";
 import type { Turn } from "../authoring/turn.ts";
 
-type Log = Turn["log"];
+type Log = Pick<Logger, "info" | "warn" | "error" | "child">;
+type StepLabels = Pick<Turn, "agent" | "task" | "step" | "attempt">;
 
 export class StepConsole {
   private readonly outside: Log;
-  private readonly turns = new AsyncLocalStorage<Turn>();
+  /** Not the turn, which a timer of the step would keep in memory with its user's texts. */
+  private readonly steps = new AsyncLocalStorage<StepLabels>();
 
   constructor(outside: Log) {
     this.outside = outside;
@@ -39,7 +43,15 @@ export class StepConsole {
   watched(team: TeamDefinition): TeamDefinition {
     const agents = team.agents.map((agent) => ({
       ...agent,
-      step: (turn: Turn) => this.turns.run(turn, () => agent.step(turn)),
+      step: (turn: Turn) => {
+        const labels = {
+          agent: turn.agent,
+          task: turn.task,
+          step: turn.step,
+          attempt: turn.attempt,
+        };
+        return this.steps.run(labels, () => agent.step(turn));
+      },
     }));
     return { ...team, agents };
   }
@@ -48,7 +60,9 @@ export class StepConsole {
     return new Writable({
       decodeStrings: false,
       write: (text: string, _encoding, done) => {
-        (this.turns.getStore()?.log ?? this.outside)[level](text.replace(/\n$/, ""));
+        const labels = this.steps.getStore();
+        const log = labels === undefined ? this.outside : this.outside.child(labels);
+        log[level](text.replace(/\n$/, ""));
         done();
       },
     });

@@ -1,6 +1,7 @@
 /** Tells the code of a chat agent in which tool it runs. */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import type { UiChunk } from "@triad/protocol/words";
+import { StepStorage } from "../step-storage.ts";
 import type { InnerCalls } from "./inner-calls.ts";
 
 export interface RunningTool {
@@ -19,7 +20,7 @@ export interface RunningTool {
 }
 
 /** The tool whose code runs here. */
-export const runningTool: AsyncLocalStorage<RunningTool> = new AsyncLocalStorage();
+export const runningTool: StepStorage<RunningTool> = new StepStorage();
 
 /** Undefined unless the code of a recorded tool runs here. */
 export const findInnerCalls = (): InnerCalls | undefined => runningTool.getStore()?.inner;

@@ -8,7 +8,7 @@
  * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
  *   most, and is then made.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+import { StepStorage } from "../step-storage.ts";
 
 export class CallTimeout extends Error {
   override readonly name = "TimeoutError";
@@ -47,7 +47,7 @@ interface ClockPorts {
 export const BLOCKED_MS = 1_000;
 
 /** The clock of the call whose code runs here. */
-export const callClock: AsyncLocalStorage<CallClock> = new AsyncLocalStorage();
+export const callClock: StepStorage<CallClock> = new StepStorage();
 
 export class CallClocks {
   /** The `ownMs` of the step's last result. */

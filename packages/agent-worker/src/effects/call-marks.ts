@@ -2,7 +2,7 @@
  * What a call has done beside returning a value. It is recorded with the result, so that a replay
  * knows it too. From feature level 4.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import {
   type EffectDone,
   type FactsDelta,
@@ -10,6 +10,7 @@ import {
   type Json,
   limits,
 } from "@triad/protocol";
+import { StepStorage } from "../step-storage.ts";
 
 export interface CallMarks {
   /** The files that it has made for the answer. */
@@ -27,7 +28,7 @@ export interface CallMarks {
 }
 
 /** Those of the call that is running here. */
-export const callMarks: AsyncLocalStorage<CallMarks> = new AsyncLocalStorage();
+export const callMarks: StepStorage<CallMarks> = new StepStorage();
 
 /** What is recorded with the error of a picked model. */
 export const pickedModelErrors: WeakMap<

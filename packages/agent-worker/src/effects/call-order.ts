@@ -10,7 +10,7 @@
  * - O5: A call waits before its intent is recorded. So a crash leaves no doubt about it.
  * - O6: A call that has its place in a limit waits only for running calls, which have theirs.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+import { StepStorage } from "../step-storage.ts";
 
 /** `starting`: its intent is being recorded. `reading`: it runs, and has read the facts. */
 type Stage = "queued" | "starting" | "running" | "reading" | "aside" | "ended";
@@ -21,7 +21,7 @@ interface Wait {
 }
 
 /** The tool call whose code or approval runs here. */
-export const orderedCall: AsyncLocalStorage<OrderedCall> = new AsyncLocalStorage();
+export const orderedCall: StepStorage<OrderedCall> = new StepStorage();
 
 export class CallOrder {
   /** The calls that have not ended, in their order. */

@@ -4,8 +4,9 @@
  * counter would not do: parallel branches run in any order, and one could get another's values. So
  * each effect call begins a new path. An edit may change the paths (edits/recorded-draws.ts).
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import { hash } from "node:crypto";
+import { StepStorage } from "../step-storage.ts";
 
 /** The code between two effect calls. */
 interface Branch {
@@ -22,7 +23,7 @@ export interface DrawSource {
 
 type RecallSource = (derived: DrawSource) => DrawSource;
 
-const branches = new AsyncLocalStorage<Branch>();
+const branches = new StepStorage<Branch>();
 
 export class DerivedRandomness {
   private readonly key: string;

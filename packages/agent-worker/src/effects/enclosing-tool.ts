@@ -2,8 +2,9 @@
  * A tool with `effect: false` has no record. So each effect inside it names the tool's call, and
  * the cluster can tell a model that this call has begun.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import { ASK, type EffectIntended, type Json, type KindName, limits } from "@triad/protocol";
+import { StepStorage } from "../step-storage.ts";
 import type { EffectCall } from "./effect-call.ts";
 
 export interface EnclosingTool {
@@ -20,7 +21,7 @@ export interface EnclosingTool {
   isInDoubt: boolean;
 }
 
-export const enclosingTool: AsyncLocalStorage<EnclosingTool> = new AsyncLocalStorage();
+export const enclosingTool: StepStorage<EnclosingTool> = new StepStorage();
 
 /** The tools that Triad has made for skills in `calls`. An author's tool may have such a name too. */
 export const skillTools: WeakSet<object> = new WeakSet();

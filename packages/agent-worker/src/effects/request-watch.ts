@@ -29,8 +29,17 @@ export interface SeenRequests {
 }
 
 const watches = new AsyncLocalStorage<RequestWatch>();
-/** W3: the latest ones of this thread. */
-const strays: Exchange[] = [];
+
+/** W3: a list of the thread's stray writes, oldest first. */
+interface StrayList {
+  next?: { readonly stray: Exchange; readonly rest: StrayList };
+}
+
+/**
+ * Only a watch refers to the strays that follow its start. So they are freed when no call needs
+ * them, and a user's name in an address does not stay in memory.
+ */
+let endOfStrays: StrayList = {};
 let isFollowing = false;
 
 export class RequestWatch {
@@ -41,6 +50,7 @@ export class RequestWatch {
   private readonly reads: Exchange[] = [];
   /** The writes that have followed a refused read in this iteration of the event loop. */
   private readonly justBegun: Exchange[] = [];
+  private strays: StrayList = endOfStrays;
   private isOpen = true;
 
   /** @param keys the call's idempotency keys */
@@ -62,7 +72,7 @@ export class RequestWatch {
     // Triad's own calls, such as those of models, have no watch.
     if (watch === undefined && within.getStore() !== undefined) return undefined;
     const stray = new Exchange(target, []);
-    return stray.isWrite ? keepLatest(strays, stray, STRAYS_KEPT) : undefined;
+    return stray.isWrite ? addStray(stray) : undefined;
   }
 
   run<T>(call: () => T): T {
@@ -117,11 +127,17 @@ export class RequestWatch {
 
   /** W3: the stray writes that have begun during the call. Call this before `close`. */
   listStrays(): readonly Exchange[] {
-    return strays.filter((stray) => stray.begunAt > this.begunAt && !this.writes.includes(stray));
+    const strays: Exchange[] = [];
+    for (let { next } = this.strays; next !== undefined; next = next.rest.next)
+      strays.push(next.stray);
+    return strays
+      .slice(-STRAYS_KEPT)
+      .filter((stray) => stray.begunAt > this.begunAt && !this.writes.includes(stray));
   }
 
   close(): SeenRequests {
     this.stopAdding();
+    this.strays = {};
     const writes = this.writes.splice(0);
     const successes = writes.filter(({ status }) => status !== undefined && status < 400);
     return {
@@ -136,9 +152,16 @@ export class RequestWatch {
     if (!this.isOpen) return;
     this.isOpen = false;
     for (const write of this.writes) {
-      if (write.isOpen && !write.hasKey) keepLatest(strays, write, STRAYS_KEPT);
+      if (write.isOpen && !write.hasKey) addStray(write);
     }
   }
+}
+
+function addStray(stray: Exchange): Exchange {
+  const rest: StrayList = {};
+  endOfStrays.next = { stray, rest };
+  endOfStrays = rest;
+  return stray;
 }
 
 function keepLatest(list: Exchange[], exchange: Exchange, countMax: number): Exchange {

@@ -3,7 +3,9 @@
  * so a file is converted once and not in each round. Nothing is stored: the same bytes give the
  * same result on every worker.
  */
-import { BoundedMap, PICTURE_TYPES } from "@triad/protocol";
+
+import { PICTURE_TYPES } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { CONVERSION, type Conversion, type Converted, MIB } from "./conversion.ts";
 import { encodingOf, isUndecided } from "./text-encoding.ts";
 import { pageOf, type TextPage } from "./text-page.ts";
@@ -51,7 +53,7 @@ const READING_BYTES = 200;
 const OTHER_PICTURES = /^image\/(?:tiff|hei[cf]|avif|apng)/;
 
 export class FileReadings {
-  private readonly kept = new BoundedMap<Promise<Reading>>(CACHE_BYTES_MAX);
+  private readonly kept = new ExpiringMap<Promise<Reading>>(CACHE_BYTES_MAX);
 
   get bytes(): number {
     return this.kept.bytes;

@@ -13,6 +13,7 @@ import {
   limits,
   type SentRequest,
 } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { countTokens } from "../core/index.ts";
 import { shortenPrompt } from "../effects/shortened-prompt.ts";
@@ -343,16 +344,13 @@ function assembleRequest(
 }
 
 /** The last instructions of each agent. Most agents have the same ones in every round. */
-const systemSizes = new WeakMap<
-  AgentDefinition,
-  { readonly system: string; readonly tokens: number }
->();
+const systemSizes = new ExpiringMap<{ readonly system: string; readonly tokens: number }>(4_096);
 
-function countSystemTokens(definition: AgentDefinition, system: string): number {
-  const last = systemSizes.get(definition);
+function countSystemTokens({ name }: AgentDefinition, system: string): number {
+  const last = systemSizes.get(name);
   if (last?.system === system) return last.tokens;
   const tokens = countTokens(system);
-  systemSizes.set(definition, { system, tokens });
+  systemSizes.set(name, { system, tokens }, 1);
   return tokens;
 }
 

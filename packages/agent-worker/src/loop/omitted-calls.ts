@@ -2,8 +2,9 @@
  * Asks the cluster for the calls that a request's history leaves out. A summary may forget a
  * payment, and a smaller request may drop it. The model would then pay again.
  */
-import { BoundedMap, type Dispatch, type LeftOut } from "@triad/protocol";
+import type { Dispatch, LeftOut } from "@triad/protocol";
 import {
+  ExpiringMap,
   findOmissions,
   OMITTED_RANGES_MAX,
   type OmittedCalls,
@@ -22,7 +23,7 @@ export type LoadOmittedCalls = (
 ) => Promise<OmittedCalls | undefined>;
 
 const REPLIES_KEPT = 1_024;
-const replies = new WeakMap<TranscriptReader, BoundedMap<OmittedCalls>>();
+const replies = new WeakMap<TranscriptReader, ExpiringMap<OmittedCalls>>();
 
 export function createOmittedCallsLoader(
   { task, member, eventsTotal }: Dispatch,
@@ -43,7 +44,7 @@ export function createOmittedCallsLoader(
     // serves a task's rounds until something else happens.
     const news = history.entries.findLast((entry) => entry.task !== task || entry.type !== "round");
     const key = JSON.stringify([task, news?.id, omittedCalls]);
-    const known = replies.get(reader) ?? new BoundedMap<OmittedCalls>(REPLIES_KEPT);
+    const known = replies.get(reader) ?? new ExpiringMap<OmittedCalls>(REPLIES_KEPT);
     replies.set(reader, known);
     const cached = known.get(key);
     if (cached !== undefined) return cached;

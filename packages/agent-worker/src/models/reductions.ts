@@ -2,7 +2,7 @@
  * Lets the adapters of a model take part in the policy for failures. They know what a request has,
  * so they say what could be left out of it. They send no reduced request by themselves.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+import { StepStorage } from "../step-storage.ts";
 
 /** By the file's id. `less`: the text of a PDF, or a short beginning of a text. */
 export type Lowered = ReadonlyMap<string, "less" | "none">;
@@ -30,4 +30,4 @@ export interface AdapterTry {
 }
 
 /** Set during a request to a model. */
-export const adapterTry: AsyncLocalStorage<AdapterTry> = new AsyncLocalStorage();
+export const adapterTry: StepStorage<AdapterTry> = new StepStorage();

@@ -1,8 +1,9 @@
 /** Lets the adapter of a model read the files of the step that calls it. */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import type { FileView } from "@triad/protocol";
 import type { Reading, TextReading } from "../files/file-readings.ts";
 import type { TextPage } from "../files/text-page.ts";
+import { StepStorage } from "../step-storage.ts";
 import { FILE_TOKENS } from "./output-size.ts";
 
 export interface WholeFile {
@@ -48,4 +49,4 @@ export const estimateFileTokens = (file: FileView): number =>
   isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS;
 
 /** Set during a call of a model. */
-export const shownFiles: AsyncLocalStorage<ShownFiles> = new AsyncLocalStorage();
+export const shownFiles: StepStorage<ShownFiles> = new StepStorage();

@@ -3,8 +3,9 @@
  * for a while. The requests go on after that, so that later steps find the vectors here.
  */
 
-import { randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { limits } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { resize } from "@triad/protocol/meaning";
 import type { VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
@@ -28,8 +29,12 @@ export function inTime<T>(work: Promise<T>, withinMs: number): Promise<T> {
 }
 
 export class TeamVectors {
-  /** Least recently used first. */
+  /**
+   * Least recently used first. Vectors cost money, so they don't expire. Their keys are digests,
+   * because a text may be a user's.
+   */
   private readonly kept = new Map<string, Promise<Float32Array>>();
+  private readonly digests = new ExpiringMap<string>(KEPT_MAX);
   private tokens = 0;
 
   /** The tokens that were used since the last call. */
@@ -41,19 +46,19 @@ export class TeamVectors {
 
   /** Each vector has length 1. @throws what `embed` throws */
   async of(texts: readonly string[], embed: Embed): Promise<VectorOf> {
-    const missing = [...new Set(texts)].filter((text) => !this.kept.has(text));
+    const missing = [...new Set(texts)].filter((text) => !this.kept.has(this.getKey(text)));
     let before: Promise<unknown> = Promise.resolve();
     for (let at = 0; at < missing.length; at += BATCH) {
       const batch = missing.slice(at, at + BATCH);
       const asked = before.then(() => this.ask(batch, embed));
       for (const [i, text] of batch.entries())
         this.kept.set(
-          text,
+          this.getKey(text),
           asked.then((vectors) => resize(vectors[i]!)),
         );
       // The caller gets the error below. The next one asks again.
       asked.catch(() => {
-        for (const text of batch) this.kept.delete(text);
+        for (const text of batch) this.kept.delete(this.getKey(text));
       });
       before = asked;
     }
@@ -67,10 +72,19 @@ export class TeamVectors {
   }
 
   private used(text: string): Promise<Float32Array> {
-    const vector = this.kept.get(text)!;
-    this.kept.delete(text);
-    this.kept.set(text, vector);
+    const key = this.getKey(text);
+    const vector = this.kept.get(key)!;
+    this.kept.delete(key);
+    this.kept.set(key, vector);
     return vector;
+  }
+
+  private getKey(text: string): string {
+    const known = this.digests.get(text);
+    if (known !== undefined) return known;
+    const digest = hash("sha256", text, "base64");
+    this.digests.set(text, digest, 1);
+    return digest;
   }
 
   private async ask(texts: readonly string[], embed: Embed): Promise<readonly Float32Array[]> {

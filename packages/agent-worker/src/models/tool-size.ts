@@ -1,6 +1,8 @@
 /** Hashes and counts the description of a tool, once for all rounds. */
+
 import { hash } from "node:crypto";
 import { parsedJson } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { countTokens } from "../core/index.ts";
 import type { ToolSpec } from "../model.ts";
 import { stringifyInputSchema } from "../tools/input-schema.ts";
@@ -13,7 +15,7 @@ export interface Described {
 }
 
 /** By the schema, which is the same object in every round. */
-const described = new WeakMap<object, Map<string, Described>>();
+const described = new WeakMap<object, ExpiringMap<Described>>();
 const NO_SCHEMA = {};
 const DESCRIPTIONS_KEPT = 256;
 
@@ -44,7 +46,7 @@ export async function describeTool({
   more,
 }: ToolSpec): Promise<Described> {
   const schema = (inputSchema ?? NO_SCHEMA) as object;
-  const byWords = described.get(schema) ?? new Map<string, Described>();
+  const byWords = described.get(schema) ?? new ExpiringMap<Described>(DESCRIPTIONS_KEPT);
   const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
   let known = byWords.get(words);
   if (known === undefined) {
@@ -59,8 +61,8 @@ export async function describeTool({
       tokens: countTokens(text),
       json: JSON.stringify({ name, ...about }),
     };
-    if (byWords.size >= DESCRIPTIONS_KEPT) byWords.clear();
-    described.set(schema, byWords.set(words, known));
+    byWords.set(words, known, 1);
+    described.set(schema, byWords);
   }
   return known;
 }

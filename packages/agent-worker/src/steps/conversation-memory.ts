@@ -8,8 +8,8 @@
  * - Memory is bounded. The least recently used conversations are dropped first. Of one
  *   conversation, the newest RECALL_BYTES_MAX are kept.
  */
+
 import {
-  BoundedMap,
   type Dispatch,
   type Json,
   limits,
@@ -19,6 +19,7 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import type { Recalled } from "../authoring/file-types.ts";
 import { type Meaning, relevanceOf, type Sha256Hex, verifyEvents } from "../core/index.ts";
 import { Histories } from "../loop/history.ts";
@@ -35,22 +36,16 @@ import type { Search } from "./user-recall.ts";
 const RECALL_BYTES_MAX = 8 * 1024 * 1024;
 const CACHE_BYTES_MAX = 4 * RECALL_BYTES_MAX;
 
-interface Known {
-  /** Consecutive, oldest first, verified. */
-  readonly events: readonly TranscriptEvent[];
-  readonly bytes: number;
-}
-
 export class ConversationMemory {
   readonly histories: Histories;
   readonly sentFiles: SentFiles = new SentFiles(this);
-  private readonly known = new Map<string, Known>();
+  /** By conversation: consecutive and verified events, oldest first. */
+  private readonly known = new ExpiringMap<readonly TranscriptEvent[]>(CACHE_BYTES_MAX);
   readonly reader: TranscriptReader;
   readonly files: StepFiles;
   private readonly sha256: Sha256Hex;
   /** Stored texts by their hashes. Each step needs its input, and each replay all results so far. */
-  private readonly results: BoundedMap<string>;
-  private total = 0;
+  private readonly results: ExpiringMap<string>;
 
   /** @param cacheBytesMax a lower limit for the caches of a thread with little memory */
   constructor(
@@ -59,14 +54,14 @@ export class ConversationMemory {
     cacheBytesMax: number = Number.POSITIVE_INFINITY,
   ) {
     this.histories = new Histories(this, cacheBytesMax);
-    this.results = new BoundedMap(Math.min(cacheBytesMax, CACHE_BYTES_MAX));
+    this.results = new ExpiringMap(Math.min(cacheBytesMax, CACHE_BYTES_MAX));
     this.reader = reader;
     this.files = new StepFiles(reader);
     this.sha256 = sha256;
   }
 
   get bytes(): number {
-    return this.total + this.histories.bytes + this.files.bytes + this.results.bytes;
+    return this.known.bytes + this.histories.bytes + this.files.bytes + this.results.bytes;
   }
 
   /**
@@ -74,7 +69,7 @@ export class ConversationMemory {
    * dispatch.
    */
   atHand(dispatch: Dispatch): readonly TranscriptEvent[] {
-    const kept = this.known.get(dispatch.conversation)?.events ?? [];
+    const kept = this.known.get(dispatch.conversation) ?? [];
     const first = dispatch.events[0];
     if (first === undefined) return kept.at(-1)?.id === dispatch.root ? kept : [];
     const before = kept.filter((event) => event.seq < first.seq);
@@ -101,7 +96,7 @@ export class ConversationMemory {
       events = [...page, ...events];
       bytes += countBytes(page);
     }
-    this.keep(dispatch.conversation, events, bytes);
+    this.known.set(dispatch.conversation, events, bytes);
     return events;
   }
 
@@ -252,21 +247,6 @@ export class ConversationMemory {
       }
       if (missing <= FURTHER_PAGES_MAX * page.length) from += page.length;
       else [from, events] = [before - page.length, []];
-    }
-  }
-
-  private keep(conversation: string, events: readonly TranscriptEvent[], bytes: number): void {
-    const earlier = this.known.get(conversation);
-    if (earlier !== undefined) {
-      this.known.delete(conversation);
-      this.total -= earlier.bytes;
-    }
-    this.known.set(conversation, { events, bytes });
-    this.total += bytes;
-    for (const [oldest, known] of this.known) {
-      if (this.total <= CACHE_BYTES_MAX || oldest === conversation) break;
-      this.known.delete(oldest);
-      this.total -= known.bytes;
     }
   }
 }

@@ -1,8 +1,8 @@
 /** Reads and stores files for a step, in parts, through any coordinator. */
+
 import { randomUUID } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import {
-  BoundedMap,
   type Dispatch,
   type FileView,
   fileNameOf,
@@ -14,6 +14,7 @@ import {
   TriadError,
   type WriteFile,
 } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import type { FileContent } from "../authoring/file-types.ts";
 import { FileReadings, type FileSource, pageAt } from "../files/file-readings.ts";
 import type { ReadableFiles, WholeFile } from "../models/shown-files.ts";
@@ -34,7 +35,7 @@ export class StepFiles {
   readonly workspaceContents: ContentCache = new ContentCache();
   private readonly retry: Retry;
   private readonly reader: TranscriptReader;
-  private readonly kept = new BoundedMap<WholeFile>(CACHE_BYTES_MAX);
+  private readonly kept = new ExpiringMap<WholeFile>(CACHE_BYTES_MAX);
   private readonly readings = new FileReadings();
 
   constructor(reader: TranscriptReader, retry: Retry = (access) => access()) {

@@ -7,10 +7,11 @@
  * After a deployment, the tool may ask another question than the one that was answered. Then the
  * person is asked again.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import { ASKED } from "@triad/protocol";
 import { hasSameLikeness, hasSameVersion } from "../core/index.ts";
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
+import { StepStorage } from "../step-storage.ts";
 
 interface Asked {
   readonly [ASKED]: EffectCall;
@@ -40,7 +41,7 @@ interface ToolRun {
   readLike(question: EffectCall): string;
 }
 
-const toolRuns = new AsyncLocalStorage<ToolRun>();
+const toolRuns = new StepStorage<ToolRun>();
 const sharedAnswers = new WeakMap<StepJournal, Map<string, Promise<unknown>>>();
 
 /** The answers that may belong to this question or wait. */

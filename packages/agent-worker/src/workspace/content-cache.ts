@@ -2,7 +2,7 @@
  * The contents and maps of workspaces that a thread has lately read or stored. An id is a SHA-256,
  * so nothing here gets stale. A conversation finds only its own.
  */
-import { BoundedMap } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 
 const BYTES_MAX = 64 * 2 ** 20;
 /** One large file must not push out thousands of small ones. */
@@ -10,7 +10,7 @@ const FILE_BYTES_MAX = BYTES_MAX / 4;
 const ENTRY_BYTES = 300;
 
 export class ContentCache {
-  private readonly kept = new BoundedMap<Uint8Array>(BYTES_MAX);
+  private readonly kept = new ExpiringMap<Uint8Array>(BYTES_MAX);
 
   get bytes(): number {
     return this.kept.bytes;

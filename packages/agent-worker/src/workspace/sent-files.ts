@@ -2,7 +2,9 @@
  * Finds the files that users have sent in a conversation, also those that a summary covers. A
  * thread reads each event once.
  */
-import { BoundedMap, type Dispatch, type FileView, type TranscriptEvent } from "@triad/protocol";
+
+import type { Dispatch, FileView, TranscriptEvent } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 
 interface Known {
   readonly seq: number;
@@ -26,7 +28,7 @@ export const sentIn = (events: readonly TranscriptEvent[]): readonly FileView[] 
   events.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
 
 export class SentFiles {
-  private readonly kept = new BoundedMap<Known>(FILES_KEPT);
+  private readonly kept = new ExpiringMap<Known>(FILES_KEPT);
   private readonly pages: EventPages;
 
   constructor(pages: EventPages) {

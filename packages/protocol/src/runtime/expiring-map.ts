@@ -17,7 +17,7 @@ interface Entry<V> {
 }
 
 let sweeps = 0;
-let isSweeping = false;
+const clearers: (() => void)[] = [];
 const caches = new Set<WeakRef<ExpiringMap<unknown>>>();
 
 export class ExpiringMap<V> {
@@ -68,6 +68,7 @@ export class ExpiringMap<V> {
 /** Lets CACHE_SWEEP_MS pass for all caches of this thread. */
 export function sweepCaches(): void {
   sweeps++;
+  for (const clear of clearers) clear();
   for (const reference of caches) {
     const cache = reference.deref();
     if (cache === undefined) caches.delete(reference);
@@ -75,14 +76,7 @@ export function sweepCaches(): void {
   }
 }
 
-/**
- * Call this when a thread starts. A timer that was set during a step would keep the step's async
- * context in memory, and with it the step's texts.
- */
-export function startCacheSweeps(
-  setInterval: (run: () => void, ms: number) => { unref(): unknown },
-): void {
-  if (isSweeping) return;
-  isSweeping = true;
-  setInterval(sweepCaches, CACHE_SWEEP_MS).unref();
+/** For a cache of a module that is so cheap to fill that each sweep may empty it. */
+export function onCacheSweep(clear: () => void): void {
+  clearers.push(clear);
 }

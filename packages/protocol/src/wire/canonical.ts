@@ -175,6 +175,11 @@ const FORMS_KEPT = 8;
 /** A record with more fields is a table with arbitrary names, whose form will not recur. */
 const FORM_FIELDS_MAX = 64;
 
+/** The name of a fact may be a user's text. */
+export function clearFormCache(): void {
+  forms.length = 0;
+}
+
 function formOf(names: readonly string[]): Form {
   const size = names.length;
   let alike = forms[size];

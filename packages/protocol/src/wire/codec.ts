@@ -43,6 +43,11 @@ const packr = new Packr({
 const invalid = (reason: string, details?: unknown): TriadError =>
   new TriadError("TRIAD_FRAME_INVALID", `frame refused: ${reason}`, details);
 
+/** msgpackr keeps the strings of the last message until it decodes another one. */
+export function clearDecoder(): void {
+  packr.unpack(packr.pack(null));
+}
+
 /** Encodes one frame. Throws TRIAD_FRAME_TOO_LARGE above FRAME_BYTES_MAX. */
 export function encodeMessage(message: Message, header: Partial<EnvelopeHeader> = {}): Uint8Array {
   const bytes = packr.pack([

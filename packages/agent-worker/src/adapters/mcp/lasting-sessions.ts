@@ -54,14 +54,20 @@ export class LastingSessions {
     return one?.connection;
   }
 
-  /** @param failed gets the error if the connection can't be closed cleanly */
-  giveBack(key: string, idleMs: number, failed: (error: unknown) => void): void {
+  /** @param warn is called if the connection to the server `label` can't be closed cleanly */
+  giveBack(key: string, idleMs: number, label: string, warn: (message: string) => void): void {
     const one = this.kept.get(key);
     if (one === undefined || --one.users > 0) return;
     one.end = () => {
       clearTimeout(one.timer);
       this.kept.delete(key);
-      one.connection.close().catch(failed);
+      one.connection
+        .close()
+        .catch((error: unknown) =>
+          warn(
+            `the connection to the MCP server ${label} was not closed cleanly: ${String(error)}`,
+          ),
+        );
     };
     if (idleMs === 0) {
       one.end();

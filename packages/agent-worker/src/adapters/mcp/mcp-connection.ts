@@ -11,7 +11,6 @@
  *   if it fails again and again while its controls are answered.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
 import { withoutLogins } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
@@ -20,6 +19,7 @@ import { isOverloadStatus } from "../../core/failures/classify.ts";
 import { markOutage, markReached, readOutage } from "../../effects/outages.ts";
 import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
 import type { Sleep } from "../../ports.ts";
+import { StepStorage } from "../../step-storage.ts";
 import type { ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
 import { NotAsked, NotTaken, RateLimited, SessionLost, SessionOver } from "./not-taken.ts";
@@ -48,7 +48,7 @@ interface Asker {
 }
 
 /** Steps that share a connection may have different tokens. */
-const askers = new AsyncLocalStorage<Asker>();
+const askers = new StepStorage<Asker>();
 
 export class McpConnection {
   private readonly server: ServerUrl | ServerCommand;

@@ -14,10 +14,11 @@
  * - Q5: A task that waits has no worker, so none is told of its end. A call that has outlived its
  *   step asks the cluster from time to time.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Elicitation, ElicitResult, ServerQuestion } from "../../ports.ts";
+import { StepStorage } from "../../step-storage.ts";
 import type { Called } from "./mcp-output.ts";
 
 /** How long a question waits for other calls to end. Most do, and then need not stay open. */
@@ -65,7 +66,7 @@ export interface CallOrder {
   ask(question: ServerQuestion): Promise<ElicitResult>;
 }
 
-const currentCall = new AsyncLocalStorage<Call>();
+const currentCall = new StepStorage<Call>();
 
 /** Fires when the call is cancelled whose request is being sent. */
 export const getCallSignal = (): AbortSignal | undefined =>

@@ -30,11 +30,7 @@ export function holdForStep(
     if (connection.calls?.mustStayOpen !== true) return connection.close();
     const replaced = sessions.reclaim(key);
     sessions.take(key, "url" in server ? "url" : "command", () => connection);
-    sessions.giveBack(key, idleMs, (error) =>
-      user.warn(
-        `the connection to the MCP server ${label} was not closed cleanly: ${String(error)}`,
-      ),
-    );
+    sessions.giveBack(key, idleMs, label, user.warn);
     await replaced?.close();
   };
   return { connection, end };

@@ -92,10 +92,11 @@ export class StepSession {
 
   end(idleMs: number = IDLE_MS_DEFAULT): void {
     const keepMs = this.needsNoProcess ? 0 : idleMs;
-    LastingSessions.of(this.user.cluster).giveBack(this.names.key, keepMs, (error) =>
-      this.user.warn(
-        `the connection to the MCP server ${this.label} was not closed cleanly: ${String(error)}`,
-      ),
+    LastingSessions.of(this.user.cluster).giveBack(
+      this.names.key,
+      keepMs,
+      this.label,
+      this.user.warn,
     );
   }
 }

@@ -2,7 +2,7 @@
  * A cache that never drops a pinned value. Running tasks take turns, so a cache that drops its
  * oldest value would always drop the one that is needed next.
  */
-import { BoundedMap } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 
 interface Sized<V> {
   readonly value: V;
@@ -12,11 +12,11 @@ interface Sized<V> {
 export class PinnedCache<V> {
   pinnedBytes = 0;
   private readonly pinned = new Map<string, { pins: number; entry: Sized<V> | undefined }>();
-  private readonly others: BoundedMap<Sized<V>>;
+  private readonly others: ExpiringMap<Sized<V>>;
 
   /** @param bytesMax the limit for the values that are not pinned */
   constructor(bytesMax: number) {
-    this.others = new BoundedMap(bytesMax);
+    this.others = new ExpiringMap(bytesMax);
   }
 
   get bytes(): number {

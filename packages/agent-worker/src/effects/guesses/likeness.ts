@@ -3,7 +3,9 @@
  * knows this folder only by `likenessOf`. Programs rely on these guesses, so they stay. Add no
  * more: a call whose input changes in another way needs an `id`.
  */
+
 import type { Json } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
 import type { EffectCall, InputPart } from "../effect-call.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
@@ -87,9 +89,10 @@ function takeSketchedTexts(texts: readonly string[]): string[] {
 }
 
 /** All rounds of a `turn.generate` have the same words. */
-let lastSketched = { text: "", sketch: sketchOf("") };
+const lastSketch = new ExpiringMap<string>(1);
 
 function sketchOnce(text: string): string {
-  if (lastSketched.text !== text) lastSketched = { text, sketch: sketchOf(text) };
-  return lastSketched.sketch;
+  const sketch = lastSketch.get(text) ?? sketchOf(text);
+  lastSketch.set(text, sketch, 1);
+  return sketch;
 }

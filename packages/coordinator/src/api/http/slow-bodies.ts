@@ -17,7 +17,11 @@ export function allowSlowBody(request: IncomingMessage): void {
     if (request.complete || request.destroyed || socket.destroyed) clearInterval(watch);
     read = socket.bytesRead;
   }, REQUEST_TIMEOUT_MS).unref();
-  request.once("end", () => clearInterval(watch));
+  request.once("end", () => {
+    clearInterval(watch);
+    // The connection may live on, and the request's address names a user and a file.
+    if (uploads.get(socket) === request) uploads.delete(socket);
+  });
 }
 
 /** Whether the time limit of requests does not apply to what this connection is sending. */

@@ -2,7 +2,9 @@
  * Computes the negotiation of a task when it is read, by replaying its steps. The results for the
  * tasks read last are kept, so a task that is read again costs only its new steps.
  */
-import { BoundedMap, CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
+
+import { CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { evidenceOf, NegotiatingTeam } from "@triad/protocol/negotiation";
 import type { AgentRecord, StepRecord } from "../../rules/state/records/records.ts";
 import { toEventText } from "../../rules/state/store/bodies.ts";
@@ -34,9 +36,9 @@ const STEP_COST = 32 * 1024;
 
 export class Negotiations {
   private readonly state: Pick<StateReader, "step">;
-  private readonly kept = new BoundedMap<Negotiated>(KEPT_BYTES);
+  private readonly kept = new ExpiringMap<Negotiated>(KEPT_BYTES);
   /** By the fences of their steps. */
-  private readonly profiles = new BoundedMap<Float32Array>(KEPT_BYTES);
+  private readonly profiles = new ExpiringMap<Float32Array>(KEPT_BYTES);
 
   constructor(state: Pick<StateReader, "step">) {
     this.state = state;

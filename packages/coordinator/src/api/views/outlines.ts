@@ -3,7 +3,9 @@
  * joined rounds and where the other events are. So a page that follows the task reads each round
  * once.
  */
-import { type Body, BoundedMap } from "@triad/protocol";
+
+import type { Body } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { goesOnIn, type Joined, join } from "./joined-rounds.ts";
@@ -67,7 +69,7 @@ const lengthOf = (body: Body): number => (typeof body === "string" ? body : body
 
 export class Outlines {
   private readonly state: StateReader;
-  private readonly kept = new BoundedMap<Kept>(KEPT_BYTES);
+  private readonly kept = new ExpiringMap<Kept>(KEPT_BYTES);
 
   constructor(state: StateReader) {
     this.state = state;

@@ -2,7 +2,7 @@
  * Reads the steps of a task's view, with its rounds joined. Those of long loops are kept, so a task
  * that is read again costs only its new steps.
  */
-import { BoundedMap } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type Joined, joinRounds } from "./joined-rounds.ts";
@@ -18,7 +18,7 @@ const ROUNDS_MIN = 100;
 export class TaskSteps {
   private readonly state: StateReader;
   private readonly negotiations: Negotiations;
-  private readonly kept = new BoundedMap<Steps>(KEPT_BYTES);
+  private readonly kept = new ExpiringMap<Steps>(KEPT_BYTES);
 
   constructor(state: StateReader, negotiations: Negotiations) {
     this.state = state;

@@ -3,8 +3,9 @@
  * its chat again, and a comparison must build the answer from its records. An entry has no text of
  * the chat, and goes when its task changes or is removed.
  */
+
 import { hash } from "node:crypto";
-import { BoundedMap } from "@triad/protocol";
+import { ExpiringMap } from "@triad/protocol/internal";
 import { keys } from "../../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
@@ -16,7 +17,7 @@ export interface UnchangedAnswer {
 }
 
 type Ports = Pick<AdapterPorts, "state" | "onApplied">;
-type Compared = BoundedMap<UnchangedAnswer & { readonly digest: string }>;
+type Compared = ExpiringMap<UnchangedAnswer & { readonly digest: string }>;
 
 const BYTES_MAX = 8 * 1024 * 1024;
 const ENTRY_BYTES = 400;
@@ -29,7 +30,7 @@ function getCompared(ports: Ports): Compared {
   if (known !== undefined) {
     return known;
   }
-  const compared: Compared = new BoundedMap(BYTES_MAX);
+  const compared: Compared = new ExpiringMap(BYTES_MAX);
   byCoordinator.set(ports, compared);
   ports.onApplied(({ writes, events, restored }) => {
     // The team decides what a page is shown.
