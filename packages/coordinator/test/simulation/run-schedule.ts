@@ -3,6 +3,7 @@
  * (safety), then without faults (liveness). It must elect a leader, serve, agree, and leave nothing
  * running when stopped. The seed determines everything.
  */
+import { limits } from "@triad/protocol";
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
 import type { RaftDriverLimits } from "../../src/log/driver/raft-driver.ts";
 import { Invariants } from "./invariants.ts";
@@ -13,8 +14,10 @@ const SAFETY_MS = 5000;
 /** Without faults, a leader is elected within a few election timeouts. This is many of them. */
 const LIVENESS_MS = 10_000;
 
-/** A read waits for two election timeouts at most. */
+/** Without faults, a read gets its answer within two election timeouts. */
 const READS_SETTLE_MS = 2000;
+/** A read waits for a late answer, by a clock that may be 5 % slow, and fails at the next tick. */
+const LOST_READ_MS = limits.SILENT_LEADER_MS * 1.1;
 
 export interface ScheduleReport {
   readonly seed: number;
@@ -171,19 +174,19 @@ class Schedule {
     }
     this.#invariants.assertNone();
     for (const node of this.#nodes) node.read();
-    await this.#settleReads("reads stay open");
+    await this.#settleReads(READS_SETTLE_MS, "reads stay open");
     // A lost request must not wait forever, even if nothing else fails.
     const leader = this.#leader();
     const follower = this.#nodes.find((node) => node !== leader);
     if (leader === undefined || follower === undefined) return;
     this.#network.cut(follower.id, leader.id);
     follower.read();
-    await this.#settleReads("a read whose request was lost stays open");
+    await this.#settleReads(LOST_READ_MS, "a read whose request was lost stays open");
     this.#network.heal();
   }
 
-  async #settleReads(complaint: string): Promise<void> {
-    const settled = await this.#until(READS_SETTLE_MS, () =>
+  async #settleReads(withinMs: number, complaint: string): Promise<void> {
+    const settled = await this.#until(withinMs, () =>
       this.#nodes.every((node) => node.openReads === 0),
     );
     if (!settled) this.#invariants.breach("liveness", `${complaint}: ${this.#describe()}`);
