@@ -22,7 +22,7 @@ export function renderFiles(): ReadonlyMap<string, string> {
     answers: renderSystems(
       "answers",
       [COSTS.answers, "pieces of an answer", MEMORY],
-      ["ai-sdk", "langgraph", "start-object"],
+      ["ai-sdk", "langgraph", "dbos", "start-object"],
     ),
     rounds: renderSystems("rounds", [COSTS.rounds, COLD, MEMORY], ["ai-sdk", "restate"]),
     chat: renderSystems("chat", [COSTS.chat, COLD, MEMORY], ["ai-sdk", "langgraph"]),

@@ -29,7 +29,7 @@ export type RunName = keyof Results;
 /** What follows `scripts/triad bench`. NEW and OLD stand for the projects with the two releases. */
 export const RUNS: Readonly<Record<RunName, string>> = {
   answers:
-    "agents answers --warm 2 --package NEW --systems ai-sdk,langgraph,start,start-object,start-chat",
+    "agents answers --warm 2 --package NEW --systems ai-sdk,langgraph,dbos,start,start-object,start-chat",
   releases: "agents answers --warm 4 --systems start --package NEW --previous OLD",
   scale: "scale --package NEW",
   messages: "scale messages --package OLD --package NEW",
