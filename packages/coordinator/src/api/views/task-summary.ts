@@ -16,6 +16,7 @@ import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
+import { readWholeInput } from "../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
 import { showStopChange } from "./stop-change.ts";
@@ -90,9 +91,13 @@ export function waitingOf(
   restore?: (effect: EffectRecord) => EffectRecord,
 ): readonly WaitingView[] {
   if (step === null) return [];
+  const readEffect = (member: number, n: number): EffectRecord | undefined => {
+    const effect = state.effect(id, step.n, member, n);
+    return effect?.inputTexts ? { ...effect, input: readWholeInput(state, effect) ?? "" } : effect;
+  };
   return listStepQuestions(state, id, step).map(({ member, effect }) => ({
     ...buildWaitingView(id, step.n, member, restore?.(effect) ?? effect),
-    ...(restore && showStopChange(effect, (n) => state.effect(id, step.n, member.member, n))),
+    ...(restore && showStopChange(effect, (n) => readEffect(member.member, n))),
   }));
 }
 
