@@ -5,6 +5,7 @@ import { checkConsent } from "./invariants/consent.ts";
 import { checkOnce, checkOrders } from "./invariants/once.ts";
 import { checkDeletion, checkPrivacy } from "./invariants/privacy.ts";
 import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
+import { checkRequests } from "./invariants/requests.ts";
 import { checkTrees } from "./invariants/tree.ts";
 import { checkFacts, checkTruth } from "./invariants/truth.ts";
 import { checkUndo } from "./invariants/undo.ts";
@@ -50,6 +51,7 @@ async function playEnding(play: Play, people: People): Promise<void> {
   await checkNothingWaits(play);
   await checkAccounts(play);
   await checkTrees(play);
+  await checkRequests(play);
   if (last !== undefined) await checkFacts(play, last.conversation);
   await people.act({ do: "delete" });
 }
