@@ -151,7 +151,7 @@ describe("rounds and refusals", () => {
       .getByText(/spare in place of .*busy/)
       .waitFor();
     await page
-      .getByRole("treeitem", { name: /busy failed/ })
+      .getByRole("treeitem", { name: /busy retried/ })
       .first()
       .waitFor();
     expect(await page.locator("main").textContent()).toMatch(
