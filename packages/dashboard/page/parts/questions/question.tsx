@@ -169,7 +169,9 @@ function About({
   return (
     <div id={id} class="question-about">
       <FieldsOr text={about.text}>
-        <p dir="auto">{about.text}</p>
+        <p dir="auto">
+          <a href={about.href}>{about.text}</a>
+        </p>
       </FieldsOr>
       <small class="quiet">
         <a href={about.href}>
