@@ -1,5 +1,5 @@
 /**
- * Keeps the last request that each chat agent has received in a conversation, so that a dispatch
+ * Keeps the last request of each conversation, whichever chat agent received it, so that a dispatch
  * only has to bring the new messages. The leader's side is leader/dispatch/dispatched-chat.ts.
  */
 import type { DispatchBody, DispatchHead } from "@triad/protocol";
@@ -24,17 +24,13 @@ export class KeptChats {
   }
 
   /** Returns the body with its whole request. Undefined if it builds on one that is not kept. */
-  complete(
-    { agent, conversation, fence }: DispatchHead,
-    body: DispatchBody,
-  ): DispatchBody | undefined {
+  complete({ conversation, fence }: DispatchHead, body: DispatchBody): DispatchBody | undefined {
     if (body.chat === undefined) return body;
     const { keptSpans, ...rest } = body;
-    const actor = `${agent}\n${conversation}`;
 
     let { spans } = body.chat;
     if (keptSpans !== undefined) {
-      const kept = this.requests.get(actor);
+      const kept = this.requests.get(conversation);
       if (kept?.fence !== keptSpans.fence) return undefined;
       spans = insertRuns(spans, kept.spans, keptSpans.runs);
     }
@@ -43,7 +39,7 @@ export class KeptChats {
       (sum, span) => sum + SPAN_BYTES + (typeof span === "string" ? span.length : 0),
       0,
     );
-    this.requests.set(actor, { fence, spans }, bytes);
+    this.requests.set(conversation, { fence, spans }, bytes);
     return { ...rest, chat: { ...body.chat, spans } };
   }
 }

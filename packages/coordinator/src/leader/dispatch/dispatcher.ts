@@ -265,7 +265,7 @@ export class Dispatcher {
    */
   private replaceSentChat(
     worker: string,
-    { task: id, member, agent, token }: AssignedStep,
+    { task: id, member, token }: AssignedStep,
     fence: number,
   ): SentChat | undefined {
     const tx = this.ports.state;
@@ -274,10 +274,10 @@ export class Dispatcher {
     const request = tx.input(id)?.chatRequest;
     if (request === undefined) return undefined;
 
-    const actor = keys.context(task.conversation, agent);
-    const before = this.transcripts.getSentChat(worker, token, actor);
+    const { conversation } = task;
+    const before = this.transcripts.getSentChat(worker, token, conversation);
     const sent = { fence, task: id, openedAt: task.openedAt };
-    this.transcripts.noteChat(worker, token, actor, sent, estimateKeptBytes(request));
+    this.transcripts.noteChat(worker, token, conversation, sent, estimateKeptBytes(request));
     return this.chatKeepers.get(worker) === token && !this.sent.has(fence) ? before : undefined;
   }
 

@@ -63,14 +63,20 @@ export class SentTranscripts {
     else known.inRounds.delete(actor);
   }
 
-  /** The last request that the chat agent was sent in this conversation. */
-  getSentChat(worker: string, token: number, actor: string): SentChat | undefined {
+  /** The last request that a chat agent on this worker was sent in the conversation. */
+  getSentChat(worker: string, token: number, conversation: string): SentChat | undefined {
     const known = this.workers.get(worker);
-    return known?.token === token ? known.chats.get(actor) : undefined;
+    return known?.token === token ? known.chats.get(conversation) : undefined;
   }
 
-  noteChat(worker: string, token: number, actor: string, sent: SentChat, bytes: number): void {
-    this.getActors(worker, token).chats.set(actor, sent, bytes);
+  noteChat(
+    worker: string,
+    token: number,
+    conversation: string,
+    sent: SentChat,
+    bytes: number,
+  ): void {
+    this.getActors(worker, token).chats.set(conversation, sent, bytes);
   }
 
   private getActors(worker: string, token: number): ActorsOfWorker {
