@@ -5,18 +5,22 @@
 import { renameSync, writeFileSync } from "node:fs";
 import { type Profiler, Session } from "node:inspector";
 import { join } from "node:path";
-import { BroadcastChannel, isMainThread } from "node:worker_threads";
+import { BroadcastChannel, isMainThread, MessagePort } from "node:worker_threads";
 
 export interface Report {
   readonly scripts: readonly Profiler.ScriptCoverage[];
   /** What `JSON.stringify` has returned. The texts are ASCII. */
   readonly jsonBytes: number;
+  /** The bodies of the dispatches that the main thread has passed on, as the leader has sent them. */
+  readonly dispatchedBytes: number;
 }
 
 const session = new Session();
 session.connect();
 session.post("Profiler.enable");
-session.post("Profiler.startPreciseCoverage", { callCount: true });
+// Counting calls slows a thread down, so a run that needs only bytes goes without.
+const callCount = process.env["COUNTS_CALLS"] === "true";
+session.post("Profiler.startPreciseCoverage", { callCount });
 
 const { stringify } = JSON;
 let jsonBytes = 0;
@@ -28,15 +32,27 @@ JSON.stringify = (...args: unknown[]): string => {
   return text;
 };
 
+const { postMessage } = MessagePort.prototype;
+let dispatchedBytes = 0;
+
+MessagePort.prototype.postMessage = function (this: MessagePort, ...args: unknown[]): unknown {
+  const [frames] = args;
+  if (Array.isArray(frames))
+    for (const frame of frames)
+      if (frame?.kind === "run") dispatchedBytes += frame.dispatch.body.length;
+  return Reflect.apply(postMessage, this, args);
+};
+
 function writeReport(n: number): void {
   const name = `${n}-${isMainThread ? "main" : "step"}`;
   const file = join(process.env["COUNTS_FOLDER"] ?? "", name);
   session.post("Profiler.takePreciseCoverage", (error, coverage) => {
     if (error !== null) throw error;
     const scripts = coverage.result.filter(({ url }) => url.includes("/node_modules/triad/lib/"));
-    writeFileSync(file, stringify({ scripts, jsonBytes } satisfies Report));
+    writeFileSync(file, stringify({ scripts, jsonBytes, dispatchedBytes } satisfies Report));
     renameSync(file, `${file}.json`);
     jsonBytes = 0;
+    dispatchedBytes = 0;
   });
 }
 
