@@ -148,7 +148,7 @@ export function peopleSuite(shared: () => PageTests): void {
       const panel = page.getByRole("complementary", { name: /Step 1/ });
       for (const attempt of [1, 2])
         await panel.getByText(new RegExp(`attempt ${attempt} failed: grump on w\\d`)).waitFor();
-      await page.getByRole("button", { name: "Retry" }).click();
+      await page.getByRole("button", { name: "Retry", exact: true }).click();
       await panel.getByText(/attempt 4 failed/).waitFor();
       await page.goto(`${url}/#/agents/grump`);
       await page.getByText(`${FAILED_BEFORE + 4} attempts, none succeeded`).waitFor();
