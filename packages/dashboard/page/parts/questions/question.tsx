@@ -1,7 +1,7 @@
 /** A question to a person, with the means to answer it, and what became of it. */
 
 import type { OpenStepView } from "@triad/protocol";
-import { describeStopQuestion } from "@triad/protocol/internal";
+import { describeStopQuestion, parseObject } from "@triad/protocol/internal";
 import { type OpenQuestion, textOf, type WaitingView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
@@ -174,9 +174,8 @@ function About({
         </p>
       </FieldsOr>
       <small class="quiet">
-        <a href={about.href}>
-          Task <code>{task}</code>
-        </a>
+        {/* A message is itself the link to its task, but fields can't be. */}
+        Task <code>{parseObject(about.text) ? <a href={about.href}>{task}</a> : task}</code>
         {about.user === undefined ? null : (
           <>
             {" "}
