@@ -94,6 +94,7 @@ describe("a task of 10,000 rounds that only reads", () => {
       space: "",
       assign: [],
       addresses: ["a"],
+      needsTexts: [],
     };
     if (how === "has failed")
       before.one({ type: "EndTask", task: "t", status: "failed", error: ERROR, assign: [] });
