@@ -2,7 +2,7 @@
 import type { Command } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
-import { manifest, registerTeam, registerWorker } from "../state/memory-state.ts";
+import { manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "../support/single-coordinator.ts";
 
 async function send(one: SingleCoordinator, from: string, command: Command): Promise<unknown> {
@@ -55,4 +55,18 @@ it("is accepted at the second try from the silent worker's successor", async () 
   one.clock.now += 2_001;
   expect(await send(one, "w1", OTHER_TEAM)).toMatchObject(REFUSED);
   expect(await send(one, "w1", OTHER_TEAM)).toMatchObject({ outcome: "ok" });
+});
+
+it.each([
+  [[], undefined],
+  [["a", "b"], expect.stringMatching(/replaces the team ".+", which had 2 unfinished tasks/)],
+])("warns only if the old team has unfinished tasks: %j", async (tasks, message) => {
+  const one = await leadWithWorker();
+  const opened = Promise.all(tasks.map((task) => one.replica.propose(openTask(task))));
+  one.release();
+  await opened;
+  one.clock.now += 2_001;
+  await send(one, "w1", OTHER_TEAM);
+  const result = Object(await send(one, "w1", OTHER_TEAM));
+  expect([result.outcome, result.message]).toEqual(["ok", message]);
 });

@@ -1,7 +1,9 @@
 /**
- * A team with another name is refused while workers of the current team are up. After a crash of
- * the whole cluster, those workers are dead, but the state shows them as up until the leader
- * declares them lost. This tells such a refusal from a final one.
+ * What happens when a worker brings a team with another name.
+ *
+ * Such a team is refused while workers of the current team are up. After a crash of the whole
+ * cluster, those workers are dead, but the state shows them as up until the leader declares them
+ * lost. Such a refusal is not final.
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -29,4 +31,10 @@ export function reviewTeamRefusal(
     send({ type: "WorkerLost", worker: sender, token: predecessor.token, reason: "silent" });
   }
   return { ...refusal, details: { isTransient: true } };
+}
+
+/** A task fails if the team no longer has its agent, so the operator must hear of the change. */
+export function describeReplacedTeam(name: string, unfinishedTasks: number): string {
+  const tasks = unfinishedTasks === 1 ? "1 unfinished task" : `${unfinishedTasks} unfinished tasks`;
+  return `this team replaces the team "${name}", which had ${tasks}. Those whose agents are not in this team fail. To keep teams apart, give each its own --data-dir`;
 }

@@ -73,6 +73,12 @@ export class OpenIndex {
     else this.spaces.set(space, own);
   }
 
+  get count(): number {
+    let count = 0;
+    for (const tasks of this.spaces.values()) count += tasks.size;
+    return count;
+  }
+
   /**
    * A copy, so that it may be read in slices while tasks come and go.
    * @param space empty for the whole cluster
