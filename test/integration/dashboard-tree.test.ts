@@ -124,8 +124,8 @@ describe("a research run with a crash", () => {
     }
     await page.goto(`${url}/#/tasks?subagents=true`);
     await page.getByText("5 tasks, all shown").waitFor();
-    for (const order of ["slowest", "dearest"]) {
-      await page.getByLabel("Order").selectOption(order);
+    for (const order of ["slowest", "most expensive"]) {
+      await page.getByLabel("Order").selectOption({ label: `the 100 ${order}` });
       await page.getByText(`5 tasks, the ${order} of all`).waitFor();
       expect(await page.locator("tr[data-task]").first().getAttribute("data-task")).toBe(run.task);
     }

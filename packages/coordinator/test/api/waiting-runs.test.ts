@@ -2,9 +2,10 @@
 import type { EffectIntended, TaskStatus } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { TaskList } from "../../src/api/reads/task-list.ts";
+import { askedView } from "../../src/api/views/question-view.ts";
 import { showStopChange } from "../../src/api/views/stop-change.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
-import type { EffectRecord } from "../../src/rules/state/records/records.ts";
+import type { EffectRecord, TaskEventRecord } from "../../src/rules/state/records/records.ts";
 import { fenceOf, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 
@@ -67,4 +68,12 @@ it("takes the change of a stop of feature level 8 from its question", () => {
     recorded: { name: "book room", input: '{"a":1}' },
     current: { name: "reserve", input: "7" },
   });
+});
+
+it("lists a subagent's question in its own task, and invents none for its caller", () => {
+  const state = createRuns();
+  const waits = { event: "waiting", step: 1, member: 0, agent: "bob", effect: 1, at: 1 };
+  const find = (task: string): unknown => askedView(state, task, waits as TaskEventRecord);
+  expect(find("asking")).toMatchObject({ question: "Pay?" });
+  expect(find("called-150")).toBeUndefined();
 });

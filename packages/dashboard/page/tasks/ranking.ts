@@ -1,5 +1,5 @@
 /**
- * Finds the slowest or the dearest tasks. The cluster has no index for that, so the list is read to
+ * Finds the slowest or the most expensive tasks. The cluster has no index for that, so the list is read to
  * its end. Each request asks only for tasks that can still be among the first.
  */
 import type { TaskRow } from "@triad/protocol/words";
@@ -8,11 +8,16 @@ export const RANKED_MAX = 100;
 
 export const ORDERS = {
   slowest: {
+    label: "slowest",
     minimum: "durationMsMin",
     measure: ({ openedAt, endedAt = openedAt }: TaskRow): number =>
       Date.parse(endedAt) - Date.parse(openedAt),
   },
-  dearest: { minimum: "costUsdMin", measure: ({ usage }: TaskRow): number => usage?.costUsd ?? 0 },
+  dearest: {
+    label: "most expensive",
+    minimum: "costUsdMin",
+    measure: ({ usage }: TaskRow): number => usage?.costUsd ?? 0,
+  },
 } as const;
 
 export type Order = keyof typeof ORDERS;

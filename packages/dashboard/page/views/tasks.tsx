@@ -202,9 +202,9 @@ function Filters({ filter }: { readonly filter: Filter }) {
             onChange={(event) => go({ order: parseOrder(event.currentTarget.value) })}
           >
             <option value="">newest first</option>
-            {Object.keys(ORDERS).map((order) => (
+            {Object.entries(ORDERS).map(([order, { label }]) => (
               <option key={order} value={order}>
-                the {RANKED_MAX} {order}
+                the {RANKED_MAX} {label}
               </option>
             ))}
           </select>
@@ -497,7 +497,7 @@ export function TasksView(filter: Filter) {
         <p class="quiet" role="status">
           {plural(shown.length, "task")}
           {paging.state === "end"
-            ? `, ${filter.order === undefined ? "all shown" : `the ${filter.order} of all`}`
+            ? `, ${filter.order === undefined ? "all shown" : `the ${ORDERS[filter.order].label} of all`}`
             : paging.state === "failed"
               ? "; the next ones can't be read"
               : isFiltered

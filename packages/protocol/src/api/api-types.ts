@@ -131,6 +131,8 @@ export interface AskedView {
   readonly agent: string;
   readonly name: string;
   readonly question?: string;
+  /** The id of the stop, if the code no longer fits the task. */
+  readonly stop?: string;
   /** The answer, or the beginning of it. */
   readonly answer?: Json;
   /** Who answered, by the name that came with the answer. */

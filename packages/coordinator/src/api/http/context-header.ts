@@ -22,7 +22,7 @@ export function withContextOf(headers: IncomingHttpHeaders, caller: Caller): Cal
   if (!read.success)
     throw new TriadError(
       "TRIAD_BAD_REQUEST",
-      `The header ${HEADER} must be an object as percent-encoded JSON: ${read.error.issues[0]?.message}`,
+      `runtimeContext is invalid: ${read.error.issues[0]?.message} (the header ${HEADER} has it as percent-encoded JSON)`,
     );
   const own = { ...caller };
   contexts.set(own, read.data);

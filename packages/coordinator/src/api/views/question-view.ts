@@ -14,7 +14,7 @@ import { shownValue } from "./shown-value.ts";
  */
 const ANSWER_LENGTH = 2_000;
 
-/** Undefined for an event of the first release, which names no effect. */
+/** Undefined if the task waits for no person, or for an event of the first release, which names no effect. */
 export function askedView(
   history: HistoryReader,
   task: string,
@@ -23,7 +23,8 @@ export function askedView(
   const { step, member, agent, effect: n, at } = event;
   if (n === undefined) return undefined;
   const effect = history.effect(task, step, member, n);
-  if (effect === undefined || isSleep(effect)) return undefined;
+  // A caller waits while its subagent does. The question is in the subagent's own task.
+  if (effect === undefined || isSleep(effect) || effect.call !== undefined) return undefined;
   const { name, question, by, who, outcome, endedAt } = effect;
   return {
     step,
@@ -33,6 +34,7 @@ export function askedView(
     name,
     askedAt: iso(at),
     ...(question === null ? {} : { question }),
+    ...(effect.stop === undefined ? {} : { stop: effect.stop.group }),
     ...(outcome === null ? {} : answerOf(outcome)),
     ...(by === undefined ? {} : { answeredBy: by }),
     ...(who === undefined ? {} : { sentBy: who }),

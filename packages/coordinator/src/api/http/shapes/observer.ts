@@ -111,6 +111,7 @@ export const askedView = z.object({
   agent: z.string(),
   name: z.string(),
   question: optional(z.string()),
+  stop: optional(z.string()).describe("The id of the stop, if the code no longer fits the task."),
   answer: optional(json).describe("The answer, or the beginning of it."),
   answeredBy: optional(z.string()).describe("Who answered, by the name that came with the answer."),
   sentBy,
