@@ -694,7 +694,7 @@ function addProcessCommands(program: Command, done: Done): void {
   program
     .command("check-team", { hidden: true })
     .argument("<file>")
-    .option("--worker-variables <json>", "the names of the workers' environment variables")
+    .option("--worker-variables <names>", "the workers' environment variables, separated by commas")
     .action(async (file: string, options) =>
       done(await (await import("./commands/check-team.ts")).runCheckTeam(file, options)),
     );

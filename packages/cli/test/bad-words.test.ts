@@ -170,6 +170,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--url": ADDRESSES,
   "--usd-per-month": ["", " ", "-1", "NaN", "ten"],
   "--when-busy": ENUMS,
+  "--worker-variables": "any",
   "--workers": [...NUMBERS, "65"],
   "--zone": "any",
   ...Object.fromEntries(Object.keys(LABELS).map((label) => [`--${label}`, "any" as const])),

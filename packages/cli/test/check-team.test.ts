@@ -67,7 +67,7 @@ it.each([
     `import { defineAgent, defineTeam } from "@triad/agent-worker";\n${code}\nexport default defineTeam({ name: "x", defaults: "${NEWEST_DEFAULTS}", agents: [${agent}] });`,
   );
   const { code: exit, err } = await runTriad(
-    ["check-team", team, "--worker-variables", JSON.stringify(names)],
+    ["check-team", team, "--worker-variables", ["PATH", ...names].join(",")],
     { env: inShell === undefined ? {} : { OPENAI_API_KEY: inShell } },
   );
   expect([exit, err.includes("can't answer yet")]).toEqual([0, warns]);

@@ -48,7 +48,7 @@ export async function loadTeamApart(
   nodeFlags: readonly string[] = [],
   workerVariables?: readonly string[],
 ): Promise<LoadedTeam> {
-  const flags = workerVariables ? ["--worker-variables", JSON.stringify(workerVariables)] : [];
+  const flags = workerVariables ? ["--worker-variables", workerVariables.join(",")] : [];
   const child = spawn(process.execPath, [...nodeFlags, ENTRY_FILE, "check-team", team, ...flags], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
     timeout: TEAM_LOAD_MS,

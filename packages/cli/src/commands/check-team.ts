@@ -59,7 +59,7 @@ export async function runCheckTeam(
   const env =
     workerVariables === undefined
       ? process.env
-      : describeWorkerEnvironment(JSON.parse(workerVariables), inherited);
+      : describeWorkerEnvironment(workerVariables.split(","), inherited);
   await warnOfModels(team, pathToFileURL(file).href, env);
   return EXIT.done;
 }
