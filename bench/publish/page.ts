@@ -5,7 +5,14 @@ import { filled } from "../../scripts/reference/markdown.ts";
 import { formatCell, formatRatio } from "../agents/report.ts";
 import { SYSTEM_TITLES, type SystemName } from "../agents/trial.ts";
 import { peerTable } from "../path/report.ts";
-import { drawCurves, renderCurves, renderMessages, renderTable } from "../scale/report.ts";
+import {
+  drawCurves,
+  renderCeiling,
+  renderCurves,
+  renderLeaders,
+  renderMessages,
+  renderTable,
+} from "../scale/report.ts";
 import { medianAndRange } from "../shared/statistics.ts";
 import { renderCluster } from "./cluster-table.ts";
 import { COSTS, drawCosts } from "./cost-chart.ts";
@@ -28,7 +35,8 @@ export function renderFiles(): ReadonlyMap<string, string> {
     chat: renderSystems("chat", [COSTS.chat, COLD, MEMORY], ["ai-sdk", "langgraph"]),
     waits: renderSystems("waits", Object.keys(readResult("waits").series[0]?.figures[0] ?? {}), []),
     releases: renderReleases(),
-    leader: renderLeader(),
+    overload: renderLeaders(readResult("overload").overload),
+    cells: renderLeaders(readResult("cells").cells),
     scale: renderCurves(points, options),
     messages: renderMessages(readResult("messages").costs),
     path: renderCluster(readResult("path")),
@@ -38,6 +46,7 @@ export function renderFiles(): ReadonlyMap<string, string> {
     ...Object.fromEntries(
       RUN_NAMES.map((name) => [name, `${tables[name]}\n\n${nameSource(name)}`]),
     ),
+    ceiling: `${renderCeiling(readResult("overload").ceiling)}\n\n${nameSource("overload")}`,
     peers: peerTable(readResult("path")),
     machine: [...new Set(RUN_NAMES.map(describeOrigin))].join("\n"),
   };
@@ -91,18 +100,6 @@ function renderReleases(): string {
       formatCell(current, figure),
       formatRatio(current, previous, figure),
     ]),
-  );
-}
-
-function renderLeader(): string {
-  return renderTable(
-    ["", "processor ms of the cluster", "of its leader", "a second on a whole core, computed"],
-    readResult("leader").series.map((one) => {
-      const unit = one.part === "answers" ? "an answer" : "a round";
-      const leaderMs = formatCell(one, `the leader's ms ${unit}`);
-      const perSecond = Math.round(1_000 / Number.parseFloat(leaderMs));
-      return [unit, formatCell(one, `processor ms ${unit}`), leaderMs, perSecond];
-    }),
   );
 }
 

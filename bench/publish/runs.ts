@@ -4,17 +4,20 @@ import { join, resolve } from "node:path";
 import type { AgentsResults } from "../agents/run.ts";
 import type { PathResults } from "../path/run.ts";
 import type { CurvePoint } from "../scale/curves.ts";
+import type { LeaderPoint, OverloadResults } from "../scale/leaders.ts";
 import type { MessageCosts } from "../scale/messages.ts";
 import type { ScaleOptions } from "../scale/options.ts";
 import type { Machine } from "../shared/machine.ts";
 
 export const DOCS: string = resolve(import.meta.dirname, "../../docs");
 
-export type AgentsRun = "answers" | "rounds" | "chat" | "waits" | "releases" | "leader";
+export type AgentsRun = "answers" | "rounds" | "chat" | "waits" | "releases";
 
 interface Results extends Record<AgentsRun, AgentsResults> {
   readonly path: PathResults;
   readonly scale: { readonly options: ScaleOptions; readonly points: readonly CurvePoint[] };
+  readonly overload: OverloadResults;
+  readonly cells: { readonly cells: readonly LeaderPoint[] };
   readonly messages: { readonly costs: readonly MessageCosts[] };
   readonly start: {
     readonly series: readonly {
@@ -31,15 +34,15 @@ export const RUNS: Readonly<Record<RunName, string>> = {
   answers:
     "agents answers --warm 2 --package NEW --systems ai-sdk,langgraph,dbos,start,start-object,start-chat",
   releases: "agents answers --warm 4 --systems start --package NEW --previous OLD",
-  scale: "scale --package NEW",
+  scale: "scale curves --package NEW",
+  overload: "scale overload --package NEW",
+  cells: "scale cells --package NEW",
   messages: "scale messages --package OLD --package NEW",
   rounds:
     "agents parallel --tasks 16 --rounds 20 --warm 4 --package NEW --systems ai-sdk,restate,start,start-whole",
   chat: "agents chat --chats 16 --package NEW --systems ai-sdk,langgraph,start,start-object",
   waits:
     "agents waits --chats 4 --warm 1 --repeats 1 --package NEW --systems ai-sdk,langgraph,start",
-  leader:
-    "agents answers parallel --tasks 16 --rounds 20 --warm 7 --repeats 1 --systems cluster --package NEW",
   path: "path",
   start: "first-answer 7 OLD NEW",
 };
