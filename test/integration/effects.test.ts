@@ -259,7 +259,8 @@ describe("steps with effects", () => {
     if (name === "ask") return { done: "yes" };
     if (name === "code changed") {
       // An edition is no new version, so a reworded approval stops its step. Nothing else may.
-      if (!question?.includes('the recorded "ask"')) throw new Hopeless(`${task}: ${question}`);
+      const isAboutApproval = /^Recorded \(effect \d+\): ask (Ada|Ben), /m.test(question ?? "");
+      if (!isAboutApproval) throw new Hopeless(`${task}: ${question}`);
       return { done: "redo" };
     }
 
@@ -298,26 +299,56 @@ describe("steps with effects", () => {
     writeFileSync(editionFile(), `${edition}`);
   }
 
-  // The runs below meet this order only by chance.
-  it("stop if every worker rewords an approval that was given, and pay once after the staff's answer", async () => {
-    const errand: Errand = { trade: "a chain of approvals", label: "reworded" };
-    const input = JSON.stringify(errand);
-    const { task } = await cluster.submit({ input, requires: { trading: 1 } });
-    const asked = (n: number): Promise<Waiting> =>
-      eventually(`question ${n}`, async () =>
-        (await read(task)).waitingFor?.find((waiting) => waiting.n === n),
-      );
-    await answer(task, await asked(1));
-    const second = await asked(2);
+  /** Submits a task that needs two approvals, which each edition of the code words differently. */
+  async function submitApprovals(label: string): Promise<string> {
+    const errand: Errand = { trade: "a chain of approvals", label };
+    return (await cluster.submit({ input: JSON.stringify(errand), requires: { trading: 1 } })).task;
+  }
 
+  const asked = (task: string, n: number): Promise<Waiting> =>
+    eventually(`question ${n}`, async () =>
+      (await read(task)).waitingFor?.find((waiting) => waiting.n === n),
+    );
+
+  async function editEveryWorker(): Promise<void> {
     const { workers } = await cluster.steady();
     editCode();
     for (const { pid } of workers) expect(strike(pid, "SIGKILL")).toBe(true);
+  }
+
+  // The runs below meet these two orders only by chance.
+  it("stop if every worker rewords an approval that was given, and pay once after the staff's answer", async () => {
+    const task = await submitApprovals("reworded");
+    await answer(task, await asked(task, 1));
+    const second = await asked(task, 2);
+
+    await editEveryWorker();
     await answer(task, second);
 
-    expect((await asked(3)).name).toBe("code changed");
+    expect((await asked(task, 3)).name).toBe("code changed");
     expect((await ended(task)).status).toBe("completed");
     expect(ledger.of(task).map(({ deed }) => deed)).toEqual(["reworded: pay"]);
+    await cluster.steady();
+  });
+
+  it("don't give the answer to a reworded approval to the next one, if the old wording returns", async () => {
+    const task = await submitApprovals("reverted");
+    const first = await asked(task, 1);
+    await editEveryWorker();
+    await answer(task, first);
+    const reworded = await asked(task, 2);
+    expect(reworded.question).toMatch(/^Ada, /);
+
+    await editEveryWorker();
+    await answer(task, reworded);
+    const stop = await asked(task, 3);
+    expect(stop.question).toContain("the answer was given to another text");
+    await answer(task, stop);
+
+    expect((await asked(task, 4)).question).toMatch(/^Ben, /);
+    expect(ledger.of(task)).toEqual([]);
+    expect((await ended(task)).status).toBe("completed");
+    expect(ledger.of(task).map(({ deed }) => deed)).toEqual(["reverted: pay"]);
     await cluster.steady();
   });
 
