@@ -35,7 +35,7 @@ const shown = (value: number): string =>
     Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 },
   );
 
-const nameColumn = ({ system, isPrevious }: Series): string =>
+export const nameColumn = ({ system, isPrevious }: Series): string =>
   `${SYSTEM_TITLES[system]}${isPrevious ? ", previous release" : ""}`;
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;

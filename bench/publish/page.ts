@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { filled } from "../../scripts/reference/markdown.ts";
-import { formatCell, formatRatio } from "../agents/report.ts";
+import { formatCell, formatRatio, nameColumn } from "../agents/report.ts";
 import { SYSTEM_TITLES, type SystemName } from "../agents/trial.ts";
 import { peerTable } from "../path/report.ts";
 import {
@@ -77,7 +77,7 @@ function renderSystems(
   return renderTable(
     ["", first, ...others, ...bases.map(({ system }) => `time ÷ ${SYSTEM_TITLES[system]}`)],
     series.map((one) => [
-      SYSTEM_TITLES[one.system],
+      nameColumn(one),
       ...[first, ...others].map((figure) => formatCell(one, figure)),
       ...bases.map((base) => formatRatio(one, base, first)),
     ]),

@@ -41,8 +41,7 @@ export const RUNS: Readonly<Record<RunName, string>> = {
   rounds:
     "agents parallel --tasks 16 --rounds 20 --warm 4 --package NEW --systems ai-sdk,restate,start,start-whole",
   chat: "agents chat --chats 16 --package NEW --systems ai-sdk,langgraph,start,start-object",
-  waits:
-    "agents waits --chats 4 --warm 1 --repeats 1 --package NEW --systems ai-sdk,langgraph,start",
+  waits: "agents waits --package NEW --previous OLD --systems ai-sdk,langgraph,start",
   path: "path",
   start: "first-answer 7 OLD NEW",
 };
