@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { taskTrace } from "../../packages/coordinator/src/api/tracing/task-trace.ts";
 import { exportChat } from "../../packages/coordinator/src/api/views/chat-export.ts";
 import type { HistoryReader } from "../../packages/coordinator/src/ports.ts";
-import { StoredChat } from "../../packages/coordinator/src/protocols/ai-sdk/stored-chat.ts";
+import { StoredChat } from "../../packages/coordinator/src/protocols/ai-sdk/stored/stored-chat.ts";
 import { sha256 } from "../../packages/coordinator/src/sha256.ts";
 import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";

@@ -95,7 +95,7 @@ const MUTANTS: {
   },
   page: {
     name: "a refused call does not end",
-    file: "packages/coordinator/src/protocols/ai-sdk/ui-chunks.ts",
+    file: "packages/coordinator/src/protocols/ai-sdk/chunks/ui-chunks.ts",
     find: '{ type: "tool-output-denied", toolCallId }',
     replace: '{ type: "finish-step" }',
     rule: "page/call-stays-open",

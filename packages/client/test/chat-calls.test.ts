@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { streamInputs } from "../src/chat-calls.ts";
-import type { Chunk } from "../src/chunk-joiner.ts";
+import { streamInputs } from "../src/chat/chat-calls.ts";
+import type { Chunk } from "../src/chat/chunk-joiner.ts";
 
 const createPiece = (at: number, text: string): Chunk => ({
   type: "data-triad-input",

@@ -1,6 +1,6 @@
 /** An answer whose stream breaks, and begins again. */
 import { expect, it } from "vitest";
-import { type Chunk, ChunkJoiner } from "../src/chunk-joiner.ts";
+import { type Chunk, ChunkJoiner } from "../src/chat/chunk-joiner.ts";
 
 const write = (...deltas: string[]): Chunk[] => [
   { type: "text-start", id: "t" },

@@ -3,7 +3,7 @@ import { readUIMessageStream, type UIMessageChunk } from "ai";
 import { convertArrayToReadableStream } from "ai/test";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { StartJoiner } from "../src/start-joiner.ts";
+import { StartJoiner } from "../src/chat/start-joiner.ts";
 
 const text = (id: string, ...deltas: string[]): UiChunk[] => [
   { type: "text-start", id },

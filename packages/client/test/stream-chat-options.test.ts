@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { streamChat } from "../src/stream-chat.ts";
+import { streamChat } from "../src/chat/stream-chat.ts";
 
 it.each<[object, string]>([
   [{ user: { id: "ada" } }, "`user` must be a text"],

@@ -8,7 +8,7 @@ import type { AdapterPorts } from "./adapter-ports.ts";
 export function createAdapters(ports: AdapterPorts): OpenAdapter {
   const adapters = {
     "ai-sdk": async () => (await import("./ai-sdk/chat-adapter.ts")).aiSdkAdapter(ports),
-    chats: async () => (await import("./ai-sdk/chats-adapter.ts")).chatsAdapter(ports),
+    chats: async () => (await import("./ai-sdk/stored/chats-adapter.ts")).chatsAdapter(ports),
     openai: async () => (await import("./openai/openai-adapter.ts")).openAiAdapter(ports),
     mcp: async () => (await import("./mcp/mcp-adapter.ts")).mcpAdapter(ports),
     a2a: async () => (await import("./a2a/a2a-adapter.ts")).a2aAdapter(ports),

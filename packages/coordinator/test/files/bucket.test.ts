@@ -5,7 +5,7 @@ import { eventually } from "@triad/testkit";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { bucketStore } from "../../src/log/files/bucket-store.ts";
 import { FileKeeper, type Upload } from "../../src/log/files/file-keeper.ts";
-import { readFileRecord } from "../../src/rules/state/conversations/files.ts";
+import { readFileRecord } from "../../src/rules/state/features/files/files.ts";
 import type { FileRecord } from "../../src/rules/state/records/file-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";

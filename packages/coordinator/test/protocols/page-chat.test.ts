@@ -6,7 +6,7 @@ import { encodeCanonical, limits } from "@triad/protocol";
 import { beforeEach, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
-import { PageChat } from "../../src/protocols/ai-sdk/page-chat.ts";
+import { PageChat } from "../../src/protocols/ai-sdk/page-kept/page-chat.ts";
 import { isOwnTask, noteOpener } from "../../src/protocols/chats/own-task.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { type MemoryState, openTask, ready, sha256 } from "../state/memory-state.ts";

@@ -9,12 +9,12 @@ import { describe, expect, it } from "vitest";
 import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
-import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
+import { chatsAdapter } from "../../src/protocols/ai-sdk/stored/chats-adapter.ts";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
-import { findTaskChat, readChatMessage } from "../../src/rules/state/conversations/chat-store.ts";
+import { findTaskChat, readChatMessage } from "../../src/rules/state/features/chats/chat-store.ts";
 import { readFacts } from "../../src/rules/state/conversations/facts.ts";
-import { findTaskFile } from "../../src/rules/state/conversations/files.ts";
-import { readExchanges } from "../../src/rules/state/conversations/user-memory.ts";
+import { findTaskFile } from "../../src/rules/state/features/files/files.ts";
+import { readExchanges } from "../../src/rules/state/features/memory/user-memory.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { Chats, DAY_MS, KEY } from "./chat-state.ts";
 import {

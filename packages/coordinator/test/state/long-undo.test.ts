@@ -9,7 +9,7 @@ import { describe, expect, it } from "vitest";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
 import { readFacts, readFactsAt } from "../../src/rules/state/conversations/facts.ts";
 import { getPinnedView } from "../../src/rules/state/conversations/pinned-view.ts";
-import { readUser } from "../../src/rules/state/conversations/user-memory.ts";
+import { readUser } from "../../src/rules/state/features/memory/user-memory.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   AT,

@@ -8,8 +8,8 @@ import {
 } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
 import { toPersonKey } from "../../src/rules/state/accounts/person.ts";
-import { readUserFactsAt } from "../../src/rules/state/conversations/user-facts.ts";
-import { readUser } from "../../src/rules/state/conversations/user-memory.ts";
+import { readUserFactsAt } from "../../src/rules/state/features/memory/user-facts.ts";
+import { readUser } from "../../src/rules/state/features/memory/user-memory.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { getRequestDefaults, getTaskDefaults } from "../../src/rules/state/store/task-defaults.ts";
 import { hashManifest } from "../../src/rules/state/team/registry.ts";

@@ -7,7 +7,7 @@ import {
   listPageApprovals,
   nameApproval,
 } from "@triad/protocol/internal";
-import { isUnusedApproval } from "../../rules/state/conversations/chat-approvals.ts";
+import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
 import { getSkillIndex } from "../../rules/state/store/skill-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { packRequest } from "./chat-pieces.ts";

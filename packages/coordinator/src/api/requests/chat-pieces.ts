@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import { limits, TriadError } from "@triad/protocol";
 import { CHAT_PIECES_MAX, type ChatAgentRequest, type ChatSpan } from "@triad/protocol/internal";
-import { readChatRequestAt } from "../../rules/state/conversations/chat-agents.ts";
+import { readChatRequestAt } from "../../rules/state/features/chats/chat-agents.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** Each kind has its own packs. So a worker loads no old `body` with a message. */

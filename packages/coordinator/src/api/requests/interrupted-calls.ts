@@ -4,7 +4,7 @@
  */
 import { calledName, limits, utf8Length } from "@triad/protocol";
 import type { OpenCall, OpenCallState } from "@triad/protocol/internal";
-import { readChatMessage } from "../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../rules/state/features/chats/chat-store.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";

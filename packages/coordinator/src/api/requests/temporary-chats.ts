@@ -4,12 +4,12 @@
  * large values. So the leader decides here, and proposes the removal.
  *
  * A chat that waits is looked at again after its next request. If none comes, retention removes it
- * (rules/state/conversations/chat-retention.ts).
+ * (rules/state/features/chats/chat-retention.ts).
  */
 import { type Command, limits, type StoredBody } from "@triad/protocol";
 import { ChunkLines, type UiChunk } from "@triad/protocol/words";
-import { isUnusedApproval } from "../../rules/state/conversations/chat-approvals.ts";
-import { readChat } from "../../rules/state/conversations/chat-store.ts";
+import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
+import { readChat } from "../../rules/state/features/chats/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";

@@ -1,7 +1,7 @@
 /** Reads the last messages of a chat agent's stored request, without loading the whole chat. */
 import type { StoredBody } from "@triad/protocol";
 import type { UiChunk } from "@triad/protocol/words";
-import { listChatSpans } from "../../rules/state/conversations/chat-agents.ts";
+import { listChatSpans } from "../../rules/state/features/chats/chat-agents.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 

@@ -2,7 +2,7 @@
 import type { ClusterView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";
-import { findGracePeriod } from "../../rules/state/retention/old-chats.ts";
+import { findGracePeriod } from "../../rules/state/features/chats/old-chats.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { readOldChats } from "./old-chat-batches.ts";
 

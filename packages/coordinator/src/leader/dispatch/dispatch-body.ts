@@ -8,7 +8,7 @@
  */
 
 import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
-import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
+import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";

@@ -8,8 +8,8 @@
 
 import type { DispatchBody, JournalEntry } from "@triad/protocol";
 import { findTightestBudget, getRemainingUsd } from "../../rules/state/accounts/budget.ts";
-import { listEarlierMessages } from "../../rules/state/conversations/imported-checks.ts";
-import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/conversations/user-facts.ts";
+import { listEarlierMessages } from "../../rules/state/features/chats/imported-checks.ts";
+import { hasOthersAnswer, readUserFactsAt } from "../../rules/state/features/memory/user-facts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
 import type {
   InputRecord,

@@ -5,8 +5,8 @@
  */
 import type { DispatchBody } from "@triad/protocol";
 import { type ChatAgentRequest, type ChatSpan, PACK_BYTES_MAX } from "@triad/protocol/internal";
-import { listChatSpans } from "../../rules/state/conversations/chat-agents.ts";
-import { findTaskChat } from "../../rules/state/conversations/chat-store.ts";
+import { listChatSpans } from "../../rules/state/features/chats/chat-agents.ts";
+import { findTaskChat } from "../../rules/state/features/chats/chat-store.ts";
 import type { InputRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 

@@ -1,7 +1,7 @@
 /** In `triad dev`, a route without a key may leave out `user`. With its production key, it can't. */
 import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import type { StoredChat } from "./stored-chat.ts";
+import type { StoredChat } from "./stored/stored-chat.ts";
 
 const WARNING =
   "a chat request came without a user. In production, a key with only the permission `chat` rejects it with TRIAD_USER_MISSING. " +

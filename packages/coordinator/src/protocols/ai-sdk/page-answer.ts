@@ -5,7 +5,7 @@
 import { cutWithMark, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
-import { hasRoute } from "../../rules/state/conversations/chat-store.ts";
+import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
@@ -14,8 +14,8 @@ import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { listQuestions } from "../chats/asked-before.ts";
 import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
 import type { Session } from "../session/session.ts";
-import { createPortableId, readMark, removeMark } from "./page-ids.ts";
-import type { PageMessage } from "./page-message.ts";
+import { createPortableId, readMark, removeMark } from "./chunks/page-ids.ts";
+import type { PageMessage } from "./chunks/page-message.ts";
 import { type GivenAnswer, readAnswers, type SentMessage, type UiRequest } from "./ui-messages.ts";
 
 interface Match {

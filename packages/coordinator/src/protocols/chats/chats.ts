@@ -76,7 +76,7 @@ export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promi
 
 /**
  * A stored chat finds the task itself, and uses only `sender`, `answer` and `submit`
- * (ai-sdk/stored-message.ts).
+ * (ai-sdk/stored/stored-message.ts).
  */
 export class ChatMessage {
   private readonly ports: AdapterPorts;

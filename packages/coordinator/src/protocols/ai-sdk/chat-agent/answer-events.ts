@@ -1,6 +1,6 @@
 /**
  * Follows the task of a chat agent, and sends its lines without reading them: live while it runs,
- * and the rest from its record. The client joins several starts (client/src/run-chat.ts).
+ * and the rest from its record. The client joins several starts (client/src/chat/run-chat.ts).
  */
 import type { LiveEvent } from "@triad/protocol";
 import type { StreamEvent } from "../../../api/http/event-stream.ts";

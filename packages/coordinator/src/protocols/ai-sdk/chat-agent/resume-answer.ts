@@ -4,7 +4,7 @@ import { readMessagesBackwards } from "../../../api/views/request-messages.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { PartPorts } from "../../parts/task-parts.ts";
-import type { StoredChat } from "../stored-chat.ts";
+import type { StoredChat } from "../stored/stored-chat.ts";
 import { sendAnswer } from "./answer-events.ts";
 import { replayContinuedMessage } from "./continued-message.ts";
 

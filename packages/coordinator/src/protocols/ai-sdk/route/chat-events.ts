@@ -2,7 +2,7 @@
 import { CLUSTER_VOICE, type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
 import { HiddenEvents, readMarker } from "@triad/protocol/internal";
 import { Pace } from "../../../api/views/pace.ts";
-import { isSummaryEvent } from "../../../rules/state/conversations/shaped-history.ts";
+import { isSummaryEvent } from "../../../rules/state/features/chats/shaped-history.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 

@@ -5,12 +5,12 @@
  */
 
 import { Pace } from "../../../api/views/pace.ts";
-import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { isSentAgain } from "../message-digest.ts";
-import { decodeMessageForm, readUserMessage } from "../message-form.ts";
-import type { StoredChat } from "../stored-chat.ts";
+import { decodeMessageForm, readUserMessage } from "../stored/message-form.ts";
+import type { StoredChat } from "../stored/stored-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
 
 export interface KnownMessage {

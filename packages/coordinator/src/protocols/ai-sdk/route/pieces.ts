@@ -1,9 +1,9 @@
 /** A piece is one text or call of a route's history that no task has recorded in this form. */
 import { hash } from "node:crypto";
 import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
-import { isLinkedFile } from "../../../rules/state/conversations/linked-files.ts";
+import { isLinkedFile } from "../../../rules/state/features/chats/linked-files.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
-import { importMessages } from "../imported-chat.ts";
+import { importMessages } from "../stored/imported-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import { isCall, type Part } from "./recorded-answer.ts";
 

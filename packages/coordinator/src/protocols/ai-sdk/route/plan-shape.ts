@@ -5,12 +5,12 @@
  */
 import { findParts, type ImportedMessage, limits, TriadError } from "@triad/protocol";
 import type { EventRange, HistoryShape } from "@triad/protocol/internal";
-import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import { countEventBytes } from "../../../rules/state/conversations/copied-events.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
-import type { StoredChat } from "../stored-chat.ts";
+import type { StoredChat } from "../stored/stored-chat.ts";
 import type { SentMessage } from "../ui-messages.ts";
 import { ChatEvents, readMessages } from "./chat-events.ts";
 import type { RoutePlace } from "./known-messages.ts";

@@ -6,8 +6,8 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { removeNotices } from "../../chats/regenerated.ts";
 import { hideStaffQuestions } from "../../parts/staff-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
-import { removeMark } from "../page-ids.ts";
-import { streamMessageChunks } from "../page-message.ts";
+import { removeMark } from "../chunks/page-ids.ts";
+import { streamMessageChunks } from "../chunks/page-message.ts";
 import type { SentMessage } from "../ui-messages.ts";
 
 export type Part = SentMessage["parts"][number];

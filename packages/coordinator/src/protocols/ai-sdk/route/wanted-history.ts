@@ -10,13 +10,13 @@
 import { findParts, joinTextParts, type MessagePart, nameIn, textOf } from "@triad/protocol";
 import type { HistoryShape } from "@triad/protocol/internal";
 import { Pace } from "../../../api/views/pace.ts";
-import { readChatMessage } from "../../../rules/state/conversations/chat-store.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { removeNotices } from "../../chats/regenerated.ts";
-import type { StoredChat } from "../stored-chat.ts";
+import type { StoredChat } from "../stored/stored-chat.ts";
 import { readUiMessage, type SentMessage } from "../ui-messages.ts";
 import { type ChatEvents, readMessages } from "./chat-events.ts";
 import { compareOnce } from "./compared-answers.ts";

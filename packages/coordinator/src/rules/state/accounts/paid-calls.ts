@@ -4,7 +4,7 @@
  * the task, for the tasks that called it, and for its space.
  */
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
-import { noteChatChange } from "../conversations/chat-store.ts";
+import { noteChatChange } from "../features/chats/chat-store.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import { putJournal, readJournal } from "../store/journal.ts";

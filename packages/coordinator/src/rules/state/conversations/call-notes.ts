@@ -24,8 +24,8 @@ import { formatResult } from "../tasks/call-history/call-results.ts";
 import { type FoundCall, isAgentCall } from "../tasks/call-history/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
-import { listUserFactNames } from "./user-facts.ts";
-import { findTaskPerson } from "./user-memory.ts";
+import { listUserFactNames } from "../features/memory/user-facts.ts";
+import { findTaskPerson } from "../features/memory/user-memory.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;

@@ -10,7 +10,7 @@ import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/lifecycle/admission.ts";
 import { openTask } from "../tasks/lifecycle/open-task.ts";
 import { applyEffectResolved } from "../tasks/waits/effect-resolved.ts";
-import { checkRequestFiles, takeFiles } from "./files.ts";
+import { checkRequestFiles, takeFiles } from "../features/files/files.ts";
 
 /** Each answer takes two events, and all must fit the message that sends a step to its worker. */
 const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;

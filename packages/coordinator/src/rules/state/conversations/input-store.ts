@@ -10,7 +10,7 @@ import { type InputRecord, listInputBodies } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { addStoredBytes } from "./files.ts";
+import { addStoredBytes } from "../features/files/files.ts";
 
 type Owner = Pick<TaskRecord, "id" | "user">;
 

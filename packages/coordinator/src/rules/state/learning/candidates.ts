@@ -4,7 +4,7 @@
  */
 
 import type { Requirements, TaskError } from "@triad/protocol";
-import { checkChatAgent } from "../conversations/chat-agents.ts";
+import { checkChatAgent } from "../features/chats/chat-agents.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";

@@ -1,6 +1,6 @@
 /** Says what the team's settings would remove at a later time than the state has. */
-import { addRetention, readRetentionRecord } from "../conversations/chat-retention.ts";
-import { readChat } from "../conversations/chat-store.ts";
+import { addRetention, readRetentionRecord } from "../features/chats/chat-retention.ts";
+import { readChat } from "../features/chats/chat-store.ts";
 import type { ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { StateReader } from "../store/state-reader.ts";

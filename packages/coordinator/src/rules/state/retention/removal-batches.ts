@@ -11,9 +11,9 @@
 
 import { CHECK_STEP, spaceOf } from "@triad/protocol";
 import { unlistConversation } from "../accounts/owners.ts";
-import { expireTask } from "../conversations/chat-retention.ts";
-import { releaseFiles } from "../conversations/files.ts";
-import { removeNote } from "../conversations/user-facts.ts";
+import { expireTask } from "../features/chats/chat-retention.ts";
+import { releaseFiles } from "../features/files/files.ts";
+import { removeNote } from "../features/memory/user-facts.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRemains,

@@ -13,7 +13,7 @@ import {
 } from "@triad/protocol";
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { createStatistics } from "../../routing/statistics.ts";
-import { forgetVariants } from "../learning/arms.ts";
+import { forgetVariants } from "../features/scores/arms.ts";
 import { forgetLessons } from "../learning/lesson-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord } from "../records/records.ts";

@@ -18,7 +18,7 @@ import {
   type WorkerLost,
 } from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
-import { describeDelayedRetention } from "../conversations/memory-retention.ts";
+import { describeDelayedRetention } from "../features/memory/memory-retention.ts";
 import { formatNames } from "../records/format-names.ts";
 import { keys } from "../records/keys.ts";
 import type { WorkerRecord } from "../records/records.ts";

@@ -15,7 +15,7 @@
  *   `vagent/`.
  */
 import { limits, type TeamManifest } from "@triad/protocol";
-import { holdRetention } from "../conversations/memory-retention.ts";
+import { holdRetention } from "../features/memory/memory-retention.ts";
 import { keys } from "../records/keys.ts";
 import type { VersionRecord } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";

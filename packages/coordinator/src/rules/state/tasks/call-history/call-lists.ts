@@ -8,7 +8,7 @@
  */
 
 import { toNameKey } from "../../accounts/person.ts";
-import { listBranches } from "../../conversations/chat-store.ts";
+import { listBranches } from "../../features/chats/chat-store.ts";
 import type { EffectAddress, EqualCallsRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../../records/records.ts";

@@ -17,7 +17,7 @@
 
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";
 import { findExhaustedBudget } from "../../accounts/budget.ts";
-import { checkChatQuestion } from "../../conversations/chat-agents.ts";
+import { checkChatQuestion } from "../../features/chats/chat-agents.ts";
 import type { EffectRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
 import {

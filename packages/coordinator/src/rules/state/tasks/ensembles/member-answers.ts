@@ -5,7 +5,7 @@
  */
 
 import type { Strategy, Usage } from "@triad/protocol";
-import { buildFilesField } from "../../conversations/answer-files.ts";
+import { buildFilesField } from "../../features/files/answer-files.ts";
 import { learnCommitted } from "../../learning/learning.ts";
 import type {
   Member,

@@ -14,9 +14,9 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
-import { buildFilesField, listStepFiles } from "../../conversations/answer-files.ts";
+import { buildFilesField, listStepFiles } from "../../features/files/answer-files.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
-import { chargeVariant } from "../../learning/draws.ts";
+import { chargeVariant } from "../../features/scores/draws.ts";
 import { keys } from "../../records/keys.ts";
 import type { PartialRecord, TaskRecord } from "../../records/records.ts";
 import { type Application, ok } from "../../store/application.ts";

@@ -30,7 +30,7 @@ import {
   findMostSimilarAgent,
   sharesDescription,
 } from "../../../released/routing/similar-agent.ts";
-import { countReplaced } from "../../learning/count-scores.ts";
+import { countReplaced } from "../../features/scores/count-scores.ts";
 import { listReplacements } from "../../learning/jobs.ts";
 import { learnFailed } from "../../learning/learning.ts";
 import { keys } from "../../records/keys.ts";

@@ -14,11 +14,11 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { checkOverload } from "../../accounts/shares.ts";
-import { checkChatAgent } from "../../conversations/chat-agents.ts";
+import { checkChatAgent } from "../../features/chats/chat-agents.ts";
 import { isFree } from "../../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
-import { checkBodyQuotas, checkRequestFiles } from "../../conversations/files.ts";
-import { listUserFactNames, USER_MISSING } from "../../conversations/user-facts.ts";
+import { checkBodyQuotas, checkRequestFiles } from "../../features/files/files.ts";
+import { listUserFactNames, USER_MISSING } from "../../features/memory/user-facts.ts";
 import {
   type Asker,
   checkReachable,

@@ -12,13 +12,13 @@ import { type CommandResult, labelsOf, type OpenTask } from "@triad/protocol";
 import { noteWriter } from "../../accounts/owners.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
 import { countForUser } from "../../accounts/user-limit.ts";
-import { denyApprovals } from "../../conversations/chat-approvals.ts";
-import { checkChatPlace, enterChat } from "../../conversations/chats.ts";
+import { denyApprovals } from "../../features/chats/chat-approvals.ts";
+import { checkChatPlace, enterChat } from "../../features/chats/chats.ts";
 import { checkFromStep } from "../../conversations/copied-events.ts";
-import { takeFiles } from "../../conversations/files.ts";
+import { takeFiles } from "../../features/files/files.ts";
 import { putInput } from "../../conversations/input-store.ts";
 import { inheritFactsOfOriginal } from "../../conversations/shared-facts.ts";
-import { forgetExchanges } from "../../conversations/user-memory.ts";
+import { forgetExchanges } from "../../features/memory/user-memory.ts";
 import { listIgnoredQuestions } from "../../learning/router-question.ts";
 import { keys } from "../../records/keys.ts";
 import type {

@@ -25,7 +25,7 @@ import { findRootTask } from "../../store/version-choice.ts";
 import { clearWaits } from "../execution/assignment.ts";
 import { clearDeaths } from "../failures/suspects.ts";
 import { rewindTask } from "../undo/undo.ts";
-import { removeScores } from "./scoring.ts";
+import { removeScores } from "../../features/scores/scoring.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
 

@@ -6,7 +6,7 @@
 import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import { addToShare } from "../../accounts/shares.ts";
 import { countInSpace } from "../../accounts/spaces.ts";
-import { countInChat } from "../../conversations/chats.ts";
+import { countInChat } from "../../features/chats/chats.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";

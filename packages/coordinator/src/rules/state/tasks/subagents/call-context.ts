@@ -13,7 +13,7 @@ import { truncateText } from "../../conversations/notes.ts";
 import { getPinnedView, type PinnedView } from "../../conversations/pinned-view.ts";
 import { inheritFacts } from "../../conversations/shared-facts.ts";
 import { inheritHistory, pickMessage } from "../../conversations/shared-history.ts";
-import { listUserFactNames } from "../../conversations/user-facts.ts";
+import { listUserFactNames } from "../../features/memory/user-facts.ts";
 import type { SharedFactsRecord } from "../../records/inherited-records.ts";
 import type { ConversationRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";

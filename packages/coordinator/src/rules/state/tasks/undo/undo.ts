@@ -14,7 +14,7 @@ import {
   dropEffectFiles,
   dropFilesFromStep,
   losesFiles,
-} from "../../conversations/answer-files.ts";
+} from "../../features/files/answer-files.ts";
 import { isInRounds } from "../../conversations/pinned-view.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { listJobAgents } from "../../learning/jobs.ts";

@@ -20,7 +20,7 @@ import {
 import { isFailedVerdict } from "@triad/protocol/internal";
 import { getOpenStatus } from "../../conversations/conversation-order.ts";
 import { truncateText } from "../../conversations/notes.ts";
-import { noteAnswerer } from "../../conversations/user-facts.ts";
+import { noteAnswerer } from "../../features/memory/user-facts.ts";
 import { formatQuestionId } from "../../records/question-id.ts";
 import type { EffectRecord, OpenStep } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";

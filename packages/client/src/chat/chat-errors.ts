@@ -1,0 +1,66 @@
+/** Replaces the texts of errors in what a coordinator sends to a page. */
+
+import { SseParser } from "../sse-parser.ts";
+import { takeBody } from "../take-body.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+type Mask = (text: string) => string;
+
+/** For a stream, an opened chat and a refusal. Never for a file. */
+export async function maskErrors(
+  answer: Response,
+  onError: (error: Error) => string,
+): Promise<Response["body"] | string> {
+  const code = answer.headers.get("triad-error-code");
+  const mask: Mask = (text) => String(onError(Object.assign(new Error(text), code && { code })));
+  const type = answer.headers.get("content-type") ?? "";
+  if (answer.body === null) return null;
+  if (type.startsWith("text/event-stream")) return answer.body.pipeThrough(maskStream(mask));
+  if (!type.startsWith("application/json"))
+    return answer.ok ? takeBody(answer) : mask(await answer.text());
+  const body = (await answer.json()) as Fields;
+  if (!answer.ok) {
+    const { details: _, ...error } = Object(body["error"]);
+    return JSON.stringify({ error: maskField(error, "message", mask) });
+  }
+  const messages = (body["messages"] as readonly { parts: readonly Fields[] }[] | undefined)?.map(
+    (message) => ({ ...message, parts: message.parts.map((part) => maskPart(part, mask)) }),
+  );
+  return JSON.stringify({ ...maskField(body, "error", mask), messages });
+}
+
+function maskStream(mask: Mask): TransformStream<Uint8Array, Uint8Array<ArrayBuffer>> {
+  const parser = new SseParser(Number.POSITIVE_INFINITY);
+  const [decoder, encoder] = [new TextDecoder(), new TextEncoder()];
+  return new TransformStream({
+    transform(bytes, controller) {
+      const events = parser.feed(decoder.decode(bytes, { stream: true })).map(({ data }) => {
+        const masked = data === "[DONE]" ? data : JSON.stringify(maskPart(JSON.parse(data), mask));
+        return `data: ${masked}\n\n`;
+      });
+      // The coordinator's comments keep proxies from closing a silent stream.
+      controller.enqueue(encoder.encode(events.join("") || ":\n\n"));
+    },
+  });
+}
+
+/** For a chunk of a stream, and for a part of a message. */
+export function maskPart(part: Fields, mask: Mask): Fields {
+  if (part["type"] === "abort") return maskField(part, "reason", mask);
+  if (part["type"] === "data-agent") return { ...part, data: maskCalledAgent(part["data"], mask) };
+  return maskField(part, "errorText", mask);
+}
+
+function maskCalledAgent(data: unknown, mask: Mask): unknown {
+  const { parts } = Object(data);
+  if (!Array.isArray(parts)) return data;
+  return {
+    ...Object(data),
+    parts: parts.map((part) => maskCalledAgent(maskField(part, "error", mask), mask)),
+  };
+}
+
+function maskField(fields: Fields, name: string, mask: Mask): Fields {
+  const text = fields[name];
+  return typeof text === "string" ? { ...fields, [name]: mask(text) } : fields;
+}

@@ -1,0 +1,107 @@
+/**
+ * Passes the requests of `chatHandler` on to a coordinator. Unlike the client, it returns a coordinator's
+ * error as it came, and it does not wait for a cluster that is down.
+ */
+import { describeProxyAnswer, readErrorPart } from "@triad/protocol/words";
+import { AddressTurns } from "../address-turns.ts";
+import { backOffMs } from "../back-off.ts";
+import { retryAfterOf } from "../errors.ts";
+import { pause } from "../pause.ts";
+import { RETRY_MS_DEFAULT, TRY_MS_DEFAULT } from "../request-sender.ts";
+import type { Fetch } from "../transport.ts";
+import { createTryHeader, type TryHeader } from "../try-header.ts";
+
+/** A coordinator that is not ready answers 503. The others are from a proxy before one. */
+const ANOTHER_CAN: ReadonlySet<number> = new Set([502, 503, 504]);
+/** A deletion waits for the undos of its chat. */
+const DELETE_MS = 40_000;
+
+interface Forwarded extends RequestInit {
+  readonly signal: AbortSignal;
+}
+
+export class ChatForwarder {
+  readonly #addresses: readonly string[];
+  readonly #fetch: Fetch;
+  readonly #turns: AddressTurns;
+
+  constructor(addresses: readonly string[], fetch: Fetch) {
+    this.#addresses = addresses;
+    // The `fetch` of some runtimes refuses to be called as a method.
+    this.#fetch = (url, init) => fetch(url, init);
+    this.#turns = new AddressTurns({ addresses, fetch: this.#fetch });
+  }
+
+  /** Waits out a short overload. @param isSpread the coordinators take turns with such requests */
+  async send(target: string, init: Forwarded, isSpread: boolean = false): Promise<Response> {
+    const tryHeader = createTryHeader();
+    const endMs = performance.now() + RETRY_MS_DEFAULT;
+    for (let tries = 1; ; tries++) {
+      const first = isSpread ? this.#turns.takeTurn() : this.#turns.findReady(0);
+      const answer = await this.#tryEach(first, target, init, tryHeader);
+
+      const { retryAfterMs = 0 } = retryAfterOf(answer.headers);
+      const waitMs = Math.max(retryAfterMs, backOffMs(tries, 1, Math.random()));
+      const isOverloaded = answer.headers.get("triad-error-code") === "TRIAD_OVERLOADED";
+      if (!isOverloaded || performance.now() + waitMs > endMs) {
+        return answer;
+      }
+      await answer.body?.cancel();
+      await pause(waitMs, init.signal);
+    }
+  }
+
+  async #tryEach(
+    first: number,
+    target: string,
+    init: Forwarded,
+    tryHeader: TryHeader,
+  ): Promise<Response> {
+    init.signal.throwIfAborted();
+    const addresses = this.#addresses;
+    const limitMs = init.method === "DELETE" ? DELETE_MS : TRY_MS_DEFAULT;
+    const beganAtMs = performance.now();
+    let answer: Response | undefined;
+    for (let tries = 1, isLast = false; !isLast; tries++) {
+      const address = addresses[(first + tries - 1) % addresses.length] ?? "";
+      isLast = tries >= this.#turns.countTriesNeeded(beganAtMs);
+      // A request that is slow at every coordinator must still succeed.
+      const isLastHope = isLast && answer === undefined;
+      const late = new AbortController();
+      const timer = isLastHope ? undefined : setTimeout(() => late.abort(), limitMs);
+      try {
+        answer = await explainProxyAnswer(
+          await this.#fetch(`${address}${target}`, {
+            ...init,
+            headers: new Headers([...new Headers(init.headers), ...Object.entries(tryHeader())]),
+            signal: isLastHope ? init.signal : AbortSignal.any([init.signal, late.signal]),
+          }),
+        );
+        if (!ANOTHER_CAN.has(answer.status)) {
+          this.#turns.noteAnswer(address);
+          return answer;
+        }
+        // More tries without a backoff would add to the load of a busy cluster.
+        isLast ||= tries >= addresses.length && answer.headers.has("retry-after");
+      } catch {
+        init.signal.throwIfAborted();
+      } finally {
+        clearTimeout(timer);
+      }
+      this.#turns.noteFailure(address);
+    }
+    return answer ?? new Response("The agents can't be reached. Try again later.", { status: 503 });
+  }
+}
+
+/** Replaces a proxy's error page, which the chat UI would show as HTML source. */
+async function explainProxyAnswer(answer: Response): Promise<Response> {
+  const { status } = answer;
+  if (status < 400 || answer.headers.has("triad-error-code")) return answer;
+  const text = await answer.text();
+  if (readErrorPart(text) !== undefined) return new Response(text, answer);
+  const headers = new Headers({ "triad-error-code": "TRIAD_CLUSTER_UNREACHABLE" });
+  const retryAfter = answer.headers.get("retry-after");
+  if (retryAfter !== null) headers.set("retry-after", retryAfter);
+  return new Response(describeProxyAnswer(status), { status, headers });
+}

@@ -1,0 +1,224 @@
+/**
+ * Lets a web page chat with agents through a server of your own, which holds the key. The function
+ * turns a web-standard Request into a Response, so it fits Next.js, Hono, Bun and Deno as it is,
+ * and Express and Fastify with a few lines.
+ *
+ * H1: A request goes to the next coordinator only if one did not answer in time, or said that
+ * another one can (chat-forwarder.ts). The chat adapter recognises a repeated try.
+ * H2: The page's own headers, such as its cookies, stay here.
+ * H3: If the server sets `user` or `agents`, the page decides nothing but its chat's id and
+ * messages.
+ * H4: Only `history: "stored"` lends the key for the routes of stored chats.
+ */
+import { CHAT_BODY_BYTES_MAX, type DeclaredContext, TriadError } from "@triad/protocol/words";
+import { addToMessage, type ChatAdditions } from "./chat-additions.ts";
+import { allowedBody, TEAM } from "./chat-body.ts";
+import { maskErrors } from "./chat-errors.ts";
+import { ChatForwarder } from "./chat-forwarder.ts";
+import { withFileIds } from "./chat-uploads.ts";
+import { baseUrls } from "../http-transport.ts";
+import { queryOf } from "../path-part.ts";
+import { takeBody } from "../take-body.ts";
+import type { Fetch } from "../transport.ts";
+
+export interface ChatHandlerOptions extends ChatAdditions {
+  /** The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. */
+  readonly url?: string;
+  /**
+   * The addresses of several coordinators. They take turns with chats, and one that fails is
+   * skipped. Default: only `url`.
+   */
+  readonly urls?: readonly string[];
+  /**
+   * A key with the rights `submit`, `answer` and `read`. With `user`, `chat` and `answer` are
+   * enough. Default: none.
+   */
+  readonly token?: string;
+  /** The path under which your server serves the chat. Default: `/api/chat`. */
+  readonly path?: string;
+  /**
+   * Says who sends a request, for example by its cookie. Each person then reaches only their own
+   * chats, whatever the page says. Without a name, the request gets 401.
+   */
+  readonly user?: (request: Request) => string | undefined | Promise<string | undefined>;
+  /**
+   * The agents that the page may name in `model`. The first one gets the messages that name none.
+   * `"triad"` leaves the choice to the team. With `user`, the default is `["triad"]`. With either
+   * option, the page can't send `system` messages or name a user.
+   */
+  readonly agents?:
+    | readonly string[]
+    | ((request: Request) => readonly string[] | Promise<readonly string[]>);
+  /**
+   * `stored`: Triad keeps the chats. Only the last message of a request counts, and the handler
+   * also lists, opens, changes and deletes a user's chats. Default: the page sends the history with
+   * each message.
+   */
+  readonly history?: "stored";
+  /**
+   * Secrets for the tools of a message or an answer, such as the user's token. The page can't set
+   * them. Default: none.
+   */
+  readonly runtimeContext?: (
+    request: Request,
+  ) => DeclaredContext<object> | undefined | Promise<DeclaredContext<object> | undefined>;
+  /**
+   * Returns what the page reads in place of an error: of a tool, of a task, or of a refused
+   * request.
+   * It is called again when a chat is opened. Default: the page reads the error's own text.
+   */
+  readonly onError?: (error: Error) => string;
+  /** Sends the requests. Default: the global `fetch`. */
+  readonly fetch?: Fetch;
+}
+
+const PATH = "/api/chat";
+/** The key is lent for these alone. */
+const ROUTES = /^(?:\/[^/]+\/(?:stream|stop))?\/?$/;
+/** With their methods, because `POST /completions` is another protocol's route. */
+const STORED_ROUTES = /^(?:(?:GET|PATCH|DELETE) \/[^/]+|GET \/[^/]+\/files\/[^/]+)\/?$/;
+/**
+ * What the chat adapter reads, and what the page reads of its answer. Without `x-accel-buffering`,
+ * nginx holds the words back until the end.
+ */
+const SENT = ["accept", "content-type", "last-event-id", "idempotency-key"];
+const ANSWERED = [
+  "content-type",
+  "cache-control",
+  "retry-after",
+  "x-accel-buffering",
+  "x-vercel-ai-ui-message-stream",
+];
+/** They keep a browser from running a file. */
+const OF_FILES = ["content-disposition", "content-security-policy", "x-content-type-options"];
+const QUERY = ["after", "archived", "before", "limit", "since"];
+
+/**
+ * Makes the route for a page with `useChat`. It turns a `Request` into a `Response`, so it fits
+ * Next.js, Hono, Bun and Deno.
+ * @example
+ * export const POST = chatHandler({
+ *   url: "http://127.0.0.1:7070",
+ *   user: (request) => readUserId(request),
+ * });
+ */
+export function chatHandler(options: ChatHandlerOptions): (request: Request) => Promise<Response> {
+  const {
+    url,
+    urls = [],
+    token,
+    user,
+    agents = user && [TEAM],
+    path = PATH,
+    fetch = globalThis.fetch,
+  } = options;
+  const addresses = baseUrls([...(url === undefined ? [] : [url]), ...urls]);
+  const own = path.replace(/\/+$/, "");
+  const isStored = options.history === "stored";
+  if (options.history !== undefined && !isStored)
+    throw new TriadError("TRIAD_BAD_REQUEST", '`history` must be "stored", or absent.');
+  if (options.importChat !== undefined && !isStored)
+    throw new TriadError("TRIAD_BAD_REQUEST", '`importChat` needs `history: "stored"`.');
+  const keepsBody = (options.facts ?? options.importChat ?? options.runtimeContext) !== undefined;
+  const key = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const forwarder = new ChatForwarder(addresses, fetch);
+  return async (request) => {
+    const { pathname, search, searchParams } = new URL(request.url);
+    const route = pathname.slice(own.length);
+    if (
+      !pathname.startsWith(own) ||
+      !(ROUTES.test(route) || (isStored && STORED_ROUTES.test(`${request.method} ${route}`)))
+    )
+      return new Response(`This handler serves ${own}, not ${pathname}.`, { status: 404 });
+    const isRoot = route.length <= "/".length;
+    if (isRoot && request.method !== "POST" && !(isStored && user !== undefined))
+      return new Response('A list of chats needs the options `history: "stored"` and `user`.', {
+        status: 405,
+        headers: { allow: "POST" },
+      }); // Follows H4.
+    const headers = headersOf(request, SENT); // Follows H2.
+    for (const header of isStored
+      ? Object.entries({ "triad-history": "stored", "triad-chat-path": own })
+      : [])
+      headers.set(...header);
+    if (key.authorization !== undefined) headers.set("authorization", key.authorization);
+    const person = await user?.(request);
+    if (user !== undefined) {
+      if (!person) return new Response("Sign in to use this chat.", { status: 401 });
+      headers.set("triad-user", encodeURIComponent(person));
+    }
+    const { method, signal } = request;
+    const allowed = typeof agents === "function" ? [...(await agents(request))] : agents;
+    const given = await readBody(keepsBody ? request.clone() : request);
+    if (given === undefined)
+      return new Response(`The request has more than ${CHAT_BODY_BYTES_MAX} bytes.`, {
+        status: 413,
+      });
+    const isMessage = method === "POST" && isRoot;
+    const checked =
+      allowed !== undefined && isMessage ? allowedBody(given.body, allowed, isStored) : given.body; // Follows H3.
+    if (checked instanceof Response) return checked;
+    const sender = [...headers].filter(
+      ([name]) => name === "authorization" || name === "triad-user",
+    );
+    const upload = (bytes: ArrayBuffer): Promise<Response> =>
+      forwarder.send("/v1/files", {
+        method,
+        headers: Object.fromEntries(sender),
+        signal,
+        body: bytes,
+      });
+    const body = isMessage && checked !== undefined ? await withFileIds(checked, upload) : checked;
+    if (body instanceof Response) return body;
+    const hasChat = async (id: string): Promise<boolean> => {
+      const target = `/v1/chat/${encodeURIComponent(id.toWellFormed())}?limit=1`;
+      const opened = await forwarder.send(target, { headers: Object.fromEntries(sender), signal });
+      await opened.body?.cancel();
+      return opened.ok;
+    };
+    const extended = isMessage
+      ? await addToMessage(options, { request, user: person, body, hasChat })
+      : undefined;
+    const context = isMessage ? await options.runtimeContext?.(request) : undefined;
+    if (context !== undefined)
+      headers.set("triad-runtime-context", encodeURIComponent(JSON.stringify(context)));
+    const query = isStored
+      ? queryOf(Object.fromEntries([...searchParams].filter(([name]) => QUERY.includes(name))))
+      : "";
+    const target = `/v1/chat${route}${allowed === undefined && !isStored ? search : query}`;
+    const answer = await (extended === undefined
+      ? forwarder.send(target, { method, headers, signal, ...(body && { body }) }, isMessage)
+      : forwarder.send("/v1/server-chat", { method, headers, signal, body: extended }, isMessage));
+    const isFile = answer.headers.has("content-disposition");
+    const shown =
+      options.onError === undefined || isFile
+        ? takeBody(answer)
+        : await maskErrors(answer, options.onError);
+    return new Response(shown, {
+      status: answer.status,
+      headers: headersOf(answer, [...ANSWERED, ...OF_FILES]),
+    });
+  };
+}
+
+/** Kept, so that it can go to another coordinator. Undefined if it is too large for that. */
+async function readBody({ body }: Request): Promise<{ readonly body?: ArrayBuffer } | undefined> {
+  const pieces: Uint8Array<ArrayBuffer>[] = [];
+  let bytes = 0;
+  // Cancelling a copy's body would wait for ever for that of the original.
+  for await (const piece of body?.values({ preventCancel: true }) ?? []) {
+    bytes += piece.length;
+    if (bytes > CHAT_BODY_BYTES_MAX) return undefined;
+    pieces.push(piece);
+  }
+  return bytes === 0 ? {} : { body: await new Blob(pieces).arrayBuffer() };
+}
+
+function headersOf({ headers }: Request | Response, names: readonly string[]): Headers {
+  return new Headers(
+    names.flatMap((name) => (headers.has(name) ? [[name, headers.get(name) ?? ""]] : [])) as [
+      string,
+      string,
+    ][],
+  );
+}

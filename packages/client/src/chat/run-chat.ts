@@ -1,0 +1,307 @@
+/**
+ * `client.runChat`: gives a request to a chat agent, and returns the chunks of its answer. If the
+ * connection breaks, the client follows the same task again.
+ */
+import { ChunkLines, type DeclaredContext, TriadError, type UiChunk } from "@triad/protocol/words";
+import { notCoordinator } from "../answer.ts";
+import { backOffMs } from "../back-off.ts";
+import {
+  type ChatStream,
+  checkOptionNames,
+  readUntilBreak,
+  reopen,
+  toContextHeader,
+  toUserHeader,
+} from "./chat-connection.ts";
+import { EMPTY_STREAMS_MAX } from "../event-stream.ts";
+import { pause } from "../pause.ts";
+import type { Opened, RequestSender } from "../request-sender.ts";
+import { type MessageForm, ResumedMessage } from "./resumed-message.ts";
+import { StartJoiner } from "./start-joiner.ts";
+import { createTryHeader, type TryHeader } from "../try-header.ts";
+
+export interface RunChatOptions {
+  /** The id of the chat. Its requests run one after the other. */
+  readonly id: string;
+  /** The `UIMessage`s. The agent gets them as they are, but an interrupted tool call gets a result. */
+  readonly messages: readonly {
+    readonly id: string;
+    readonly role: string;
+    readonly parts: readonly object[];
+  }[];
+  /** Whose chat it is. An approval holds only for this person. Default: no user. */
+  readonly user?: string | undefined;
+  /** Any JSON for this request. It is stored, so pass keys in `runtimeContext`. Default: `{}`. */
+  readonly body?: unknown;
+  /** The chat agent that answers. Default: the team's only one. */
+  readonly agent?: string | undefined;
+  /**
+   * What a new message of the user does while the chat's previous answer runs. `"interrupt"` stops
+   * that answer, and `"queue"` waits for it. A click or a tool's result always waits. Default: `"queue"`.
+   */
+  readonly whenBusy?: "queue" | "interrupt" | undefined;
+  /**
+   * The chat appears in no list or export, and is deleted 10 minutes after its last answer, unless
+   * that waits for the user. Pass it with each request of the chat. Default: false.
+   */
+  readonly temporary?: boolean | undefined;
+  /** Secrets, such as the user's API key. Default: none. */
+  readonly runtimeContext?: DeclaredContext<object> | undefined;
+  /** No model is asked once the answer has cost this much. Default: no limit. */
+  readonly budgetUsd?: number | undefined;
+  /**
+   * Returns what the page reads if the task fails without an `error` chunk, as when `chat` throws.
+   * Default: Triad's own words about a wrong use, or else "An error occurred."
+   */
+  readonly onError?: ((error: Error) => string) | undefined;
+  /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. Default: none. */
+  readonly signal?: AbortSignal | undefined;
+  /** Stops this answer, as `abortSignal` does in `streamText`. Default: none. */
+  readonly stopSignal?: AbortSignal | undefined;
+}
+
+type Reader = Pick<RunChatOptions, "id" | "user" | "onError" | "signal" | "stopSignal"> & {
+  readonly wholeMessage?: boolean | undefined;
+  readonly messages?: RunChatOptions["messages"];
+};
+
+const OPTIONS = [
+  "id",
+  "messages",
+  "user",
+  "body",
+  "agent",
+  "whenBusy",
+  "temporary",
+  "runtimeContext",
+  "budgetUsd",
+  "onError",
+  "signal",
+  "stopSignal",
+] satisfies readonly (keyof RunChatOptions)[];
+
+const PATH = "/v1/run-chat";
+/** Only the answer of a chat agent has it. */
+export const TASK_HEADER = "triad-chat-task";
+/** A connection that has lasted this long was a good one, although a slow tool sent nothing. */
+const HEALTHY_MS = 5_000;
+
+export async function runChat(
+  requests: RequestSender,
+  options: RunChatOptions,
+): Promise<ChatStream> {
+  checkOptionNames("runChat", options, OPTIONS);
+  const { id, user, messages, body, agent, budgetUsd, whenBusy, temporary, runtimeContext } =
+    options;
+  const closing = new AbortController();
+  const sent = {
+    headers: { ...toUserHeader(user), ...toContextHeader(runtimeContext) },
+    body: {
+      id,
+      request: crypto.randomUUID(),
+      messages,
+      body,
+      agent,
+      budgetUsd,
+      whenBusy,
+      temporary,
+    },
+    isSpread: true,
+    tryHeader: createTryHeader(),
+    signal: AbortSignal.any([closing.signal, options.signal ?? []].flat()),
+  };
+  return followChatAgent(
+    requests,
+    await requests.open(PATH, sent, "POST"),
+    options,
+    closing,
+    sent.tryHeader,
+  );
+}
+
+/** @param closing ends the request that has opened `first` */
+export function followChatAgent(
+  requests: RequestSender,
+  first: Opened,
+  reader: Reader,
+  closing: AbortController,
+  tryHeader: TryHeader = createTryHeader(),
+): ChatStream {
+  const task = first.response.headers.get(TASK_HEADER);
+  if (task === null) {
+    throw notCoordinator("the answer names no task", first.response);
+  }
+  const signal = AbortSignal.any([closing.signal, reader.signal ?? []].flat());
+  const again = {
+    headers: toUserHeader(reader.user),
+    body: { id: reader.id, task },
+    signal,
+    isSpread: true,
+    tryHeader,
+  };
+  const open = (): Promise<Opened> => reopen(() => requests.open(PATH, again, "POST"), signal);
+  const decoder = new AnswerDecoder(reader, chooseMessageForm(reader, first));
+  const batches = readBatches(first, open, signal, decoder);
+
+  // It names the task, because the chat's next request may arrive first.
+  const stop = (): void => {
+    if (decoder.hasEnded) {
+      return;
+    }
+    const sent = { headers: again.headers, body: { ...again.body, stops: true } };
+    requests
+      .open(PATH, sent, "POST")
+      .catch((error: unknown) => console.warn(`runChat: the answer was not stopped: ${error}`));
+  };
+  reader.stopSignal?.addEventListener("abort", stop, { once: true });
+  if (reader.stopSignal?.aborted) {
+    stop();
+  }
+
+  return new ReadableStream<UiChunk>({
+    async pull(controller) {
+      const { done, value } = await batches.next();
+      if (closing.signal.aborted) {
+        return;
+      }
+      for (const chunk of value ?? []) {
+        controller.enqueue(chunk);
+      }
+      if (done) {
+        controller.close();
+      }
+    },
+    cancel: () => closing.abort(),
+  });
+}
+
+async function* readBatches(
+  first: Opened,
+  open: () => Promise<Opened>,
+  signal: AbortSignal,
+  decoder: AnswerDecoder,
+): AsyncGenerator<readonly UiChunk[], undefined> {
+  try {
+    for (let opened = first, fruitless = 0; ; opened = await open()) {
+      const openedAtMs = performance.now();
+      for await (const { event, data } of readUntilBreak(opened.response)) {
+        const chunks = decoder.read(event, data);
+        if (chunks.length > 0) {
+          fruitless = 0;
+          yield chunks;
+        }
+      }
+      if (decoder.hasEnded) {
+        return;
+      }
+
+      signal.throwIfAborted();
+      fruitless = performance.now() - openedAtMs > HEALTHY_MS ? 1 : fruitless + 1;
+      if (fruitless > EMPTY_STREAMS_MAX) {
+        const message = "The stream of the answer keeps breaking.";
+        throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", message);
+      }
+      opened.leave();
+      await pause(backOffMs(fruitless, 1, Math.random()), signal);
+    }
+  } catch (error) {
+    if (!signal.aborted) {
+      throw error;
+    }
+    yield [{ type: "abort" }];
+  }
+  return;
+}
+
+/** Undefined if the page keeps its own message. The header says what the team's `defaults` want. */
+function chooseMessageForm(
+  { wholeMessage }: Reader,
+  { response }: Opened,
+): MessageForm | undefined {
+  if (wholeMessage === undefined) {
+    return response.headers.has("triad-whole-message") ? "portable" : undefined;
+  }
+  return wholeMessage ? "exact" : undefined;
+}
+
+/** These have only Triad's advice for the developer. Other errors may quote anything. */
+const SHOWN_CODES: readonly unknown[] = ["TRIAD_STEP_INVALID", "TRIAD_EFFECT_MISMATCH"];
+
+const maskError = (error: Error): string =>
+  SHOWN_CODES.includes(Object(error).code) ? error.message : "An error occurred.";
+
+/**
+ * The event `start` names a start of the agent's step. Its lines follow, from the first one. The
+ * event `end` says how the task has ended.
+ */
+class AnswerDecoder {
+  hasEnded = false;
+  private readonly onError: (error: Error) => string;
+  private readonly ready: UiChunk[] = [];
+  private readonly joiner = new StartJoiner((chunk) =>
+    this.resumed ? this.resumed.add(chunk) : this.ready.push(chunk),
+  );
+  private readonly resumed: ResumedMessage | undefined;
+  private lines = new ChunkLines();
+  private fence = "";
+  private linesRead = 0;
+  private linesToSkip = 0;
+  private hasError = false;
+  private continuesMessage: boolean;
+
+  constructor({ onError = maskError, messages }: Reader, form: MessageForm | undefined) {
+    this.continuesMessage = Object(messages?.at(-1)).role === "assistant";
+    this.resumed = form && new ResumedMessage(form, (chunk) => void this.ready.push(chunk));
+    this.onError = onError;
+  }
+
+  read(event: string, data: string): readonly UiChunk[] {
+    if (event === "start") {
+      this.start(data);
+    } else if (event === "continued") {
+      this.continuesMessage = true;
+      this.resumed?.addEarlier(JSON.parse(data));
+    } else if (event === "end") {
+      this.end(JSON.parse(data));
+    } else {
+      for (const line of data.split("\n")) {
+        this.readLine(line);
+      }
+    }
+    return this.ready.splice(0);
+  }
+
+  private start(fence: string): void {
+    if (fence !== this.fence) {
+      this.fence = fence;
+      this.lines = new ChunkLines();
+      this.linesRead = 0;
+      this.joiner.restart();
+    }
+    this.linesToSkip = this.linesRead;
+  }
+
+  private readLine(line: string): void {
+    if (this.linesToSkip > 0) {
+      this.linesToSkip--;
+      return;
+    }
+    this.linesRead++;
+    const chunk = this.lines.decode(line);
+    if (chunk !== undefined) {
+      this.hasError ||= chunk.type === "error";
+      this.joiner.add(chunk);
+    }
+  }
+
+  private end({ status, code, message }: Readonly<Record<string, string>>): void {
+    this.hasEnded = true;
+    this.resumed?.flush();
+    if (status === "cancelled") {
+      this.joiner.abort(this.continuesMessage);
+    } else if (status !== "completed" && !this.hasError) {
+      const errorText = String(this.onError(Object.assign(new Error(message), { code })));
+      this.joiner.add({ type: "error", errorText });
+    }
+  }
+}

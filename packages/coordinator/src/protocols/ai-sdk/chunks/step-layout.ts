@@ -1,0 +1,150 @@
+/**
+ * Decides where the steps of a page's message begin, and when it gets a call or a question. Pure.
+ * `useChat` sends by itself once each call of the last step has an answer or a result, and no chunk
+ * can move a call to another step.
+ *
+ * - L1: When a stream ends, the open calls of its last step are exactly those that this user can
+ *   answer. So questions are held back until the task waits, and follow all other open calls.
+ * - L2: That step lasts until all its questions are over. Other open calls stay out of it.
+ * - L3: A stream without a question never ends in a step that has an answer or a result. The page
+ *   would send it again and again.
+ */
+
+import type { AnyPart, QuestionPart } from "@triad/protocol";
+import type { PageCall, PagePart } from "../../parts/page-parts.ts";
+import { INPUT_DATA, USAGE_DATA } from "../../parts/page-parts.ts";
+
+/** `isLast`: nothing follows in this step. */
+export type LaidOutPart = PagePart | { readonly type: "nextStep"; readonly isLast: boolean };
+
+type Held = PageCall | (QuestionPart & Pick<PageCall, "place">);
+
+export class StepLayout {
+  private readonly mayAnswer: (question: QuestionPart) => boolean;
+  private held: readonly Held[] = [];
+  /** What is open in the current step: the user's questions, and all else. */
+  private readonly asked = new Set<string>();
+  private readonly running = new Set<string>();
+  /** What begins the next step. The calls of one round stay together. */
+  private endsBefore: "words" | "anything" | undefined;
+  private isEmpty = true;
+  /** It waits for the end of its round, because that round's step may not have begun yet. */
+  private readonly usage: PagePart[] = [];
+
+  constructor(mayAnswer: (question: QuestionPart) => boolean) {
+    this.mayAnswer = mayAnswer;
+  }
+
+  /** Whether a question for this user is open. */
+  get isAsking(): boolean {
+    return this.asked.size > 0 || this.listOwn().length > 0;
+  }
+
+  *next(part: PagePart): Generator<LaidOutPart> {
+    switch (part.type) {
+      case "call":
+      case "question":
+        // The question of an undo is a part of its own step, and of the last one.
+        if (this.asked.has(part.id) || this.held.some(({ id }) => id === part.id)) return;
+        this.held = [...this.held, part];
+        // Its approval is the next part.
+        if (part.type === "call" && part.needsApproval === true) return;
+        return yield* this.showOthers();
+      case "progress":
+        // Follows L2: a preliminary result counts as open.
+        if (this.asked.size === 0) yield part;
+        return;
+      case "result":
+        yield* this.show(this.held.filter(({ id }) => id === part.id));
+        this.running.delete(part.id);
+        if (part.provider === undefined) this.endsBefore ??= "words";
+        return yield part;
+      case "answer":
+        return yield* this.takeAnswer(part);
+      case "data":
+        if (part.name === USAGE_DATA) return void this.usage.push(part);
+        if (part.name === INPUT_DATA && Object(part.data).at === 0) {
+          if (this.endsBefore === "anything") yield* this.beginStep();
+          this.isEmpty = false;
+        }
+        return yield part;
+      case "stepEnd":
+        yield* this.usage.splice(0);
+        if (part.outcome === "handoff") this.endsBefore = "anything";
+        return yield part;
+      case "text":
+      case "void":
+      case "reasoning":
+      case "source":
+        if (this.endsBefore !== undefined) yield* this.beginStep();
+        this.isEmpty = false;
+        return yield part;
+      case "waits":
+      case "end":
+        yield* this.showQuestions();
+        if (this.endsBefore !== undefined) yield* this.beginStep(true); // Follows L3.
+        return yield part;
+      default:
+        yield part;
+    }
+  }
+
+  /** Follows L1. */
+  *showQuestions(): Generator<LaidOutPart> {
+    yield* this.showOthers();
+    const own = this.listOwn();
+    if (own.length > 0 && this.running.size > 0) this.endsBefore = "anything";
+    const placeOf = (part: Held): number =>
+      part.place ?? (part.type === "call" ? 0 : Number.MAX_SAFE_INTEGER);
+    yield* this.show(own.toSorted((a, b) => placeOf(a) - placeOf(b)));
+    for (const { type, id } of own) if (type === "question") this.asked.add(id);
+    yield* this.usage.splice(0);
+  }
+
+  /** A later reader gets the same steps as one that has seen the task wait. */
+  private *takeAnswer(answer: Extract<AnyPart, { type: "answer" }>): Generator<LaidOutPart> {
+    if (this.held.some(({ id }) => id === answer.id)) yield* this.showQuestions();
+    this.held = this.held.filter(({ id }) => id !== answer.id);
+    this.asked.delete(answer.id);
+    this.endsBefore = "anything";
+    yield answer;
+    yield* this.showOthers();
+  }
+
+  /** The held questions for this user, and the calls that they approve. */
+  private listOwn(): readonly Held[] {
+    const ids = new Set(
+      this.held.flatMap((part) =>
+        part.type === "question" && this.mayAnswer(part) ? [part.id, part.call] : [],
+      ),
+    );
+    return this.held.filter(({ id }) => ids.has(id));
+  }
+
+  private *showOthers(): Generator<LaidOutPart> {
+    if (this.asked.size > 0) return; // Follows L2.
+    const own = new Set(this.listOwn());
+    const others = this.held.filter((part) => !own.has(part));
+    yield* this.show(others);
+    for (const { id } of others) this.running.add(id);
+    // Follows L3: the page takes a rule's approval for an answer of its own.
+    if (others.some((part) => part.type === "call" && part.verdict?.type === "approved"))
+      this.endsBefore ??= "words";
+  }
+
+  private *show(parts: readonly Held[]): Generator<LaidOutPart> {
+    if (parts.length === 0) return;
+    if (this.endsBefore === "anything") yield* this.beginStep();
+    this.held = this.held.filter((part) => !parts.includes(part));
+    this.isEmpty = false;
+    yield* parts;
+  }
+
+  private *beginStep(isLast = false): Generator<LaidOutPart> {
+    if (this.asked.size > 0) return; // Follows L2.
+    if (!this.isEmpty) yield { type: "nextStep", isLast };
+    this.running.clear();
+    this.endsBefore = undefined;
+    this.isEmpty = true;
+  }
+}

@@ -1,0 +1,377 @@
+/**
+ * Translates the parts of a task to the stream that `useChat` of the AI SDK reads.
+ *
+ * U1: `reset-step` removes everything since the last `start-step`. So all but the text is written
+ * again after it.
+ * U2: A page runs and answers only the calls that lack `providerExecuted`. So `chatHandler` marks
+ * the tools of agents. A route saves its messages for the plain SDK, and gets no such mark.
+ * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer,
+ * or that Triad has refused, comes in other chunks, which make the same part.
+ */
+
+import {
+  type AnswerPart,
+  type AnyPart,
+  changedArguments,
+  type QuestionPart,
+  type ReasoningPart,
+  type SourcePart,
+} from "@triad/protocol";
+import type { ProviderMetadata, UIMessageChunk } from "ai";
+import type { PageCall, PageResult } from "../../parts/page-parts.ts";
+import { describeThrown } from "../../parts/page-parts.ts";
+import type { LaidOutPart } from "./step-layout.ts";
+
+/** The name of the tool that stands for a question. */
+const ASK = "ask";
+
+interface ChunkOptions {
+  /** A page that comes back gets the answer again with the same id. */
+  readonly messageId: string | undefined;
+  /** Follows U2. */
+  readonly marksCalls: boolean;
+  /** Whether a reader gets the decision on an approval. `ai` 6 does not know that chunk. */
+  readonly sendsDecisions: boolean;
+  /** The client of a route takes `thrown` out of the chunk again. */
+  readonly describesErrors?: boolean;
+}
+
+export class UiChunks {
+  readonly start: UIMessageChunk;
+  private readonly options: ChunkOptions;
+  private readonly mark: { readonly providerExecuted?: true };
+  private text: string | undefined;
+  private texts = 0;
+  private step = 0;
+  /** The text of the agent's step: before the last `start-step`, and since then. */
+  private before = "";
+  private now = "";
+  /**
+   * The id of the thought that is being written, the thoughts of the agent's step, and the other
+   * chunks that a `reset-step` would remove.
+   */
+  private thought: string | undefined;
+  private thoughts = "";
+  private kept: UIMessageChunk[] = [];
+  /** Those that lack an answer, by their ids. */
+  private readonly questions = new Map<string, QuestionPart>();
+  /** By call: why `toolApproval` asks a person. */
+  private readonly reasons = new Map<string | undefined, string | undefined>();
+
+  constructor(options: ChunkOptions) {
+    const { messageId, marksCalls } = options;
+    this.options = options;
+    this.start = { type: "start", ...(messageId !== undefined && { messageId }) };
+    this.mark = marksCalls ? { providerExecuted: true } : {};
+  }
+
+  /** The step's text so far is in an earlier message. */
+  skipText(text: string): void {
+    this.before = text;
+  }
+
+  *next(part: LaidOutPart): Generator<UIMessageChunk> {
+    switch (part.type) {
+      case "step":
+        this.step = part.step;
+        this.before = "";
+        this.now = "";
+        this.thoughts = "";
+        return;
+      case "text":
+        return yield* this.writeText(part.text);
+      case "void":
+        return yield* this.reset(part.kept.slice(this.before.length));
+      case "reasoning":
+        return yield* this.reason(part);
+      case "source":
+        return yield* this.add(toSourceChunk(part));
+      case "data": {
+        // A tool has given it to `turn.writer`.
+        if (part.name === "triad-chunk") return yield* this.add(part.data as UIMessageChunk);
+        const chunk = {
+          type: `data-${part.name}`,
+          data: part.data,
+          ...(part.key === undefined ? {} : { id: part.key }),
+        } as const;
+        return yield* part.transient === true ? [{ ...chunk, transient: true }] : this.add(chunk);
+      }
+      case "called":
+        return yield* this.add({
+          type: "data-agent",
+          id: part.id,
+          data: { toolCallId: part.call, agent: part.agent, parts: part.parts },
+        });
+      case "progress":
+        yield {
+          type: "tool-output-available",
+          toolCallId: part.call,
+          output: part.output,
+          ...this.mark,
+          preliminary: true,
+        };
+        return;
+      case "call":
+        yield* this.showCall(part);
+        return yield* this.showVerdict(part);
+      case "result":
+        return yield* this.add(this.toResultChunk(part));
+      case "question":
+        this.questions.set(part.id, part);
+        for (const chunk of toQuestionChunks(part, this.reasons.get(part.call)))
+          yield* this.add(chunk);
+        return;
+      case "answer":
+        return yield* this.answer(part);
+      case "nextStep":
+        return yield* this.nextStep(part.isLast);
+      case "stepEnd":
+        return yield* this.endText();
+      case "waits":
+      case "end":
+        yield* this.end(part);
+    }
+  }
+
+  private *showCall(call: PageCall): Generator<UIMessageChunk> {
+    const { id, tool, input, dynamic, isRefused } = call;
+    const about = {
+      toolCallId: id,
+      toolName: tool,
+      ...(dynamic && { dynamic }),
+      ...this.describeRunner(call),
+    };
+    const mustNotRun = isRefused === true && !about.providerExecuted;
+    for (const chunk of toCallChunks(about, input, mustNotRun)) {
+      yield* this.add(chunk);
+    }
+  }
+
+  private *showVerdict({ id: toolCallId, verdict }: PageCall): Generator<UIMessageChunk> {
+    const { type, reason } = verdict ?? {};
+    if (type === "user-approval") this.reasons.set(toolCallId, reason);
+    if (type !== "approved" && type !== "denied") return;
+    const approvalId = `rule-${toolCallId}`;
+    yield* this.add({ type: "tool-approval-request", approvalId, toolCallId, isAutomatic: true });
+    yield* this.add({
+      type: "tool-approval-response",
+      approvalId,
+      approved: type === "approved",
+      ...(reason !== undefined && { reason }),
+    });
+  }
+
+  private describeRunner({ provider }: PageCall | PageResult): {
+    providerExecuted?: true;
+    providerMetadata?: ProviderMetadata;
+  } {
+    if (provider === undefined) return this.mark;
+    const hasData = Object.keys(provider).length > 0;
+    return {
+      providerExecuted: true,
+      ...(hasData && { providerMetadata: provider as ProviderMetadata }),
+    };
+  }
+
+  private toResultChunk(result: PageResult): UIMessageChunk {
+    const { id: toolCallId, refused, error, output = null } = result;
+    if (refused === true) return { type: "tool-output-denied", toolCallId };
+    const about = { toolCallId, ...this.describeRunner(result) };
+    return error === undefined
+      ? { type: "tool-output-available", ...about, output }
+      : {
+          type: "tool-output-error",
+          ...about,
+          errorText: error,
+          ...(result.thrown && { thrown: result.thrown }),
+        };
+  }
+
+  private *answer(part: AnswerPart): Generator<UIMessageChunk> {
+    const question = this.questions.get(part.id);
+    if (question === undefined) return;
+    this.questions.delete(part.id);
+    // An approval ends with the result of its tool.
+    if (question.call !== undefined) {
+      if (this.options.sendsDecisions) yield* this.add(toDecisionChunk(part));
+      return;
+    }
+    const chunk =
+      question.tool === undefined
+        ? ({
+            type: "tool-output-available",
+            toolCallId: part.id,
+            output: part.answer ?? null,
+          } as const)
+        : toPageResultChunk(part);
+    // Follows U2: the page overlooks a marked approval, and would send this answer for ever.
+    const isBesideApproval = [...this.questions.values()].some(({ call }) => call !== undefined);
+    yield* this.add({ ...chunk, ...(isBesideApproval && this.mark) });
+  }
+
+  private *add(chunk: UIMessageChunk): Generator<UIMessageChunk> {
+    yield* this.endText();
+    this.kept.push(chunk);
+    yield chunk;
+  }
+
+  /** Follows U1. */
+  private *reset(text: string): Generator<UIMessageChunk> {
+    this.text = undefined;
+    this.thought = undefined;
+    this.now = "";
+    yield { type: "reset-step" };
+    yield* this.kept;
+    yield* this.writeReasoning(this.thoughts);
+    yield* this.writeText(text);
+  }
+
+  private *reason({ at, text }: ReasoningPart): Generator<UIMessageChunk> {
+    const goesOn = at === this.thoughts.length;
+    this.thoughts = this.thoughts.slice(0, at) + text;
+    yield* goesOn ? this.writeReasoning(text) : this.reset(this.now);
+  }
+
+  private *writeReasoning(text: string): Generator<UIMessageChunk> {
+    if (text === "") return;
+    if (this.thought === undefined) {
+      yield* this.endText();
+      this.thought = `reasoning-${this.step}-${this.thoughts.length - text.length}`;
+      yield { type: "reasoning-start", id: this.thought };
+    }
+    yield { type: "reasoning-delta", id: this.thought, delta: text };
+  }
+
+  private *writeText(text: string): Generator<UIMessageChunk> {
+    if (text === "") return;
+    if (this.text === undefined) {
+      yield* this.endText();
+      this.text = `text-${++this.texts}`;
+      yield { type: "text-start", id: this.text };
+    }
+    this.now += text;
+    yield { type: "text-delta", id: this.text, delta: text };
+  }
+
+  /** Ends a thought too. */
+  *endText(): Generator<UIMessageChunk> {
+    if (this.thought !== undefined) yield { type: "reasoning-end", id: this.thought };
+    this.thought = undefined;
+    if (this.text !== undefined) yield { type: "text-end", id: this.text };
+    this.text = undefined;
+  }
+
+  private *nextStep(isLast: boolean): Generator<UIMessageChunk> {
+    yield* this.endText();
+    this.before += this.now;
+    this.now = "";
+    this.thoughts = "";
+    this.kept = [];
+    yield { type: "finish-step" };
+    yield { type: "start-step" };
+    // `useChat` notices a step only with the next chunk that writes its message.
+    if (isLast) yield this.start;
+  }
+
+  private *end(part: Extract<AnyPart, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
+    yield* this.endText();
+    for (const file of part.type === "end" ? (part.files ?? []) : [])
+      yield { type: "data-file", id: file.id, data: file };
+    if (part.type === "waits" && part.forStaff === true)
+      yield { type: "data-waitsForStaff", data: {}, transient: true };
+    yield { type: "finish-step" };
+    if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
+    else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };
+    else if (part.steeredBy !== undefined) yield { type: "finish", finishReason: "stop" };
+    else if (part.status === "completed")
+      yield { type: "finish", finishReason: part.cutShort === true ? "length" : "stop" };
+    else if (part.status === "cancelled")
+      yield { type: "abort", reason: part.error?.message ?? "the task was cancelled" };
+    else
+      yield {
+        type: "error",
+        errorText: part.error?.message ?? `The task has ended: ${part.status}.`,
+        ...(this.options.describesErrors && part.error && { thrown: describeThrown(part.error) }),
+      };
+  }
+}
+
+/** Follows U3. */
+function toCallChunks(
+  about: { readonly toolCallId: string; readonly toolName: string },
+  input: unknown,
+  mustNotRun: boolean,
+): readonly UIMessageChunk[] {
+  if (!mustNotRun) {
+    return [{ type: "tool-input-available", ...about, input }];
+  }
+  return [
+    { type: "tool-input-start", ...about },
+    {
+      type: "tool-input-delta",
+      toolCallId: about.toolCallId,
+      inputTextDelta: JSON.stringify(input),
+    },
+  ];
+}
+
+function toQuestionChunks(
+  question: QuestionPart,
+  why: string | undefined,
+): readonly UIMessageChunk[] {
+  const { id, call, text, choices, schema, tool, warning } = question;
+  if (call !== undefined) {
+    const reason = [why, warning].filter((text) => text !== undefined).join("\n\n");
+    return [
+      {
+        type: "tool-approval-request",
+        approvalId: id,
+        toolCallId: call,
+        ...(reason && { reason }),
+      },
+    ];
+  }
+  if (tool === undefined) {
+    const input = {
+      question: text,
+      ...(choices && { choices }),
+      ...(schema !== undefined && { schema }),
+    };
+    return [{ type: "tool-input-available", toolCallId: id, toolName: ASK, input }];
+  }
+  return toCallChunks({ toolCallId: id, toolName: tool.name }, tool.input, tool.isOver === true);
+}
+
+function toDecisionChunk({ id, answer }: AnswerPart): UIMessageChunk {
+  const approved = answer === "yes" || changedArguments(answer) !== undefined;
+  return { type: "tool-approval-response", approvalId: id, approved };
+}
+
+function toSourceChunk({
+  id: sourceId,
+  url,
+  title,
+  mediaType = "",
+  filename,
+}: SourcePart): UIMessageChunk {
+  if (url !== undefined)
+    return { type: "source-url", sourceId, url, ...(title === undefined ? {} : { title }) };
+  return {
+    type: "source-document",
+    sourceId,
+    mediaType,
+    title: title ?? "",
+    ...(filename === undefined ? {} : { filename }),
+  };
+}
+
+function toPageResultChunk({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
+  const given = typeof answer === "object" && answer !== null ? answer : {};
+  if ("output" in given)
+    return { type: "tool-output-available", toolCallId, output: given["output"] };
+  return {
+    type: "tool-output-error",
+    toolCallId,
+    errorText: "error" in given ? String(given["error"]) : "The page has not answered.",
+  };
+}

@@ -1,0 +1,64 @@
+/**
+ * When a person types the answer to a question, the page begins a further message of the agent. In a
+ * chat that the page keeps, this notes that message, so that a reload resumes it and no earlier one.
+ */
+import { encodeCanonical } from "@triad/protocol";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { listOpenAsked, listQuestions } from "../../chats/asked-before.ts";
+import type { ChatTask } from "../../chats/chats.ts";
+import { createMark } from "../chunks/page-ids.ts";
+import type { PageMessage } from "../chunks/page-message.ts";
+
+/** With these, a note stays within its limit, even if JSON escapes every character. */
+const COMPLAINT_LENGTH_MAX = 800;
+const OPEN_QUESTIONS_MAX = 16;
+
+const hashAnswer = ({ sha256 }: AdapterPorts, question: string): string =>
+  sha256(encodeCanonical(["useChat typed", question]));
+
+const hashLatestMessage = ({ sha256 }: AdapterPorts, task: string): string =>
+  sha256(encodeCanonical(["useChat latest", task]));
+
+/**
+ * Returns the mark of the message that answers this request.
+ * @param place tells apart several answers to one question that don't fit
+ */
+export async function noteTypedAnswer(
+  ports: AdapterPorts,
+  { task, answered, complaint }: ChatTask,
+  place: number,
+): Promise<string> {
+  if (answered === undefined) return "";
+  const fits = complaint === undefined;
+  const digest = hashAnswer(ports, fits ? answered : `${answered} ${place}`);
+  const record = fits ? undefined : ports.state.task(task);
+  const open = record === undefined ? [] : listOpenAsked(ports.state, record);
+  const message: PageMessage = {
+    task,
+    answered,
+    mark: createMark(digest),
+    complaint: complaint?.slice(0, COMPLAINT_LENGTH_MAX),
+    laterAnswers: [answered, ...open.slice(0, OPEN_QUESTIONS_MAX).map(({ id }) => id)],
+  };
+  const note = { type: "NoteRequest", task, isLeft: false } as const;
+  const shown = JSON.stringify(message);
+  await Promise.all([
+    ports.commands.write({ ...note, digest: hashLatestMessage(ports, task), shown }),
+    // Coordinators of 0.7.0 write and read only this note.
+    fits && ports.commands.write({ ...note, digest }),
+  ]);
+  return message.mark;
+}
+
+export function findLatestMessage(ports: AdapterPorts, task: TaskRecord): PageMessage {
+  const { state } = ports;
+  const shown = state.request(hashLatestMessage(ports, task.id))?.tasks.at(-1)?.shown;
+  if (shown !== undefined) return JSON.parse(shown) as PageMessage;
+  for (const [{ id }] of listQuestions(state, task)) {
+    const digest = hashAnswer(ports, id);
+    if (state.request(digest) !== undefined)
+      return { task: task.id, answered: id, mark: createMark(digest) };
+  }
+  return { task: task.id, mark: "" };
+}

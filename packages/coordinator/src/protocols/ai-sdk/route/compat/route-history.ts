@@ -1,0 +1,168 @@
+/**
+ * Compares the messages that a route has passed to `client.streamChat` with Triad's copy of the
+ * chat. The route's database is the truth, but its messages come from a page in the end. This is for
+ * teams before `defaults: "0.8"`. The folder `route` has today's rules.
+ *
+ * - H1: Only the user's messages are compared. A task fits if none on the way to it has changed. So
+ *   a shortened history and a missing answer change nothing.
+ * - H2: A new task follows the fitting one that comes last in the route's messages. What lies between
+ *   the two is imported.
+ * - H3: A call that Triad has recorded keeps its arguments and its result.
+ */
+
+import { limits } from "@triad/protocol";
+import { Pace } from "../../../../api/views/pace.ts";
+import { readChatMessage } from "../../../../rules/state/features/chats/chat-store.ts";
+import type { TaskRecord } from "../../../../rules/state/records/records.ts";
+import {
+  endedBeforeAnyAgent,
+  hasInputGuardrails,
+} from "../../../../rules/state/store/guardrail-state.ts";
+import type { AdapterPorts } from "../../../adapter-ports.ts";
+import { wrapImported } from "../../../chats/history.ts";
+import { readTaskParts } from "../../../parts/task-parts.ts";
+import { importMessages } from "../../stored/imported-chat.ts";
+import { digestMessage, isSameMessage } from "../../message-digest.ts";
+import { decodeMessageForm, type EarlierSaid, readUserMessage } from "../../stored/message-form.ts";
+import { createPortableId, createPortablePrefix, removeMark } from "../../chunks/page-ids.ts";
+import { explainDenial } from "../pieces.ts";
+import type { StoredChat } from "../../stored/stored-chat.ts";
+import type { SentMessage } from "../../ui-messages.ts";
+
+export interface Comparison {
+  /** The task that the last message has opened before. */
+  readonly repeated: TaskRecord | undefined;
+  readonly after: TaskRecord | undefined;
+  /** The messages between that task and the last one. */
+  readonly lacking: readonly SentMessage[];
+  /** A message of the shown branch has changed. */
+  readonly isEdit: boolean;
+}
+
+/** A message of the user, as it first arrived. */
+interface Arrived {
+  readonly id: string;
+  readonly digest?: string;
+}
+
+/** @param messages end with one of the user */
+export async function compareHistory(
+  { state }: AdapterPorts,
+  chat: StoredChat,
+  messages: readonly SentMessage[],
+): Promise<Comparison> {
+  const places = new Map(
+    messages.flatMap(({ id, role }, at) => (role === "user" ? [[id, at]] : [])),
+  );
+  const shownBranch = new Set([...chat.path(chat.head())].map(({ id }) => id));
+  const changed = new Set<string | undefined>();
+  /** By the place of a message: its newest fitting task, unless the shown branch has one. */
+  const fitting = new Map<number, TaskRecord>();
+  const pace = new Pace();
+  for (const task of [...chat.tasks()].reverse()) {
+    const { replies = [] } = readChatMessage(state, task.id);
+    const { input = "", imported = [] } = state.input(task.id) ?? {};
+    const own = [
+      readUserMessage(state, task.id),
+      ...replies.map(({ message, form, text }) => decodeMessageForm(message, form, text)),
+    ].map((message) => ({ id: message.id, digest: digestMessage(message) }));
+    const hasChanged = ({ id, digest }: Arrived): boolean => {
+      const sent = messages[places.get(id) ?? -1];
+      return (
+        sent !== undefined && digest !== undefined && !isSameMessage(state, task.id, digest, sent)
+      );
+    };
+    const all: readonly Arrived[] = [...own, ...imported.map(({ shown }) => JSON.parse(shown))];
+    // Follows H1.
+    if (changed.has(chat.parentOf(task)?.id) || all.some(hasChanged)) changed.add(task.id);
+    // What came with an unheard message is not in the conversation, and must be imported again.
+    else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
+      for (const at of own.flatMap(({ id }) => places.get(id) ?? []))
+        if (!shownBranch.has(fitting.get(at)?.id ?? "")) fitting.set(at, task);
+    if (pace.took(input.length)) await pace.rest();
+  }
+
+  // Follows H2.
+  const last = messages.length - 1;
+  const known = messages.findLastIndex((_message, at) => at < last && fitting.has(at));
+  const isEdit = changed.has(chat.head()?.id);
+  const repeated = fitting.get(last);
+  // A history that is cut down to the last answer has no message to compare.
+  const isCut = last === 1 && messages[0]?.role === "assistant" && !isEdit;
+  const previous = repeated === undefined ? chat.head() : chat.parentOf(repeated);
+  const after = isCut ? previous : fitting.get(known);
+  const between = messages.slice(known + 1, last);
+  const lacking = after === undefined ? between : removeAnswer(between, after);
+  return { repeated, after, isEdit, lacking };
+}
+
+/**
+ * The first message is the task's answer. A page that has resumed it under a new id has it twice.
+ * The model would read the copy's calls as new ones, also those that were undone since.
+ */
+function removeAnswer(messages: readonly SentMessage[], task: TaskRecord): readonly SentMessage[] {
+  const prefix = createPortablePrefix(task.id);
+  const isAnswer = ({ role, parts }: SentMessage, at: number): boolean =>
+    role === "assistant" &&
+    (at === 0 || parts.some(({ toolCallId }) => toolCallId?.startsWith(prefix)));
+  const end = messages.findIndex((message, at) => !isAnswer(message, at));
+  return end === -1 ? [] : messages.slice(end);
+}
+
+export async function importLacking(
+  ports: AdapterPorts,
+  chat: StoredChat,
+  lacking: readonly SentMessage[],
+): Promise<readonly EarlierSaid[]> {
+  if (lacking.length === 0) return [];
+  const recorded = await readRecordedCalls(ports, chat, lacking);
+  const hasGuardrails = hasInputGuardrails(ports.state);
+  const corrected = lacking.map((message) => ({
+    ...message,
+    parts: message.parts.map(
+      (part) =>
+        recorded.get(removeMark(part.toolCallId ?? "")) ?? explainDenial(part, hasGuardrails),
+    ),
+  }));
+  const userMessagesMax = hasGuardrails ? limits.CHAT_IMPORT_CHECKS_MAX : undefined;
+  return importMessages(corrected, {
+    isFromRoute: true,
+    userMessagesMax,
+    allowsLargeValues: chat.defaults().allowsLargeValues,
+  }).map(wrapImported);
+}
+
+type Part = SentMessage["parts"][number];
+
+/** Follows H3. Returns the calls by the ids that the route has. */
+async function readRecordedCalls(
+  ports: AdapterPorts,
+  chat: StoredChat,
+  messages: readonly SentMessage[],
+): Promise<ReadonlyMap<string, Part>> {
+  const { length } = createPortablePrefix("");
+  const prefixes = new Set(
+    messages.flatMap(({ parts }) => parts.map(({ toolCallId }) => toolCallId?.slice(0, length))),
+  );
+  const calls = new Map<string, Part>();
+  for (const task of chat.tasks()) {
+    if (!prefixes.has(createPortablePrefix(task.id)) || !chat.shows(task)) continue;
+    for await (const part of readTaskParts(task.id, ports)) {
+      if (part.type !== "call" && part.type !== "result") continue;
+      const toolCallId = createPortableId(task.id, part.id);
+      const call = calls.get(toolCallId);
+      if (part.type === "call")
+        calls.set(toolCallId, { type: `tool-${part.tool}`, toolCallId, input: part.input });
+      else if (call !== undefined) {
+        const { output, error: errorText } = part;
+        calls.set(toolCallId, {
+          ...call,
+          output,
+          errorText,
+          state: output === undefined ? "output-error" : "output-available",
+        });
+      }
+    }
+  }
+  return calls;
+}

@@ -1,0 +1,253 @@
+/** Lists, opens, changes and deletes the stored chats of one person. */
+import {
+  idIn,
+  isFileId,
+  type Json,
+  limits,
+  nameIn,
+  spaceOf,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
+import type { FastifyRequest } from "fastify";
+import { z } from "zod";
+import { hasOnlyGrant } from "../../../api/http/access-check.ts";
+import { validateBounded } from "../../../api/http/body-bounds.ts";
+import { sendError } from "../../../api/http/error-answers.ts";
+import { sendFile } from "../../../api/http/routes/file-routes.ts";
+import type { AdapterCall, ProtocolAdapter } from "../../../api/http/routes/protocol-routes.ts";
+import { Pace } from "../../../api/views/pace.ts";
+import { iso } from "../../../iso-time.ts";
+import { readChat } from "../../../rules/state/features/chats/chat-store.ts";
+import { readFileRecord } from "../../../rules/state/features/files/files.ts";
+import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
+import { keys } from "../../../rules/state/records/keys.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { readChatHeaders } from "../../chats/chat-request.ts";
+import { waitsForStaff } from "../../parts/questions.ts";
+import { Session } from "../../session/session.ts";
+import { addressFiles, verifyGrant } from "./file-address.ts";
+import { readMessagePage } from "./opened-chat.ts";
+import { hashChatOwner, StoredChat } from "./stored-chat.ts";
+
+export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
+  const current =
+    (operation: (ports: AdapterPorts, call: AdapterCall) => Promise<unknown>) =>
+    async (call: AdapterCall) => {
+      await ports.reads.current();
+      // A browser must not keep one person's chats for the next.
+      void call.reply.header("cache-control", "private, no-store");
+      return operation(ports, call);
+    };
+  const operations = { listChats, getChat, changeChat, removeChat, getChatFile };
+  return {
+    operations: Object.fromEntries(
+      Object.entries(operations).map(([name, operation]) => [name, current(operation)]),
+    ),
+    sendError,
+  };
+}
+
+const PAGE_MAX = 100;
+/** Proxies close a connection that is silent for a minute. */
+const FOLLOW_MS = 25_000;
+
+const whose = z.strictObject({ user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional() });
+const limit = z.coerce.number().int().min(1).max(PAGE_MAX).default(50);
+const listQuery = whose.extend({
+  limit,
+  archived: z.enum(["true", "false"]).optional(),
+  after: z
+    .string()
+    .regex(/^\d{16}\.[0-9a-f]{64}$/, "must be `next` of the previous page")
+    .optional(),
+});
+const openQuery = whose.extend({
+  limit,
+  before: z.string().optional(),
+  since: z.coerce.number().int().min(0).optional(),
+});
+const fileQuery = whose.extend({ grant: z.string().optional() });
+const changes = z.strictObject({
+  title: z.string().trim().min(1).max(limits.CHAT_TITLE_LENGTH_MAX).optional(),
+  archived: z.boolean().optional(),
+  metadata: z
+    .record(z.string(), z.unknown())
+    .transform((metadata) => JSON.stringify(metadata))
+    .refine(
+      (json) => utf8Length(json) <= limits.CHAT_FORM_BYTES_MAX,
+      `may have ${limits.CHAT_FORM_BYTES_MAX} bytes`,
+    )
+    .optional(),
+  head: z.string().optional(),
+});
+
+function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
+  const parsed = validateBounded(schema, given);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw new TriadError(
+    "TRIAD_BAD_REQUEST",
+    `${issue?.path.join(".") || whole}: ${issue?.message}.`,
+  );
+}
+
+/** A server sets the header, and a page may have written the query. */
+const readUser = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
+  readChatHeaders(headers).user ?? inQuery;
+
+function getStoredChat(
+  ports: AdapterPorts,
+  request: FastifyRequest,
+  { user }: z.output<typeof whose> = read(whose, request.query, "query"),
+): StoredChat {
+  return new StoredChat(
+    ports,
+    request.caller,
+    readUser(request, user),
+    (request.params as { readonly chat: string }).chat,
+  );
+}
+
+function toChatView({
+  id,
+  title,
+  titledBy,
+  archived,
+  metadata,
+  createdAt,
+  updatedAt,
+  version,
+}: ChatRecord): object {
+  const times = { createdAt: iso(createdAt), updatedAt: iso(updatedAt) };
+  return {
+    id,
+    title,
+    ...(titledBy === "pending" ? { titlePending: true } : {}),
+    archived,
+    metadata: JSON.parse(metadata) as Json,
+    ...times,
+    version,
+  };
+}
+
+async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
+  const query = read(listQuery, request.query, "query");
+  const user = readUser(request, query.user);
+  if (user === undefined && request.caller.subject === undefined)
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      "Only a user has a list of chats. Name one in the header Triad-User, or in `user`.",
+    );
+  const prefix = keys.listedChats(
+    hashChatOwner(ports, request.caller, user),
+    query.archived === "true",
+  );
+  const listed = [
+    ...ports.state.last(
+      prefix,
+      query.limit + 1,
+      query.after === undefined ? undefined : prefix + query.after,
+    ),
+  ];
+  const page = listed.slice(0, query.limit);
+  const chats = page.flatMap(([, one]) => readChat(ports.state, one.key) ?? []).map(toChatView);
+  return {
+    chats,
+    ...(listed.length > page.length ? { next: page.at(-1)?.[0].slice(prefix.length) } : {}),
+  };
+}
+
+async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
+  const query = read(openQuery, request.query, "query");
+  const chat = getStoredChat(ports, request, query);
+  if (chat.found().version === query.since)
+    await waitUntil(ports, () => chat.record()?.version !== query.since, signal);
+  const record = chat.found();
+  const page = await readMessagePage(ports, chat, record, {
+    ...query,
+    reader: {
+      files: addressFiles(ports, request, chat),
+      mayAnswer: (question) => new Session(ports, request.caller).mayAnswer(question, chat.user),
+    },
+  }).catch((error: unknown) => {
+    chat.found(); // It may have been deleted meanwhile.
+    throw error;
+  });
+  return { ...toChatView(record), ...page };
+}
+
+/** Resolves when the state fulfils the condition, or after FOLLOW_MS. */
+async function waitUntil(
+  { onApplied, clock }: AdapterPorts,
+  holds: () => boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const end = (): void => resolve();
+  const stops = [onApplied(() => holds() && end()), clock.schedule(FOLLOW_MS, end)];
+  signal.addEventListener("abort", end, { once: true });
+  if (!signal.aborted && !holds()) await promise;
+  for (const stop of stops) stop();
+}
+
+async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
+  const { head: message, ...fields } = read(changes, request.body, "body");
+  const chat = getStoredChat(ports, request);
+  chat.found();
+  const head = message === undefined ? undefined : chat.find(message)?.task.id;
+  if (message !== undefined && head === undefined)
+    throw new TriadError("TRIAD_BAD_REQUEST", "`head` is no message of this chat.");
+  const given = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(
+    ([, value]) => value !== undefined,
+  );
+  await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(given) });
+  return toChatView(chat.found());
+}
+
+async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
+  const { state, commands, files } = ports;
+  const { who } = request.caller;
+  const chat = getStoredChat(ports, request);
+  const conversation = chat.found().branches[0]?.conversation ?? "";
+  const pace = new Pace();
+  const cancelled: string[] = [];
+  // The newest first, so that no queued task begins.
+  for (const task of chat.tasks()) {
+    if (task.phase !== "ended") cancelled.push((await commands.cancel(task.id, who)).task);
+    if (pace.took()) await pace.rest();
+  }
+  const { deletedChatKeepsSignals } = chat.defaults();
+  const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
+  const listUndoing = () =>
+    cancelled.flatMap((id) => state.task(id) ?? []).filter(({ phase }) => phase !== "ended");
+  await waitUntil(ports, () => listUndoing().every((task) => waitsForStaff(state, task)), signal);
+  const [undoing] = listUndoing();
+  // Without its records, nobody could finish the undo.
+  if (undoing !== undefined)
+    throw new TriadError(
+      "TRIAD_CONVERSATION_BUSY",
+      "The chat is stopped, and its work is still being undone. Delete it again later.",
+      { task: undoing.id },
+    );
+  await files.garbage.after(conversation, () => commands.forget(conversation, who, scope));
+  return { id: chat.id };
+}
+
+async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall): Promise<unknown> {
+  const { state } = ports;
+  const { file: name } = request.params as { readonly file: string };
+  const { grant = "", ...query } = read(fileQuery, request.query, "query");
+  const chat = hasOnlyGrant(request)
+    ? readChat(state, verifyGrant(ports, grant, name))
+    : getStoredChat(ports, request, query).found();
+  const { branches = [], head = "" } = chat ?? {};
+  const id = idIn(spaceOf(head), nameIn(name));
+  const isOwn =
+    isFileId(name) &&
+    branches.some(({ conversation }) => state.get(keys.heldFile(conversation, id)) !== undefined);
+  const file = isOwn ? readFileRecord(state, id) : undefined;
+  if (file === undefined)
+    throw new TriadError("TRIAD_FILE_NOT_FOUND", "This chat has no such file.");
+  return sendFile(reply, file, await ports.files.read(file));
+}

@@ -1,0 +1,121 @@
+/**
+ * Keeps a user's message as the page has sent it. The task has its text and its files, so the form
+ * has only the lengths and the ids.
+ */
+import {
+  type ChatReply,
+  FILE_URL_PREFIX,
+  limits,
+  nameIn,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
+import type { UIMessage } from "ai";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import type { Said } from "../../chats/chat-request.ts";
+import { wrapImported } from "../../chats/history.ts";
+
+interface FormPart {
+  readonly type: string;
+  readonly text?: string | number | undefined;
+  readonly url?: unknown;
+}
+
+interface Form {
+  readonly parts: readonly FormPart[];
+  readonly metadata?: unknown;
+  /** The ids of the last messages of the history that came with it. */
+  readonly earlier?: readonly string[];
+  /** Of a typed answer: the ids of the questions that were open. */
+  readonly open?: readonly string[];
+}
+
+/** A message of the history that a chat's first task has brought along. */
+export interface EarlierSaid extends Said {
+  readonly id: string;
+}
+
+/** @throws TriadError TRIAD_BODY_TOO_LARGE */
+export function encodeMessageForm(
+  { parts, metadata }: Form,
+  { files = [] }: Said,
+  history: readonly EarlierSaid[],
+  open?: readonly string[],
+): string {
+  const addresses = files
+    .map(({ hash, isLinked }) => (isLinked ? {} : { url: `${FILE_URL_PREFIX}${hash}` }))
+    .values();
+  const short = parts.map((part) => ({
+    ...part,
+    ...(typeof part.text === "string" ? { text: part.text.length } : {}),
+    ...(part.type === "file" ? addresses.next().value : {}),
+  }));
+  const earlier = history
+    .filter((one) => one.text !== "" || one.files !== undefined)
+    .slice(1 - limits.OBSERVATIONS_MAX);
+  const form = JSON.stringify({
+    parts: short,
+    metadata,
+    open,
+    ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }),
+  });
+  if (utf8Length(form) <= limits.CHAT_FORM_BYTES_MAX) return form;
+  throw new TriadError(
+    "TRIAD_BODY_TOO_LARGE",
+    `Beside its texts and files, a message may have ${limits.CHAT_FORM_BYTES_MAX} bytes.`,
+  );
+}
+
+/** Its files have their ids as `url`. */
+export function decodeMessageForm(id: string, form: string, text: string): UIMessage {
+  const { parts, metadata } = JSON.parse(form) as Form;
+  let at = 0;
+  const whole = parts.map((part) => {
+    if (typeof part.text !== "number") return part;
+    at += part.text;
+    return { ...part, text: text.slice(at - part.text, at) };
+  });
+  return {
+    id,
+    role: "user",
+    parts: whole as UIMessage["parts"],
+    ...(metadata === undefined ? {} : { metadata }),
+  };
+}
+
+/** The questions whose answers have come after this typed one. */
+export const listLaterAnswers = ({ question, form, complaint }: ChatReply): readonly string[] => [
+  question,
+  ...((complaint === undefined ? undefined : (JSON.parse(form) as Form).open) ?? []),
+];
+
+export const getUserMessageId = (state: StateReader, task: string): string =>
+  readChatMessage(state, task).message ?? `message-${task}`;
+
+/** The message that has opened the task. */
+export function readUserMessage(state: StateReader, task: string): UIMessage {
+  const { input = "", files = [] } = state.input(task) ?? {};
+  const attached = files.map(({ id, name, type }) => ({
+    type: "file",
+    mediaType: type,
+    filename: name,
+    url: FILE_URL_PREFIX + nameIn(id),
+  }));
+  const { form = JSON.stringify({ parts: [...attached, { type: "text", text: input.length }] }) } =
+    readChatMessage(state, task);
+  return decodeMessageForm(getUserMessageId(state, task), form, input);
+}
+
+/** The history that came with the task, as its agent has got it. */
+export function readImportedMessages(state: StateReader, task: string): readonly EarlierSaid[] {
+  const { observations = [], imported = [] } = state.input(task) ?? {};
+  if (observations.length + imported.length === 0) return [];
+  const { earlier = [] } = JSON.parse(readChatMessage(state, task).form ?? "{}") as Partial<Form>;
+  const observed = observations.map(({ by, text }, n) => ({
+    by,
+    text,
+    id: earlier[n + earlier.length - observations.length] ?? `earlier-${n}`,
+  }));
+  return [...imported.map(wrapImported), ...observed];
+}

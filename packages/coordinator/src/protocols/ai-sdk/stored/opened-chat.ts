@@ -1,0 +1,235 @@
+/**
+ * The messages of a stored chat, as its page saw them. The code that streams them makes their
+ * chunks, and the AI SDK joins these as `useChat` does.
+ */
+import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
+import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
+import { nextIteration } from "../../../api/views/pace.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import { waitsForPeople } from "../../../rules/state/conversations/conversation-order.ts";
+import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { NO_USAGE } from "../../../rules/state/store/usage.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { createNoticeParts } from "../../chats/chat-parts.ts";
+import { hideStaffQuestions } from "../../parts/staff-questions.ts";
+import { readTaskParts } from "../../parts/task-parts.ts";
+import { withAddress } from "./file-address.ts";
+import {
+  decodeMessageForm,
+  getUserMessageId,
+  listLaterAnswers,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
+import { createAnswerId } from "../chunks/page-ids.ts";
+import {
+  choosePageDetail,
+  type PageMessage,
+  type PageReader,
+  streamMessageChunks,
+} from "../chunks/page-message.ts";
+import { getPageMessage, type StoredChat } from "./stored-chat.ts";
+
+export interface MessagePage {
+  /** The oldest first. */
+  readonly messages: readonly UIMessage[];
+  /**
+   * For each message of the user that has other versions: the `head` that shows each, and which one
+   * is shown.
+   */
+  readonly versions: readonly {
+    readonly message: string;
+    readonly heads: readonly string[];
+    readonly shown: number;
+  }[];
+  /** As `before`, it gets the earlier messages. */
+  readonly next?: string;
+  /** The last answer is still being written. */
+  readonly running: boolean;
+  /** Why the last answer has failed. */
+  readonly error?: string;
+}
+
+export interface PageQuery {
+  readonly before?: string | undefined;
+  /** Of tasks. Each has a message of the user and an answer. */
+  readonly limit: number;
+  readonly reader: PageReader;
+}
+
+/** A page ends early once its messages have this much JSON. */
+const LENGTH_MAX = 4 * 1024 * 1024;
+
+/** @throws TriadError */
+export async function readMessagePage(
+  ports: AdapterPorts,
+  chat: StoredChat,
+  record: ChatRecord,
+  query: PageQuery,
+): Promise<MessagePage> {
+  const head = chat.head();
+  const running =
+    head !== undefined &&
+    head.phase !== "ended" &&
+    !(head.status === "waiting" && waitsForPeople(ports.state, head));
+  const messages: UIMessage[] = [];
+  const versions: MessagePage["versions"][number][] = [];
+  const more: { next?: string; error?: string } = {};
+  let [tasks, length] = [0, 0];
+  for (const task of chat.path(
+    query.before === undefined ? head : findPreviousTask(chat, query.before),
+  )) {
+    if (!chat.shows(task)) continue;
+    const { messages: own, error } = await readExchange(ports, task, query.reader);
+    const isFirst = chat.parentOf(task) === undefined;
+    messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...own);
+    if (task.id === head?.id && error !== undefined) more.error = error;
+    const leaves = chat.versionsOf(task, record);
+    const heads = leaves.map(({ id }) => createAnswerId({ task: id, mark: "" }));
+    const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
+    if (heads.length > 0)
+      versions.unshift({ message: getUserMessageId(ports.state, task.id), heads, shown });
+    length += JSON.stringify(own).length;
+    if (!isFirst && (++tasks === query.limit || length > LENGTH_MAX)) {
+      more.next = createAnswerId({ task: task.id, mark: "" });
+      break;
+    }
+    await nextIteration();
+  }
+  return { messages, versions, running, ...more };
+}
+
+function findPreviousTask(chat: StoredChat, message: string): TaskRecord | undefined {
+  const found = chat.find(message);
+  if (found === undefined)
+    throw new TriadError("TRIAD_BAD_REQUEST", "`before` is no message of this chat.");
+  return chat.parentOf(found.task);
+}
+
+function readImportedHistory(
+  { state }: AdapterPorts,
+  { id: task }: TaskRecord,
+): readonly UIMessage[] {
+  const spoken = readImportedMessages(state, task).filter(
+    ({ by }) => by === "user" || by === "assistant",
+  );
+  return spoken.map(({ id, by, text, imported }) =>
+    imported === undefined
+      ? {
+          id,
+          role: by as UIMessage["role"],
+          parts: [{ type: "text", text }],
+        }
+      : JSON.parse(imported.shown),
+  );
+}
+
+/** The user's message and the answer. Each typed answer to a question adds two more. */
+async function readExchange(
+  ports: AdapterPorts,
+  { id }: TaskRecord,
+  reader: PageReader,
+): Promise<Joined> {
+  const { notice, replies = [] } = readChatMessage(ports.state, id);
+  const parts = [
+    ...createNoticeParts(notice),
+    ...(
+      await collectItems(
+        hideStaffQuestions(readTaskParts(id, ports, choosePageDetail(ports.state, id))),
+      )
+    ).map(asAsked),
+  ];
+  const addressed = (message: UIMessage): UIMessage => ({
+    ...message,
+    parts: message.parts.map((part) => withAddress(part, reader.files)),
+  });
+  const messages: UIMessage[] = [];
+  let error: string | undefined;
+  for (const [n, reply] of [undefined, ...replies].entries()) {
+    messages.push(
+      addressed(
+        reply === undefined
+          ? readUserMessage(ports.state, id)
+          : decodeMessageForm(reply.message, reply.form, reply.text),
+      ),
+    );
+    const own = takePartsUntil(parts, replies[n]);
+    const answer = await joinChunks(
+      streamMessageChunks(
+        endAtQuestions(own),
+        repeatOpenQuestion(getPageMessage(ports, id, reply), own),
+        reader,
+      ),
+    );
+    messages.push(...answer.messages);
+    error = answer.error;
+  }
+  return { messages, error };
+}
+
+/**
+ * A stream hides a call that has its answer, so that the page does not run it again (U3 in
+ * ui-chunks.ts). No page runs the calls of an opened chat.
+ */
+function asAsked(part: AnyPart): AnyPart {
+  if (part.type !== "question" || part.tool === undefined) return part;
+  return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
+}
+
+/** What the page had when the person typed this. */
+function takePartsUntil(
+  parts: readonly AnyPart[],
+  next: ChatReply | undefined,
+): readonly AnyPart[] {
+  if (next === undefined) return parts;
+  const end = parts.findIndex(
+    ({ type, ...part }) =>
+      type === "waits" ||
+      type === "end" ||
+      (type === "answer" && "id" in part && listLaterAnswers(next).includes(part.id)),
+  );
+  return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
+}
+
+/** A stream holds questions back until nothing else runs. An opened chat can't wait for that. */
+function endAtQuestions(parts: readonly AnyPart[]): readonly AnyPart[] {
+  const count = (wanted: string): number => parts.filter(({ type }) => type === wanted).length;
+  return count("question") > count("answer")
+    ? [...parts, { type: "waits", usage: NO_USAGE }]
+    : parts;
+}
+
+/** If a typed answer has not reached its question, the message after it has the question again. */
+function repeatOpenQuestion(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
+  const isOpen =
+    message.answered !== undefined &&
+    !parts.some((part) => part.type === "answer" && part.id === message.answered);
+  return isOpen ? { ...message, complaint: message.complaint ?? "" } : message;
+}
+
+async function collectItems<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+interface Joined {
+  readonly messages: readonly UIMessage[];
+  readonly error: string | undefined;
+}
+
+async function joinChunks(chunks: AsyncIterable<UIMessageChunk>): Promise<Joined> {
+  const all = await collectItems(chunks);
+  let messages: readonly UIMessage[] = [];
+  const stream = createUIMessageStream({
+    execute: ({ writer }) => {
+      for (const chunk of all) writer.write(chunk);
+    },
+    onEnd: (end) => {
+      messages = all.length === 0 ? [] : end.messages;
+    },
+  });
+  await stream.pipeTo(new WritableStream());
+  return { messages, error: all.find((chunk) => chunk.type === "error")?.errorText };
+}

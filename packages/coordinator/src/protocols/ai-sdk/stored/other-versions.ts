@@ -1,0 +1,33 @@
+/** What a new message does about the tasks of other versions of its chat. */
+import { limits, type RequestSender } from "@triad/protocol";
+import { Pace } from "../../../api/views/pace.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
+import { hasActed } from "../../chats/regenerated.ts";
+
+interface Choice {
+  /** The conversation of the chat's latest task, if it has one. */
+  readonly conversation: string | undefined;
+  /** The message cancels this task. */
+  isReplaced(task: TaskRecord): boolean;
+}
+
+/** @param others the newest first */
+export async function chooseOtherVersions(
+  state: StateReader,
+  others: Iterable<TaskRecord>,
+  { conversation, isReplaced }: Choice,
+): Promise<RequestSender["otherVersions"]> {
+  if (!getRequestDefaults(state, conversation).editReplacesTasks) return undefined;
+  const replaced: string[] = [];
+  const reported: string[] = [];
+  const pace = new Pace();
+  for (const task of others) {
+    if (isReplaced(task) && replaced.length < limits.OTHER_VERSIONS_MAX) replaced.push(task.id);
+    const hasRoom = reported.length < limits.OTHER_VERSIONS_MAX;
+    if (hasRoom && (task.phase !== "ended" || hasActed(state, task))) reported.push(task.id);
+    if (pace.took()) await pace.rest();
+  }
+  return replaced.length + reported.length === 0 ? undefined : { replaced, reported };
+}

@@ -1,0 +1,269 @@
+/**
+ * Finds a stored chat by its id and its person, and the messages in its tree
+ * (rules/state/features/chats/chats.ts).
+ */
+import {
+  type ChatReply,
+  chatTitleOf,
+  type Defaults,
+  encodeCanonical,
+  TriadError,
+} from "@triad/protocol";
+import type { Caller } from "../../../api/access/guard.ts";
+import { reaches } from "../../../api/access/owners.ts";
+import { listOtherVersions } from "../../../rules/state/features/chats/chat-branches.ts";
+import {
+  findTaskChat,
+  readChat,
+  readChatMessage,
+  readTaskAt,
+} from "../../../rules/state/features/chats/chat-store.ts";
+import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import { identifyOwner } from "../../chats/chat-request.ts";
+import { isSentAgain } from "../message-digest.ts";
+import {
+  decodeMessageForm,
+  getUserMessageId,
+  listLaterAnswers,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
+import { createAnswerId, createMark, parseAnswerId } from "../chunks/page-ids.ts";
+import type { PageMessage } from "../chunks/page-message.ts";
+import type { SentMessage } from "../ui-messages.ts";
+
+type Ports = Pick<AdapterPorts, "state" | "sha256">;
+
+/** So many tasks are searched for an open question. */
+const LATEST = 64;
+const TRIES_MAX = 16;
+
+export interface FoundMessage {
+  readonly task: TaskRecord;
+  /** The message is this typed answer, or the agent's message after it. */
+  readonly reply?: ChatReply;
+  /** The message came as history with the task. This is its place there. */
+  readonly earlier?: number;
+}
+
+/**
+ * The digest of the person whose list it is. Staff who have signed in and name another user don't
+ * get that person's chats.
+ */
+export function hashChatOwner(
+  { sha256 }: Ports,
+  caller: Caller,
+  user: string | undefined = caller.name,
+): string {
+  const owner = user !== undefined && user === caller.name ? [caller.space] : identifyOwner(caller);
+  return sha256(encodeCanonical(["chats", owner, user?.toWellFormed() ?? ""]));
+}
+
+/** The agent's message after a typed answer, or its first one. */
+export function getPageMessage(
+  { sha256 }: Ports,
+  task: string,
+  reply: ChatReply | undefined,
+): PageMessage {
+  if (reply === undefined) return { task, mark: "" };
+  return {
+    task,
+    mark: createMark(sha256(encodeCanonical([task, reply.message]))),
+    answered: reply.question,
+    complaint: reply.complaint,
+    laterAnswers: listLaterAnswers(reply),
+  };
+}
+
+/** A try fails if another message of the chat was faster. */
+export async function retryOnConflict<T>(
+  { reads }: AdapterPorts,
+  addMessage: () => Promise<T>,
+): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await addMessage();
+    } catch (error) {
+      const isConflict = error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT";
+      if (!isConflict || tries === TRIES_MAX) {
+        throw error;
+      }
+    }
+    await reads.current();
+  }
+}
+
+export class StoredChat {
+  readonly id: string;
+  readonly key: string;
+  readonly user: string | undefined;
+  private readonly list: string;
+  private readonly ports: Ports;
+  private readonly caller: Caller;
+
+  constructor(ports: Ports, caller: Caller, user: string | undefined, id: string) {
+    this.ports = ports;
+    this.caller = caller;
+    this.id = id;
+    this.user = user;
+    this.list = hashChatOwner(ports, caller, user);
+    this.key = ports.sha256(encodeCanonical([this.list, id.toWellFormed()]));
+  }
+
+  record(): ChatRecord | undefined {
+    return readChat(this.ports.state, this.key);
+  }
+
+  /** @throws TriadError TRIAD_CHAT_NOT_FOUND */
+  found(): ChatRecord {
+    const chat = this.record();
+    if (chat === undefined) throw new TriadError("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
+    return chat;
+  }
+
+  /** What makes its record, if this is its first message. */
+  names(text: string): Pick<ChatRecord, "key" | "list" | "id" | "title"> {
+    return { key: this.key, list: this.list, id: this.id, title: chatTitleOf(text) };
+  }
+
+  head(): TaskRecord | undefined {
+    const head = this.record()?.head;
+    return head === undefined ? undefined : this.ports.state.task(head);
+  }
+
+  /** The defaults for the chat's next request. During a canary, they depend on the chat. */
+  defaults(): Defaults {
+    return getRequestDefaults(this.ports.state, this.head()?.conversation);
+  }
+
+  /** Undefined if it is a task of another chat. */
+  task(id: string): TaskRecord | undefined {
+    const task = this.ports.state.task(id);
+    return findTaskChat(this.ports.state, task)?.key === this.key ? task : undefined;
+  }
+
+  parentOf({ conversation, place }: TaskRecord): TaskRecord | undefined {
+    const { state } = this.ports;
+    const before = readTaskAt(state, conversation, place - 1);
+    if (before !== undefined) return before;
+    const after = this.record()?.branches.find(
+      (branch) => branch.conversation === conversation,
+    )?.after;
+    return after === undefined ? undefined : state.task(after);
+  }
+
+  /** From this task back to the chat's first one. */
+  *path(last: TaskRecord | undefined): Generator<TaskRecord> {
+    for (let task = last; task !== undefined; task = this.parentOf(task)) yield task;
+  }
+
+  /** The last tasks of the shown branch, the oldest first. */
+  latest(): readonly TaskRecord[] {
+    const found: TaskRecord[] = [];
+    for (const task of this.path(this.head())) if (found.unshift(task) === LATEST) break;
+    return found.filter((task) => this.shows(task));
+  }
+
+  /** Staff may have put another user's task into one of its conversations. */
+  shows(task: TaskRecord): boolean {
+    return reaches(this.caller, { task });
+  }
+
+  /** The tasks that are not on the way to this one, the newest first. */
+  *otherVersions(last: TaskRecord | undefined): Generator<TaskRecord> {
+    const record = this.record();
+    if (record === undefined) return;
+    for (const task of listOtherVersions(this.ports.state, record, last))
+      if (this.shows(task)) yield task;
+  }
+
+  /** Those of them that have not ended. */
+  openElsewhere(last: TaskRecord | undefined): readonly string[] {
+    if (this.record()?.open === 0) return [];
+    return [...this.otherVersions(last)]
+      .filter(({ phase }) => phase !== "ended")
+      .map(({ id }) => id);
+  }
+
+  /** The tasks of all branches, the newest first. */
+  *tasks(): Generator<TaskRecord> {
+    const { state } = this.ports;
+    for (const { conversation } of this.record()?.branches.toReversed() ?? []) {
+      for (
+        let task = this.leafOf(conversation);
+        task !== undefined;
+        task = readTaskAt(state, conversation, task.place - 1)
+      )
+        yield task;
+    }
+  }
+
+  /**
+   * The last task of each branch that has another message at the place of this task, and of the
+   * task's own. The oldest first.
+   */
+  versionsOf(task: TaskRecord, { branches }: ChatRecord): readonly TaskRecord[] {
+    const parent = this.parentOf(task);
+    const goesOn = (conversation: string): boolean =>
+      conversation === parent?.conversation &&
+      readTaskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
+    const forks = branches.filter(
+      ({ conversation, after }) => after === parent?.id || goesOn(conversation),
+    );
+    return forks.length < 2
+      ? []
+      : forks.flatMap(({ conversation }) => this.leafOf(conversation) ?? []);
+  }
+
+  /** An edit may keep the id of a message. The one in the shown branch comes first. */
+  find(id: string): FoundMessage | undefined {
+    const answered = parseAnswerId(id);
+    const named = answered === undefined ? undefined : this.task(answered);
+    for (const tasks of named === undefined ? [this.path(this.head()), this.tasks()] : [[named]]) {
+      for (const task of tasks) {
+        const found = this.findIn(task, id);
+        if (found !== undefined && this.shows(task)) return found;
+      }
+    }
+    return undefined;
+  }
+
+  /** Whether the user's message is as it first arrived. Of a history, too little may be kept. */
+  isUnchanged({ task, reply, earlier }: FoundMessage, sent: SentMessage): boolean {
+    const { state } = this.ports;
+    if (earlier !== undefined) return false;
+    const first =
+      reply === undefined
+        ? readUserMessage(state, task.id)
+        : decodeMessageForm(reply.message, reply.form, reply.text);
+    return isSentAgain(state, task.id, first, sent);
+  }
+
+  private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
+    const { state } = this.ports;
+    const { replies = [] } = readChatMessage(state, task.id);
+    if (
+      id === getUserMessageId(state, task.id) ||
+      id === createAnswerId({ task: task.id, mark: "" })
+    )
+      return { task };
+    const reply = replies.find(
+      (one) =>
+        id === one.message || id === createAnswerId(getPageMessage(this.ports, task.id, one)),
+    );
+    if (reply !== undefined) return { task, reply };
+    const earlier =
+      task.place === 1
+        ? readImportedMessages(state, task.id).findIndex((one) => one.id === id)
+        : -1;
+    return earlier < 0 ? undefined : { task, earlier };
+  }
+
+  leafOf(conversation: string): TaskRecord | undefined {
+    const { state } = this.ports;
+    return readTaskAt(state, conversation, state.conversation(conversation)?.opened ?? 0);
+  }
+}

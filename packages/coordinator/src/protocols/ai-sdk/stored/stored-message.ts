@@ -1,0 +1,517 @@
+/**
+ * Finds the task for a message of a stored chat. Triad has the history, so only the request's last
+ * message counts.
+ *
+ * - S1: A message follows the chat's head, or the message in `parentId`. An edit and a regenerate
+ *   follow what came before the message that they name. A known message with another text or other
+ *   files is an edit, whatever the request calls it.
+ * - S2: It goes on in the conversation of the task that it follows, if that is the newest one
+ *   there. Otherwise it begins a branch.
+ * - S3: While the head has a question that the sender may answer, a message is the answer.
+ * - S4: The same id with the same content gets the same task. A regenerate never repeats a tool
+ *   without a word (chats/regenerated.ts).
+ * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
+ *   takes the sent history, once.
+ * - S6: A route has the history itself. Its messages say what a task follows (the folder route).
+ */
+
+import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
+import { checkSpeakers } from "../../../api/access/chat-rules.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import {
+  type AskedBefore,
+  findAnswered,
+  listOpenAsked,
+  listQuestions,
+} from "../../chats/asked-before.ts";
+import type { ChatRequest, Said } from "../../chats/chat-request.ts";
+import { ChatMessage, type ChatTask, getTaskInput, OVERTAKEN } from "../../chats/chats.ts";
+import { findTasksByDigest } from "../../chats/earlier-task.ts";
+import {
+  filterSystemMessages,
+  findUnheardMessages,
+  wasTold,
+  wrapImported,
+} from "../../chats/history.ts";
+import { hasWorked, planRegeneration } from "../../chats/regenerated.ts";
+import { isInstructed } from "../../chats/unfinished-task.ts";
+import { listOpenQuestions } from "../../parts/questions.ts";
+import { Session } from "../../session/session.ts";
+import { findBranchPoint } from "./branch-point.ts";
+import { importMessages, noteReplacedCalls } from "./imported-chat.ts";
+import {
+  type EarlierSaid,
+  encodeMessageForm,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
+import { chooseOtherVersions } from "./other-versions.ts";
+import { isAboutCall, PageAnswers } from "../page-answer.ts";
+import { PageChat } from "../page-kept/page-chat.ts";
+import { parseAnswerId } from "../chunks/page-ids.ts";
+import type { PageMessage } from "../chunks/page-message.ts";
+import { findRoutePlace, type RoutePlace } from "../route/known-messages.ts";
+import { planShape } from "../route/plan-shape.ts";
+import { compareHistory, importLacking } from "../route/compat/route-history.ts";
+import {
+  type FoundMessage,
+  getPageMessage,
+  retryOnConflict,
+  type StoredChat,
+} from "./stored-chat.ts";
+import {
+  type RouteRequest,
+  readRouteMessage,
+  readUiMessage,
+  type SentMessage,
+  type UiRequest,
+} from "../ui-messages.ts";
+
+export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
+
+/** What a new task follows. */
+interface Position {
+  readonly after: TaskRecord | undefined;
+  /** What its conversation lacks. */
+  readonly history: readonly EarlierSaid[];
+  /** A branch that is no edit cancels nothing. */
+  readonly keepsOthers?: boolean;
+  /** Set if a route's messages are the history. */
+  readonly route?: RoutePlace | undefined;
+}
+
+/** Of the questions that are open when a message is typed. */
+const OPEN_KEPT = 16;
+const NOT_LAST =
+  "the last message is known, so its answer is shown again and no model reads the message before it; a new message must come last";
+const NO_EDIT =
+  "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
+
+export const nothingLeft = async (): Promise<void> => undefined;
+
+/** @throws TriadError if the request is refused */
+export async function takeStored(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  asked: UiRequest,
+): Promise<Taken> {
+  checkSpeakers(caller, asked.said);
+  if (chat.record() === undefined && asked.route === undefined)
+    await adopt(ports, caller, chat, asked);
+  return retryOnConflict(ports, () => {
+    const message = new StoredMessage(ports, caller, chat, asked);
+    return asked.route === undefined ? message.take() : message.takeFromRoute(asked.route);
+  });
+}
+
+/** Follows S5. A page that shows another answer as its last one has left that conversation. */
+async function adopt(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  { messages }: UiRequest,
+): Promise<void> {
+  const { state } = ports;
+  const last = new PageChat(ports, caller, chat.id)
+    .tasks(chat.user)
+    .findLast(({ user }) => user === chat.user);
+  const shown = messages.findLast(({ role }) => role === "assistant");
+  if (
+    last === undefined ||
+    (shown !== undefined &&
+      state.task(parseAnswerId(shown.id) ?? "")?.conversation !== last.conversation)
+  )
+    return;
+  const [first = { task: last.id }] = state.conversationTasks(last.conversation);
+  await ports.commands.write({
+    type: "AdoptChat",
+    ...chat.names(state.input(first.task)?.input ?? ""),
+    task: last.id,
+  });
+}
+
+class StoredMessage {
+  private readonly ports: AdapterPorts;
+  private readonly caller: ChatRequest["caller"];
+  private readonly chat: StoredChat;
+  private readonly asked: UiRequest;
+  private readonly head: TaskRecord | undefined;
+  /** The message that an edit or a regenerate names. */
+  private readonly named: FoundMessage | undefined;
+  /** The task that this very message has opened before. */
+  private readonly repeated: TaskRecord | undefined;
+  private readonly sent: SentMessage;
+  private readonly said: Said;
+
+  constructor(
+    ports: AdapterPorts,
+    caller: ChatRequest["caller"],
+    chat: StoredChat,
+    asked: UiRequest,
+  ) {
+    const { again, messageId, messages } = asked;
+    const last = messages.at(-1);
+    this.ports = ports;
+    this.caller = caller;
+    this.chat = chat;
+    this.asked = asked;
+    this.head = chat.head();
+    const found = asked.route === undefined ? this.findLast(last?.id ?? messageId) : undefined;
+    const isSame = found !== undefined && (last === undefined || chat.isUnchanged(found, last));
+    const replaced = again || messageId === undefined ? undefined : chat.find(messageId);
+    this.named = replaced ?? (again || !isSame ? found : undefined);
+    this.repeated = isSame && found.reply === undefined ? found.task : undefined;
+    // The page's copy may be redacted, or have its files at addresses that Triad does not fetch.
+    const sent =
+      isSame && (found.reply === undefined || last === undefined)
+        ? readUserMessage(ports.state, found.task.id)
+        : last;
+    if (sent === undefined)
+      throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
+    this.sent = sent;
+    const read = asked.route === undefined ? readUiMessage : readRouteMessage;
+    this.said = { ...read(sent), name: sent.id };
+  }
+
+  /** A regenerate need not name a message. */
+  private findLast(id: string | undefined): FoundMessage | undefined {
+    const { chat, head } = this;
+    if (id !== undefined) return chat.find(id);
+    return head !== undefined && chat.shows(head) ? { task: head } : undefined;
+  }
+
+  async take(): Promise<Taken> {
+    const { asked, named, repeated, head, sent } = this;
+    const { state } = this.ports;
+    const known = findTasksByDigest(state, this.request().sender.chat).filter(
+      ({ id }) => this.chat.task(id) !== undefined,
+    );
+    for (const task of [named?.task, head, ...known].filter((one) => one !== undefined)) {
+      const reply = readChatMessage(state, task.id).replies?.find(
+        ({ message }) => message === sent.id,
+      );
+      if (reply !== undefined) return this.repeatReply(task, reply);
+    }
+    if (named?.reply !== undefined) throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
+    if (asked.again && repeated !== undefined) return this.regenerate(repeated, known);
+    const same = known.at(-1);
+    if (same !== undefined) return this.repeat(same, known); // Follows S4.
+    const position = this.position();
+    const mayBeAnswer = named === undefined && position.after?.id === head?.id && !asked.hasClicked;
+    const question = mayBeAnswer ? this.questionOf(head) : undefined;
+    return head === undefined || question === undefined
+      ? this.open(position)
+      : this.reply(head, question); // Follows S3.
+  }
+
+  /** Follows S6. A message that comes again in another call asks for another answer. */
+  async takeFromRoute({ request, hasBegun }: RouteRequest): Promise<Taken> {
+    const { ports, chat, head, sent, asked } = this;
+    const { state } = ports;
+    const session = new Session(ports, this.caller);
+    const route = chat.defaults().routeOwnsHistory
+      ? await findRoutePlace(ports, chat, asked.messages)
+      : undefined;
+    const { repeated, after, lacking, isEdit } =
+      route === undefined
+        ? await compareHistory(ports, chat, asked.messages)
+        : { ...route, lacking: [] };
+    const reply = readChatMessage(state, repeated?.id ?? "").replies?.find(
+      ({ message }) => message === sent.id,
+    );
+    if (repeated !== undefined && reply !== undefined) return this.repeatReply(repeated, reply);
+    const { digest } = this.request(request).sender;
+    const tried = findTasksByDigest(state, digest).at(-1);
+    if (tried !== undefined) return this.repeat(tried, []);
+    if (hasBegun)
+      throw new TriadError("TRIAD_CHAT_NOT_FOUND", "The chat was deleted during its answer.");
+
+    // An edit cancels what it replaces. Without `route`, other messages begin a branch of their own.
+    const leavesHead =
+      repeated === undefined
+        ? route !== undefined
+        : repeated.id !== head?.id || !hasWorked(state, repeated);
+    if (head !== undefined && leavesHead && !isEdit) {
+      const hasEnded = await new PageAnswers(session, chat.user, [head], asked).endDroppedWaits();
+      if (hasEnded) {
+        return new StoredMessage(ports, this.caller, chat, asked).takeFromRoute({ request });
+      }
+    }
+
+    const { task: same, notice } = planRegeneration(
+      state,
+      repeated === undefined ? [] : [repeated],
+    );
+    if (same !== undefined) {
+      for (const id of isEdit ? chat.openElsewhere(repeated) : []) await session.cancel(id);
+      const taken = await this.showAgain(same, notice);
+      await session.note(digest, same);
+      const followsUnknown = asked.messages.at(-2)?.role === "user" && !route?.known.at(-2);
+      return route !== undefined && followsUnknown ? { ...taken, warnings: [NOT_LAST] } : taken;
+    }
+
+    const history = await importLacking(ports, chat, lacking);
+    if (head !== undefined && after?.id === head.id && route?.isNext !== false) {
+      const question = asked.hasClicked || lacking.length > 0 ? undefined : this.questionOf(head);
+      if (question !== undefined && !isAboutCall(state, question))
+        return this.reply(head, question);
+      await new PageAnswers(session, chat.user, [head], asked).declineCalls();
+    }
+    return this.open(
+      { after, history, route, keepsOthers: !isEdit && repeated === undefined },
+      request,
+      notice,
+    );
+  }
+
+  /** @param earlier the try that this one replaces */
+  private request(
+    earlier = "",
+    place?: ChatPlace,
+    otherVersions?: ChatRequest["otherVersions"],
+  ): ChatMessage {
+    const { caller, chat, said, asked } = this;
+    const body = [said.text, said.files?.map(({ hash }) => hash), earlier];
+    const names = { inBody: {}, inHeaders: { chat: chat.id, user: chat.user } };
+    return new ChatMessage(this.ports, {
+      caller,
+      body,
+      said: [said],
+      agent: asked.agent,
+      facts: asked.facts,
+      ...names,
+      idempotencyKey: said.name,
+      repeats: true,
+      hasPage: true,
+      place,
+      otherVersions,
+    });
+  }
+
+  /** Follows S1. A parent that is not known was refused, so the page has it alone. */
+  private position(): Position {
+    const { named, head, chat } = this;
+    const { parentId } = this.asked;
+    if (head === undefined) return { after: undefined, history: this.readFirstHistory() };
+    if (named !== undefined) return this.before(named);
+    if (parentId === null) return { after: undefined, history: [] };
+    const parent = parentId === undefined ? undefined : chat.find(parentId);
+    if (parent === undefined) return { after: head, history: [] };
+    if (parent.earlier !== undefined)
+      return this.before({ ...parent, earlier: parent.earlier + 1 });
+    if (
+      parent.reply?.message !==
+      readChatMessage(this.ports.state, parent.task.id).replies?.at(-1)?.message
+    )
+      throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
+    return { after: parent.task, history: [] };
+  }
+
+  /** Follows S5. If the server has the old messages, those of the page don't count. */
+  private readFirstHistory(): readonly EarlierSaid[] {
+    const { messages, oldMessages, messageId, parentId } = this.asked;
+    const sent = messages.slice(0, -1).map((one) => ({ ...readUiMessage(one), id: one.id }));
+    if (oldMessages === undefined) return sent;
+    // The first request may already be an edit or a regenerate.
+    const end = oldMessages.findIndex(
+      ({ id }, at) =>
+        id === this.sent.id || id === messageId || (oldMessages[at - 1]?.id ?? null) === parentId,
+    );
+    const kept = end < 0 ? oldMessages : oldMessages.slice(0, end);
+    checkSpeakers(
+      this.caller,
+      kept.map(({ role }) => ({ by: role })),
+    );
+    const replaced = importMessages(oldMessages.slice(kept.length));
+    const imported = [
+      ...importMessages(kept, this.chat.defaults()),
+      ...noteReplacedCalls(replaced),
+    ];
+    return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
+  }
+
+  private before({ task, earlier }: FoundMessage): Position {
+    const after = this.chat.parentOf(task);
+    if (after !== undefined) return { after, history: [] };
+    const history = readImportedMessages(this.ports.state, task.id);
+    const kept = history.slice(0, earlier);
+    const replaced = history.slice(kept.length).flatMap(({ imported }) => imported ?? []);
+    return { after, history: [...kept, ...noteReplacedCalls(replaced).map(wrapImported)] };
+  }
+
+  /**
+   * After an edit back to an earlier text, the page shows that branch again. If the first edit has
+   * cancelled its task, a new one runs.
+   */
+  private async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
+    const { notice } = readChatMessage(this.ports.state, task.id);
+    const isEdit = this.named !== undefined && this.head?.id !== task.id;
+    if (isEdit && this.chat.defaults().editReplacesTasks) {
+      if (task.status === "cancelled" || task.undoing !== undefined)
+        return this.open(this.position(), known.map(({ id }) => id).join());
+      for (const id of this.chat.openElsewhere(task))
+        await this.ports.commands.cancel(id, this.caller.who);
+    }
+    return isEdit
+      ? this.showAgain(task.id, notice)
+      : { task: task.id, mark: "", notice, left: nothingLeft };
+  }
+
+  private async regenerate(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
+    const { state } = this.ports;
+    const { tryDigest } = this.asked;
+    const [tried] = tryDigest
+      ? findTasksByDigest(state, this.request(tryDigest).sender.digest)
+      : [];
+    if (tried !== undefined) {
+      const { notice } = readChatMessage(state, tried.id);
+      return { task: tried.id, mark: "", notice, left: nothingLeft };
+    }
+
+    const tries = [...known.filter(({ id }) => id !== task.id), task];
+    const { task: same, notice } = planRegeneration(state, tries);
+    if (same !== undefined)
+      return this.showAgain(same, notice ?? readChatMessage(state, same).notice);
+    return this.open(this.before({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
+  }
+
+  private async showAgain(task: string, notice: string | undefined): Promise<Taken> {
+    const shownAgain = { task, ...(notice === undefined ? {} : { notice }) };
+    await this.ports.commands.write({
+      type: "ChangeChat",
+      chat: this.chat.key,
+      head: task,
+      shownAgain,
+    });
+    return { task, mark: "", notice, left: nothingLeft };
+  }
+
+  /** Follows S2. */
+  private async open(
+    { after, history: lacking, route, keepsOthers = false }: Position,
+    earlier?: string,
+    notice?: string,
+  ): Promise<Taken> {
+    const { state } = this.ports;
+    const { chat, head, sent, said } = this;
+    const goesOn =
+      after !== undefined && state.conversation(after.conversation)?.opened === after.place;
+    const branchPoint =
+      after === undefined || goesOn ? undefined : await findBranchPoint(state, after);
+    const upTo = (branchPoint ?? (after && state.conversation(after.conversation)))?.events ?? 0;
+    const plan = route && (await planShape(this.ports, chat, this.asked.messages, route, upTo));
+    const history = plan?.imported.map(wrapImported) ?? lacking;
+    const first = history.find(({ by }) => by === "user") ?? said;
+    const place: ChatPlace = {
+      ...chat.names(first.imported?.events[0]?.text ?? getTaskInput([first])),
+      message: sent.id,
+      form: encodeMessageForm(sent, said, history),
+      ...(head === undefined ? {} : { head: head.id }),
+      ...(notice === undefined ? {} : { notice }),
+      ...(branchPoint && { after: branchPoint }),
+      ...(plan && { shape: plan.shape }),
+    };
+    const steers =
+      goesOn && route?.isNext !== false && after.phase !== "ended" && isInstructed(state, after);
+    const where = goesOn
+      ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
+      : {};
+    const latest = chat.record()?.open === 0 ? [] : chat.latest();
+    const asking = new Map(
+      latest
+        .filter((one) => this.questionOf(one) !== undefined)
+        .map((one) => [one.id, listOpenAsked(state, one)]),
+    );
+    const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
+      conversation: this.head?.conversation,
+      isReplaced: ({ phase }) => !goesOn && !keepsOthers && phase !== "ended",
+    });
+    const task = await this.request(earlier, place, otherVersions).submit(
+      where,
+      after === undefined || plan ? history : [...this.toldAfter(after), ...history],
+      goesOn ? after.id : undefined,
+    );
+    // The conversation has taken the message as the answer to an earlier task's question with
+    // `inChat`.
+    const openBefore = asking.get(task) ?? [];
+    const question = findAnswered(state, openBefore) ?? openBefore[0];
+    if (question === undefined)
+      return { task, mark: "", notice, warnings: plan?.warnings, left: nothingLeft };
+    return this.noteReply(task, this.replyTo(question));
+  }
+
+  /**
+   * A server may send system messages with each request. Agents are told those that have changed.
+   */
+  private toldAfter(after: TaskRecord): readonly Said[] {
+    const { state } = this.ports;
+    const system = filterSystemMessages(this.asked.said);
+    return [
+      ...(system.length === 0 || wasTold(state, after, system) ? [] : system),
+      ...findUnheardMessages(state, after),
+    ];
+  }
+
+  private questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
+    if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
+    const session = new Session(this.ports, this.caller);
+    return [...listQuestions(this.ports.state, task)].find(
+      ([question]) => question.isOpen && session.mayAnswer(question, this.chat.user),
+    )?.[0];
+  }
+
+  private replyTo({ id: question }: AskedBefore): ChatReply {
+    const { sent, said } = this;
+    const open =
+      this.head &&
+      listOpenQuestions(this.ports.state, this.head)
+        .slice(0, OPEN_KEPT)
+        .map(({ id }) => id);
+    return {
+      message: sent.id,
+      form: encodeMessageForm(sent, said, [], open),
+      text: said.text,
+      question,
+    };
+  }
+
+  /** The log has the message first. So a repetition finds it, and never opens a task. */
+  private async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
+    const reply = this.replyTo(question);
+    const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
+    // The page still shows an earlier question, which somebody else has answered.
+    if (asks?.includes(question.id) === false)
+      return this.noteReply(task.id, { ...reply, complaint: OVERTAKEN });
+    const taken = await this.noteReply(task.id, reply);
+    const { complaint } = await this.request().answer(task, question);
+    return complaint === undefined ? taken : this.noteReply(task.id, { ...reply, complaint });
+  }
+
+  private async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
+    const { state } = this.ports;
+    if (
+      reply.text !== this.said.text ||
+      readChatMessage(state, task.id).replies?.at(-1)?.message !== reply.message
+    )
+      throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
+    if (this.named !== undefined)
+      await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
+    const [question] =
+      [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
+      [];
+    if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
+    return { ...getPageMessage(this.ports, task.id, reply), left: nothingLeft };
+  }
+
+  private async noteReply(task: string, reply: ChatReply): Promise<Taken> {
+    await this.ports.commands.write({
+      type: "ChangeChat",
+      chat: this.chat.key,
+      reply: { task, ...reply },
+    });
+    return { ...getPageMessage(this.ports, task, reply), left: nothingLeft };
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * The rules for the tasks of chat agents (docs/internals/chat-agents.md). Such an agent runs an
+ * application's own loop, and needs a route's request for that. From feature level 8 on.
+ */
+import type { Dispatch } from "@triad/protocol";
+import { type CommandResult, type EffectIntended, isAgentsDeed, isSleep } from "@triad/protocol";
+import type { ChatAgentRequest } from "@triad/protocol/internal";
+import { keys } from "../../records/keys.ts";
+import type { TaskRecord } from "../../records/records.ts";
+import { refuseCommand } from "../../store/application.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import {
+  findRootTask,
+  getWorkerVersion,
+  hasAgent,
+  readAgentManifest,
+} from "../../store/version-choice.ts";
+
+export function readChatRequestAt(
+  tx: StateReader,
+  conversation: string,
+  place: number,
+): ChatAgentRequest | undefined {
+  const listed = tx.get(keys.conversationTask(conversation, place));
+  return listed && tx.input(listed.task)?.chatRequest;
+}
+
+/** Returns why `client.runChat` can't reach this agent, or undefined if it can. */
+export function checkChatAgent(tx: StateReader, agent: string): string | undefined {
+  const manifest = tx.agent(agent)?.manifest;
+  if (manifest === undefined) {
+    return `the team has no agent "${agent}"`;
+  }
+  if (manifest.isChat !== true) {
+    return `"${agent}" is an agent of \`defineAgent\`, so call \`client.streamChat\``;
+  }
+  // A version with a chat agent has guardrails only on other agents. But two versions may run
+  // together, and in the other one this name may belong to an agent that must not be reached unchecked.
+  const isGuardedElsewhere = tx.workers().some((worker) => {
+    const version = getWorkerVersion(tx, worker);
+    return (
+      worker.state === "up" &&
+      worker.checksMessages === true &&
+      hasAgent(tx, version, agent) &&
+      readAgentManifest(tx, version, agent)?.isChat !== true
+    );
+  });
+  return isGuardedElsewhere
+    ? `another running version of the team has guardrails, and there "${agent}" is an agent of \`defineAgent\``
+    : undefined;
+}
+
+/** The page shows only the application's own chunks. So it would wait for ever for a question. */
+export function checkChatQuestion(
+  tx: StateReader,
+  task: TaskRecord,
+  intent: EffectIntended,
+): CommandResult | undefined {
+  if (intent.question === undefined || isSleep(intent) || task.undoing !== undefined) {
+    return undefined;
+  }
+  if (findRootTask(tx, task).isForChatAgent !== true) {
+    return undefined;
+  }
+  if (isAgentsDeed(intent)) {
+    const message = `the step ran again, and "${intent.name}" does not match its record; give that effect an \`id\``;
+    return refuseCommand("TRIAD_EFFECT_MISMATCH", message);
+  }
+  const message =
+    "nobody can be asked during the answer of a chat agent; for that, let an agent of `defineAgent` answer";
+  return refuseCommand("TRIAD_STEP_INVALID", message);
+}
+
+/** Where the text of a request is. Undefined if a part has been removed with an earlier task. */
+export function listChatSpans(
+  state: StateReader,
+  { conversation }: { readonly conversation: string },
+  request: ChatAgentRequest | undefined,
+): NonNullable<Dispatch["chat"]>["spans"] | undefined {
+  const spans = request?.spans.flatMap(({ place, pack, from, to }) => {
+    const owner = place === 0 ? request : readChatRequestAt(state, conversation, place);
+    const { text, body } = owner?.packs[pack] ?? {};
+    return body === undefined ? (text?.slice(from, to) ?? []) : { body, from, to };
+  });
+  return spans?.length === request?.spans.length ? spans : undefined;
+}

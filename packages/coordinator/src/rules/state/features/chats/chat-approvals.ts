@@ -1,0 +1,137 @@
+/**
+ * Lets a call that a chat agent's user has approved run once. The question ends one task, and the
+ * click opens another, perhaps in another chat. From feature level 8 on.
+ *
+ * - The task that has asked keeps the state. So deleting another chat reopens nothing, and without
+ *   that task there is no approval.
+ * - The AI SDK draws a new approval id in each start of a step. All ids of one call share its state.
+ */
+import type { CommandResult, EffectOutcome } from "@triad/protocol";
+import { CHAT_APPROVALS_MAX, type ChatApproval } from "@triad/protocol/internal";
+import type { AskedCall } from "../../records/chat-records.ts";
+import { keys } from "../../records/keys.ts";
+import type { TaskRecord } from "../../records/records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { readChatRequestAt } from "./chat-agents.ts";
+
+interface Found {
+  readonly asker: TaskRecord;
+  readonly asked: AskedCall;
+}
+
+const listAsked = (tx: StateReader, task: string): readonly AskedCall[] =>
+  tx.get(keys.askedCalls(task))?.calls ?? [];
+
+function findApproval(tx: StateReader, key: string): Found | undefined {
+  const listed = tx.get(keys.chatApproval(key));
+  const asker = listed && tx.task(listed.task);
+  const asked = asker && listAsked(tx, asker.id).findLast((one) => one.keys.includes(key));
+  return asker && asked && { asker, asked };
+}
+
+function putAsked({ tx }: Application, task: string, asked: AskedCall): void {
+  const others = listAsked(tx, task).filter(({ effect }) => effect !== asked.effect);
+  tx.put(keys.askedCalls(task), { calls: [...others, asked] });
+}
+
+export function isUnusedApproval(tx: StateReader, key: string): boolean {
+  const { asked } = findApproval(tx, key) ?? {};
+  return asked !== undefined && asked.use === undefined && asked.isDenied !== true;
+}
+
+export function denyApprovals(app: Application, denied: readonly string[]): void {
+  for (const key of denied) {
+    const found = findApproval(app.tx, key);
+    if (found !== undefined) {
+      putAsked(app, found.asker.id, { ...found.asked, isDenied: true });
+    }
+  }
+}
+
+export function removeApprovals({ tx }: Application, task: string): void {
+  for (const key of listAsked(tx, task).flatMap((asked) => asked.keys)) {
+    if (tx.get(keys.chatApproval(key))?.task === task) {
+      tx.remove(keys.chatApproval(key));
+    }
+  }
+  tx.remove(keys.askedCalls(task));
+}
+
+/** The reply to a `use` has the status `granted`, `closed`, or `used` with the known outcome. */
+export function applyChatApproval(
+  app: Application,
+  task: TaskRecord,
+  command: ChatApproval,
+): CommandResult {
+  return command.action === "ask" ? ask(app, command) : use(app, task, command);
+}
+
+function ask(app: Application, { task, key, call, effect }: ChatApproval): CommandResult {
+  const all = listAsked(app.tx, task);
+  const before = all.find((one) => one.effect === effect);
+  if (before === undefined && all.length >= CHAT_APPROVALS_MAX) {
+    return refuseCommand(
+      "TRIAD_EFFECTS_TOO_MANY",
+      `one answer may ask for ${CHAT_APPROVALS_MAX} approvals`,
+    );
+  }
+  putAsked(app, task, {
+    ...before,
+    effect,
+    keys: [...new Set(before?.keys).add(key)],
+    inputs: [...new Set(before?.inputs).add(call)],
+  });
+  app.tx.put(keys.chatApproval(key), { task });
+  return ok;
+}
+
+function use(app: Application, task: TaskRecord, command: ChatApproval): CommandResult {
+  const { tx } = app;
+  const found = findApproval(tx, command.key);
+  if (found === undefined || !found.asked.inputs.includes(command.call)) {
+    return { ...ok, status: "closed" };
+  }
+  const { asker, asked } = found;
+  if (asked.use?.task === task.id) {
+    return { ...ok, status: "granted" };
+  }
+
+  // Another start of the asking task may have decided that the call needs no approval.
+  const outcome = findOutcome(tx, asked.use ?? { task: asker.id, effect: asked.effect });
+  if (asked.use !== undefined || outcome !== undefined) {
+    return { ...ok, status: "used", details: outcome ?? null };
+  }
+  if (asked.isDenied || wasDropped(tx, found, task)) {
+    return { ...ok, status: "closed" };
+  }
+
+  putAsked(app, asker.id, { ...asked, use: { task: task.id, effect: command.effect } });
+  return { ...ok, status: "granted" };
+}
+
+/** Null if the call has begun and has no outcome. Undefined if it has no record. */
+function findOutcome(
+  tx: StateReader,
+  { task, effect }: NonNullable<AskedCall["use"]>,
+): EffectOutcome | null | undefined {
+  return tx
+    .effects(task, 1, 0)
+    .find(({ kind, inputDigest }) => kind === "tool" && inputDigest === effect)?.outcome;
+}
+
+/** Whether a later request of the asking chat no longer had the question, as after Regenerate. */
+function wasDropped(tx: StateReader, { asker, asked }: Found, clicked: TaskRecord): boolean {
+  const { conversation } = asker;
+  const last =
+    clicked.conversation === conversation
+      ? clicked.place - 1
+      : (tx.conversation(conversation)?.opened ?? 0);
+  for (let place = asker.place + 1; place <= last; place++) {
+    const { kept = [] } = readChatRequestAt(tx, conversation, place) ?? {};
+    if (!asked.keys.some((key) => kept.includes(key))) {
+      return true;
+    }
+  }
+  return false;
+}

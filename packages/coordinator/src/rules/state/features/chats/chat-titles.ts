@@ -1,0 +1,41 @@
+/**
+ * Lets a model write the title of a chat, once, after its first answer. Like a score, that is a
+ * task of the scoring agent (scoring.ts).
+ */
+import { chatTitleOf, SCORING_AGENT } from "@triad/protocol";
+import { findTaskChat, putChat, readChatMessage } from "./chat-store.ts";
+import { keys } from "../../records/keys.ts";
+import type { TaskRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+
+/**
+ * @param begin opens the task, and returns its id. Undefined if too many wait, so that the next
+ *   answer tries again
+ */
+export function beginTitle(
+  app: Application,
+  task: TaskRecord,
+  begin: () => string | undefined,
+): void {
+  const { tx } = app;
+  if (task.chat === undefined || task.status !== "completed" || task.refusal !== undefined) return;
+  if (tx.team()?.chats?.title !== true || tx.agent(SCORING_AGENT) === undefined) return;
+  const chat = findTaskChat(tx, task);
+  const titling = chat === undefined || chat.titledBy !== undefined ? undefined : begin();
+  if (chat === undefined || titling === undefined) return;
+  tx.put(keys.chatMessage(task.id), { ...readChatMessage(tx, task.id), titling });
+  putChat(app, { ...chat, titledBy: "pending" });
+}
+
+/**
+ * If the model has failed, the first words stay. A title that a person gave meanwhile stays too.
+ */
+export function noteTitle(app: Application, { output }: TaskRecord, about: string): void {
+  const chat = findTaskChat(app.tx, app.tx.task(about));
+  if (chat?.titledBy !== "pending") return;
+  putChat(app, {
+    ...chat,
+    title: chatTitleOf(typeof output === "string" ? output : "") || chat.title,
+    titledBy: "model",
+  });
+}

@@ -1,0 +1,58 @@
+/**
+ * A request may import the earlier messages of a chat. Those marked `needsCheck` must pass the
+ * input guardrails like a new message. This appends them to the texts that the guardrails read
+ * (`observations`), and then drops or rewrites them by the verdicts. From level 6 on.
+ */
+import type { Heard, MessageCheck, StepFinished } from "@triad/protocol";
+import { applyRewrite } from "../../records/input-records.ts";
+import type { InputRecord } from "../../records/records.ts";
+
+/** The earlier messages of a request, as the guardrails get them. */
+export function listEarlierMessages({
+  observations,
+  history = [],
+  imported = [],
+}: InputRecord): Pick<MessageCheck, "observations" | "history"> {
+  const texts = imported.flatMap(({ needsCheck, events }) =>
+    needsCheck ? (events[0] ?? { by: "user", text: "" }) : [],
+  );
+  return {
+    observations: [
+      ...observations,
+      ...texts.map(({ text, body }: Heard) => ({ by: "user", text, ...(body && { body }) })),
+    ],
+    history: [
+      ...history,
+      ...texts.map((_text, n) => ({ observation: observations.length + n, files: [] })),
+    ],
+  };
+}
+
+/**
+ * Drops each refused message and the assistant's reply to it. Tool calls stay, because they have
+ * happened.
+ */
+export function applyImportVerdicts(
+  { observations, imported }: InputRecord,
+  { dropped, rewritten }: Pick<StepFinished, "dropped" | "rewritten">,
+): Pick<InputRecord, "imported"> {
+  if (imported === undefined) return {};
+  let place = observations.length - 1;
+  let isRefused = false;
+  return {
+    imported: imported.map(({ needsCheck, follows, ...message }) => {
+      const { shown, events, key } = message;
+      const isOfUser = events[0]?.by === "user";
+      if (needsCheck) place++;
+      const isDropped = needsCheck === true && dropped?.includes(place) === true;
+      if (key !== undefined && (isOfUser || !follows)) isRefused = false;
+      if (needsCheck && isOfUser) isRefused = isDropped;
+      if (isDropped) return { ...message, events: [] };
+      // Without its key, because the same words may answer another message.
+      if (isRefused && events.some(({ by }) => by === "assistant"))
+        return { shown, events: events.filter(({ by }) => by !== "assistant") };
+      const rewrite = needsCheck && rewritten?.find(({ observation }) => observation === place);
+      return { ...message, events: events.map((event) => applyRewrite(event, rewrite)) };
+    }),
+  };
+}

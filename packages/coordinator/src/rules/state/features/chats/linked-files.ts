@@ -1,0 +1,41 @@
+/**
+ * Keeps the files that a chat message gives by URL instead of by content. Triad never fetches them.
+ * It passes the URLs to models that accept them. From level 6 on.
+ */
+import { type ConversationMessage, fileNameOf, limits } from "@triad/protocol";
+import type { StateReader } from "../../store/state-reader.ts";
+import { readChatMessage } from "./chat-store.ts";
+
+interface SentPart {
+  readonly type: string;
+  readonly url?: unknown;
+  readonly mediaType?: unknown;
+  readonly filename?: unknown;
+}
+
+export const isLinkedFile = ({ type, url, mediaType }: SentPart): boolean =>
+  type === "file" &&
+  typeof url === "string" &&
+  /^(?:https?|gs|s3):\/\/[^\n]{1,3000}$/.test(url) &&
+  typeof mediaType === "string" &&
+  mediaType.length <= limits.NAME_LENGTH_MAX;
+
+/** What the event of a user's message has beside its text. */
+export function encodeLinkedFiles(sent: readonly SentPart[]): { readonly messages?: string } {
+  const parts = sent.filter(isLinkedFile).map(({ url, mediaType, filename }) => ({
+    type: "file" as const,
+    mediaType: String(mediaType),
+    url: String(url),
+    ...(typeof filename === "string" && { filename: fileNameOf(filename) }),
+  }));
+  const message: ConversationMessage = { role: "user", by: "user", parts };
+  return parts.length === 0 ? {} : { messages: JSON.stringify([message]) };
+}
+
+export function readLinkedFiles(
+  tx: StateReader,
+  { id, chat }: { readonly id: string; readonly chat?: string },
+): { readonly messages?: string } {
+  const form = chat === undefined ? undefined : readChatMessage(tx, id).form;
+  return form?.includes("://") ? encodeLinkedFiles(JSON.parse(form).parts) : {};
+}

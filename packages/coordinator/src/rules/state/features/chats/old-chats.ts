@@ -1,0 +1,105 @@
+import { type CommandResult, getDefaults, limits, type RemoveChats } from "@triad/protocol";
+import {
+  addRetention,
+  listServingSettings,
+  readChatRetention,
+  readRetentionRecord,
+  removeChat,
+} from "./chat-retention.ts";
+import { readChat } from "./chat-store.ts";
+import type { ChatRetentionRecord } from "../../records/chat-records.ts";
+import { hasPendingRemoval } from "../../records/deletion.ts";
+import { keys } from "../../records/keys.ts";
+import { type Application, ok } from "../../store/application.ts";
+import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import type { Transaction } from "../../store/transaction.ts";
+
+const ALL_CHATS = keys.chatsBy("used", "");
+
+/** Notes the retention of a team of level 6, so that its next change has something to compare. */
+export function recordChatRetention(tx: Transaction): void {
+  if (tx.team() !== undefined)
+    tx.put(keys.chatRetention, { keepMs: readChatRetention(tx, "chat"), earlier: [] });
+}
+
+/** Call this after the team, its versions or the cluster's retention have changed. */
+export function followChatRetention(app: Application): void {
+  const { tx, at } = app;
+  const before = readRetentionRecord(tx);
+  const keepMs = readChatRetention(tx, "chat");
+  const reachesAll =
+    keepMs < Number.MAX_SAFE_INTEGER &&
+    listServingSettings(tx).every((settings) => getDefaults(settings).removesRestingChats);
+  if (before?.keepMs === keepMs && (before.reachesAllFrom !== undefined) === reachesAll) return;
+  if (!reachesAll || before === undefined || tx.first(keys.chats, 1).size === 0) {
+    putRetention(app, { keepMs, earlier: [], ...(reachesAll && { reachesAllFrom: at }) });
+    return;
+  }
+  const until = at + limits.EARLIER_RETENTION_MS;
+  putRetention(app, {
+    keepMs,
+    earlier: [...before.earlier, { keepMs: before.keepMs, until }].filter(
+      (one) => one.keepMs > keepMs && one.until > at,
+    ),
+    reachesAllFrom: before.reachesAllFrom ?? until,
+    sweep: { upTo: at, after: ALL_CHATS, dueAt: at },
+  });
+}
+
+function putRetention(app: Application, record: ChatRetentionRecord): void {
+  cancelExpiry(app, "oldChats", "", readRetentionRecord(app.tx)?.sweep?.dueAt);
+  app.tx.put(keys.chatRetention, record);
+  if (record.sweep !== undefined) scheduleExpiry(app, "oldChats", "", record.sweep.dueAt);
+}
+
+/** Removes the next chats of the sweep, and schedules its next piece. */
+export function sweepOldChats(app: Application): void {
+  const { tx, at } = app;
+  const stored = readRetentionRecord(tx);
+  if (stored?.sweep === undefined) return;
+  const { sweep, ...record } = stored;
+  const meta = tx.meta();
+  let { after } = sweep;
+  let dueAt = at + 1;
+  // The list must be whole, and the records of the last piece must be gone.
+  if (meta.unlistedChatsAfter === undefined && !hasPendingRemoval(meta)) {
+    const next = [...tx.first(ALL_CHATS, limits.CHATS_REMOVED_MAX, after)];
+    const entries = next.filter(([, entry]) => entry.at <= sweep.upTo);
+    if (entries.length === 0) {
+      putRetention(app, record);
+      return;
+    }
+    for (const [key, entry] of entries) {
+      const endsAt = Math.max(addRetention(tx, entry.at, "chat"), record.reachesAllFrom ?? 0);
+      if (endsAt > at) {
+        dueAt = endsAt;
+        break;
+      }
+      const chat = readChat(tx, entry.key);
+      if (chat?.open === 0) removeChat(app, chat);
+      after = key;
+    }
+  }
+  putRetention(app, { ...record, sweep: { ...sweep, after, dueAt } });
+}
+
+/** During a grace period: its end, by which the chats that were last used before `usedBefore` go. */
+export function findGracePeriod(
+  tx: StateReader,
+  at: number,
+): { readonly until: number; readonly usedBefore: number } | undefined {
+  const record = readRetentionRecord(tx);
+  if (record?.reachesAllFrom === undefined) return undefined;
+  const until = Math.max(record.reachesAllFrom, ...record.earlier.map((one) => one.until));
+  return until > at ? { until, usedBefore: until - record.keepMs } : undefined;
+}
+
+export function removeChats(app: Application, { chats, usedBefore }: RemoveChats): CommandResult {
+  for (const key of chats) {
+    const chat = readChat(app.tx, key);
+    // Its user may have come back since it was chosen.
+    if (chat?.open === 0 && chat.updatedAt < usedBefore) removeChat(app, chat);
+  }
+  return ok;
+}

@@ -1,0 +1,130 @@
+/**
+ * Turns a conversation into the history that a route has passed, when the route's task starts.
+ *
+ * Suppose the conversation is A, B, C, and the route passes A, B2, C. A marker hides B and C. Then
+ * come B2 and a copy of C, which stores no text. So events stay in the order in which a model reads
+ * them, and the facts stay as they are. The coordinator that got the request has made the plan.
+ */
+import {
+  CLUSTER_VOICE,
+  decodeEvent,
+  findParts,
+  type ImportedMessage,
+  limits,
+} from "@triad/protocol";
+import {
+  type EventRange,
+  encodeMarker,
+  type HistoryShape,
+  readMarker,
+} from "@triad/protocol/internal";
+import type { EventRecord } from "../../records/event-record.ts";
+import { keys } from "../../records/keys.ts";
+import type { ConversationRecord } from "../../records/records.ts";
+import type { Application } from "../../store/application.ts";
+import { readChatMessage } from "./chat-store.ts";
+import { appendCopies } from "../../conversations/copied-events.ts";
+
+const MARKER_TEXT = "The route has changed the history that models read.";
+
+export const isSummaryEvent = ({ type, text }: EventRecord): boolean =>
+  type === "round" &&
+  text.startsWith('{"messages":[{"role":"triad"') &&
+  findParts(decodeEvent({ type, by: "", text }), "summary").length > 0;
+
+export function applyShape(
+  app: Application,
+  before: ConversationRecord,
+  task: string,
+  imported: readonly ImportedMessage[],
+): ConversationRecord {
+  const { tx } = app;
+  const { shape, ...message } = readChatMessage(tx, task);
+  if (shape === undefined || app.rehearsal) return before;
+  tx.put(keys.chatMessage(task), {
+    ...message,
+    shape: { upTo: shape.upTo, hidden: [], appended: [], tasks: [] },
+  });
+  for (const { task: earlier, removed } of shape.tasks)
+    if (tx.task(earlier) !== undefined)
+      tx.put(keys.chatMessage(earlier), { ...readChatMessage(tx, earlier), removed });
+
+  const { hidden, appended } = addLateEvents(app, before, shape);
+  let conversation = before;
+  if (hidden.length > 0 || appended.some((item) => item !== "imported"))
+    conversation = app.append(conversation, {
+      type: "observed",
+      task,
+      step: 0,
+      by: CLUSTER_VOICE,
+      text: MARKER_TEXT,
+      messages: encodeMarker(hidden),
+      facts: {},
+    });
+  const pieces = imported.values();
+  for (const item of appended)
+    conversation =
+      item === "imported"
+        ? appendPiece(app, conversation, task, pieces.next().value)
+        : appendCopy(app, conversation, item);
+  return conversation;
+}
+
+/** Earlier tasks may have added events since the plan was made. They belong at the end. */
+function addLateEvents(
+  { tx }: Application,
+  { id, events }: ConversationRecord,
+  shape: HistoryShape,
+): Pick<HistoryShape, "hidden" | "appended"> {
+  const { upTo, hidden, appended } = shape;
+  const last = Math.min(events, upTo + limits.SHAPED_EVENTS_MAX);
+  const late = Array.from(
+    { length: last - upTo },
+    (_, n) => tx.eventRecord(id, upTo + n + 1) ?? [],
+  ).flat();
+  const isRemoved = ({ task, type }: EventRecord): boolean =>
+    readChatMessage(tx, task).removed?.includes(type === "opened" ? "message" : "answer") === true;
+  const changes = hidden.length + appended.length > 0 || late.some(isRemoved);
+  if (late.length === 0 || !changes) return shape;
+
+  // What another plan has added is part of this one too.
+  const kept = late.filter(
+    (event) =>
+      (event.copyOf ?? event.importKey ?? readMarker(event)) === undefined &&
+      !isSummaryEvent(event) &&
+      !isRemoved(event),
+  );
+  const range: EventRange = [upTo + 1, last];
+  return { hidden: [...hidden, range], appended: [...appended, ...kept.map(({ seq }) => seq)] };
+}
+
+/** A text that a guardrail has refused leaves an empty event, so that it is not checked again. */
+function appendPiece(
+  app: Application,
+  before: ConversationRecord,
+  task: string,
+  piece: ImportedMessage | undefined,
+): ConversationRecord {
+  if (piece?.key === undefined) return before;
+  const [event = { by: "user", text: "" }] = piece.events;
+  const conversation = app.append(before, { type: "observed", task, step: 0, ...event, facts: {} });
+  const { id, events: seq } = conversation;
+  const record: EventRecord = { ...(app.tx.event(id, seq) as EventRecord), importKey: piece.key };
+  app.tx.put(keys.event(id, seq), record);
+  return conversation;
+}
+
+function appendCopy(
+  app: Application,
+  before: ConversationRecord,
+  copyOf: number,
+): ConversationRecord {
+  const original = app.tx.event(before.id, copyOf);
+  if (original === undefined) return before;
+  const conversation = appendCopies(app, before, [original]);
+  const { id, events: seq } = conversation;
+  const { messages: _, ...copy } = app.tx.event(id, seq) as EventRecord;
+  const record: EventRecord = { ...copy, text: "", copyOf };
+  app.tx.put(keys.event(id, seq), record);
+  return conversation;
+}

@@ -1,0 +1,63 @@
+/**
+ * Deletes a user's long-term memory on request: facts, remembered messages (exchanges), and the old
+ * values that tasks keep for an undo. Such tasks are called holders.
+ *
+ * That may be thousands of records, too many for one command. So each command deletes a batch, and
+ * a marker in the state lets later commands continue, under any leader.
+ */
+
+import type { CommandResult, ForgetUser } from "@triad/protocol";
+import { toPersonKey } from "../../accounts/person.ts";
+import { forgetReplaced, hasHolders } from "../../conversations/replaced-facts.ts";
+import { forgetItems, readUser } from "./user-memory.ts";
+import { markRemovalPending } from "../../records/deletion.ts";
+import { keys } from "../../records/keys.ts";
+import type { WorkBudget } from "../../records/long-task-records.ts";
+import { type Application, ok } from "../../store/application.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+
+/** The records that the command itself changes. */
+const FIRST_BATCH_RECORDS = 512;
+const ITEMS_AT_ONCE = 32;
+
+export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
+  const { tx } = app;
+  const person = toPersonKey(space, user);
+  if (readUser(tx, person) === undefined && !hasHolders(tx, { person }))
+    return { outcome: "duplicate" };
+  if (app.rehearsal || forgetBatch(app, person, { records: FIRST_BATCH_RECORDS })) return ok;
+  tx.put(keys.forgetUser(person), { at: app.at });
+  tx.put(keys.meta, markRemovalPending(tx.meta(), "deleted"));
+  return ok;
+}
+
+export const isForgettingUsers = (tx: StateReader): boolean =>
+  tx.first(keys.forgetUsers, 1).size > 0;
+
+/** Goes on with the people that earlier commands have not finished. */
+export function forgetSomeUsers(app: Application, budget: WorkBudget): void {
+  while (budget.records > 0) {
+    const [key] = app.tx.first(keys.forgetUsers, 1).keys();
+    if (key === undefined || !forgetBatch(app, key.slice(keys.forgetUsers.length), budget)) return;
+    app.tx.remove(key);
+  }
+}
+
+/**
+ * Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see
+ * both the memory and its holders empty.
+ */
+function forgetBatch(app: Application, person: string, budget: WorkBudget): boolean {
+  for (let user = readUser(app.tx, person); user !== undefined; user = readUser(app.tx, person)) {
+    if (budget.records <= 0) return false;
+    const { facts, first, next } = user;
+    const numbers = Array.from(
+      { length: Math.min(ITEMS_AT_ONCE, next - first) },
+      (_, i) => first + i,
+    );
+    const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...numbers];
+    forgetItems(app, person, items);
+    budget.records -= 4 + 2 * items.length;
+  }
+  return forgetReplaced(app, { person }, budget);
+}

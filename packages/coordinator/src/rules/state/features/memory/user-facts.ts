@@ -1,0 +1,291 @@
+/**
+ * User facts are named values that follow a user from one conversation to the next, such as a
+ * preferred language. This is how a task reads and sets them. The task keeps numbered notes of what
+ * it saw and what it replaced, for replays and undos.
+ *
+ * - U1: They never enter a conversation, which other people may share.
+ * - U2: All starts of a step see them as they were at its first start, whatever other conversations
+ *   set meanwhile. The task keeps a copy when they have changed.
+ * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that
+ *   were deleted meanwhile stay deleted.
+ * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
+ *   Nobody knows which facts follow from the answer.
+ */
+import {
+  type EffectResolved,
+  type FactsDelta,
+  kindOf,
+  limits,
+  spaceOf,
+  type TaskError,
+} from "@triad/protocol";
+import { hasWritten, noteWriter } from "../../accounts/owners.ts";
+import { toPersonKey } from "../../accounts/person.ts";
+import { keys } from "../../records/keys.ts";
+import {
+  decodeFactsToRestore,
+  encodeFactsToRestore,
+  type NotesWalk,
+  type WorkBudget,
+} from "../../records/long-task-records.ts";
+import type { ConversationRecord, EffectRecord, TaskRecord } from "../../records/records.ts";
+import type { FactNoteRecord, UserFact } from "../../records/user-records.ts";
+import type { Application } from "../../store/application.ts";
+import { listCallChain } from "../../store/callers.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { chooseVersion, findVersionByWorkerId } from "../../store/version-choice.ts";
+import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "../../conversations/facts.ts";
+import { readProvenRetention } from "./memory-retention.ts";
+import { setHolder } from "../../conversations/replaced-facts.ts";
+import {
+  changeUserFacts,
+  type FactChanges,
+  findTaskPerson,
+  fitsUser,
+  readMemoryRetention,
+  readUser,
+  USER_FACTS_TOO_LARGE,
+} from "./user-memory.ts";
+
+/**
+ * A note has either `seen`, a snapshot of the facts, or `before`, the values that a step replaced.
+ * `task.known` has the number of notes, and the version of the facts in the last snapshot.
+ */
+function addNote(
+  { tx }: Application,
+  task: TaskRecord,
+  record: FactNoteRecord,
+  version: number = task.known?.version ?? 0,
+): TaskRecord {
+  const count = (task.known?.count ?? 0) + 1;
+  tx.put(keys.userFactNote(task.id, count), record);
+  return { ...task, known: { count, version } };
+}
+
+/** Newest first. */
+function* readNotes(tx: StateReader, { id, known }: TaskRecord): Generator<FactNoteRecord> {
+  for (let noteNumber = known?.count ?? 0; noteNumber > 0; noteNumber--)
+    yield tx.get(keys.userFactNote(id, noteNumber))!;
+}
+
+/** Removes one note of a task that is gone. */
+export function removeNote(
+  app: Application,
+  task: string,
+  person: string,
+  noteNumber: number,
+): void {
+  setHolder(app, task, person, app.tx.get(keys.userFactNote(task, noteNumber))!, false);
+  app.tx.remove(keys.userFactNote(task, noteNumber));
+}
+
+/**
+ * Takes a snapshot of the user's facts before a step first runs, unless the task's last one is
+ * still current (U2).
+ */
+export function pinUserFacts(app: Application, task: TaskRecord, worker: string): TaskRecord {
+  if (
+    task.user === undefined ||
+    task.undoing !== undefined ||
+    task.step?.members.every(({ start }) => start === 0) !== true
+  )
+    return task;
+  const person = findTaskPerson(app.tx, task, findVersionByWorkerId(app.tx, worker));
+  const { facts = {}, version = 0 } =
+    (person === undefined ? undefined : readUser(app.tx, person)) ?? {};
+  if (version === (task.known?.version ?? 0)) return task;
+  const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
+  return addNote(app, task, { step: task.step.n, seen }, version);
+}
+
+/** What a step sees. Undefined if the task has no user, or its version has no memory. */
+export function readUserFactsAt(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+): FactsDelta | undefined {
+  for (const record of readNotes(tx, task))
+    if ("seen" in record && record.step <= step) return record.seen;
+  return findTaskPerson(tx, task) === undefined ? undefined : {};
+}
+
+export const USER_MISSING: TaskError = {
+  code: "TRIAD_USER_MISSING",
+  message: 'a fact whose name begins with "user:" belongs to a user, and the task has no `user`',
+};
+
+/**
+ * The names among these that belong to a user. Without a task, those that do so in each version
+ * that gets tasks.
+ */
+export function listUserFactNames(
+  tx: StateReader,
+  task: TaskRecord | undefined,
+  delta: FactsDelta,
+): readonly string[] {
+  const names = Object.keys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
+  if (names.length === 0) return [];
+  const retentions =
+    task === undefined
+      ? [readMemoryRetention(tx, undefined), readProvenRetention(tx)]
+      : [readMemoryRetention(tx, chooseVersion(tx, task))];
+  return retentions.includes(undefined) ? [] : names;
+}
+
+/**
+ * Records that a user has answered a question, and so has written in the conversation. Approvals
+ * don't count. Neither do answers of outside staff, whose `by` is only a label.
+ */
+export function noteAnswerer(
+  app: Application,
+  asker: TaskRecord,
+  effect: EffectRecord,
+  { by, isUser }: EffectResolved,
+): void {
+  if (by === undefined || kindOf(effect) !== "question") return;
+  const { id, conversation, user = by } = listCallChain(app.tx, asker).at(-1) ?? asker;
+  if ((isUser ?? effect.answer?.inChat) === undefined && !hasWritten(app.tx, conversation, by))
+    return;
+  noteWriter(app, conversation, by);
+  const task = app.tx.task(id);
+  // Follows U4.
+  if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true });
+}
+
+export const hasOthersAnswer = (tx: StateReader, task: TaskRecord): boolean =>
+  listCallChain(tx, task).at(-1)?.hasOthersAnswer === true;
+
+/** The facts that the task may set (U4). */
+export function selectAllowedFacts(
+  tx: StateReader,
+  task: TaskRecord,
+  delta: FactsDelta,
+): FactsDelta {
+  const names = listUserFactNames(tx, task, delta);
+  if (names.length === 0 || !(task.isStaffTry || task.isTemporary || hasOthersAnswer(tx, task)))
+    return delta;
+  return Object.fromEntries(Object.entries(delta).filter(([name]) => !names.includes(name)));
+}
+
+export type FactsSet =
+  | {
+      readonly task: TaskRecord;
+      readonly conversation: ConversationRecord;
+      readonly facts: FactsDelta;
+    }
+  | { readonly error: TaskError };
+
+/**
+ * Sets the facts of a request or a step, each where it belongs (U1). Returns those of the
+ * conversation. After an error, nothing is set.
+ */
+export function setFacts(
+  app: Application,
+  task: TaskRecord,
+  before: ConversationRecord,
+  wanted: FactsDelta,
+  origin: FactProvenance,
+): FactsSet {
+  const { tx } = app;
+  const delta = selectAllowedFacts(tx, task, wanted);
+  const userFactNames = listUserFactNames(tx, task, delta);
+  if (userFactNames.length === 0) {
+    const conversation = mergeFacts(app, before, delta, origin);
+    return conversation === undefined
+      ? { error: FACTS_TOO_LARGE }
+      : { task, conversation, facts: delta };
+  }
+  const person = findTaskPerson(tx, task);
+  if (person === undefined) return { error: USER_MISSING };
+  const provenance = {
+    at: app.at,
+    by: origin.agent,
+    task: task.id,
+    conversation: listCallChain(tx, task).at(-1)?.conversation ?? "",
+  };
+  const changes: FactChanges = userFactNames.map((name) => [
+    name,
+    delta[name] == null ? null : { value: delta[name], ...provenance },
+  ]);
+  if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
+  // The conversation may have such a name from a time without memory. Removing the fact removes
+  // that one too.
+  const isForConversation = (name: string): boolean =>
+    !userFactNames.includes(name) ||
+    (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
+  const facts = Object.fromEntries(
+    Object.entries(delta).filter(([name]) => isForConversation(name)),
+  );
+  const conversation = mergeFacts(app, before, facts, origin);
+  if (conversation === undefined) return { error: FACTS_TOO_LARGE };
+  const earlier = readUser(tx, person)?.facts ?? {};
+  changeUserFacts(app, person, changes, task);
+  const replaced: FactNoteRecord = {
+    step: origin.step,
+    before: userFactNames.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
+  };
+  // Lists the task as holding old values, so that a deletion of the user's data finds them.
+  setHolder(app, task.id, person, replaced, true);
+  return { task: addNote(app, task, replaced), conversation, facts };
+}
+
+/**
+ * Finds the values that an undo must restore. Reads the task's notes, newest first, until the
+ * command's budget ends. The next command passes the result as `progress`.
+ * @param isUndone whether the step's change of this name is taken back
+ */
+export function walkNotes(
+  tx: StateReader,
+  task: TaskRecord,
+  isUndone: (step: number, name: string) => boolean,
+  budget: WorkBudget,
+  progress: NotesWalk = { left: task.known?.count ?? 0, earlier: [], lasting: [] },
+): NotesWalk {
+  const earlier = decodeFactsToRestore(progress);
+  const keptNames = new Set(progress.lasting);
+  let { left: noteNumber } = progress;
+  for (; noteNumber > 0 && budget.records > 0; noteNumber--, budget.records--) {
+    const record = tx.get(keys.userFactNote(task.id, noteNumber))!;
+    for (const [name, , isRemoved] of "before" in record ? record.before : []) {
+      if (!isUndone(record.step, name)) keptNames.add(name);
+      // The oldest undone note has the value to restore. The newest tells if the fact was removed.
+      if (!keptNames.has(name))
+        earlier.set(name, {
+          noteNumber,
+          isRemoved: earlier.get(name)?.isRemoved ?? isRemoved === true,
+        });
+    }
+  }
+  return { left: noteNumber, earlier: encodeFactsToRestore(earlier), lasting: [...keptNames] };
+}
+
+/**
+ * Restores the earlier values (U3). A fact that somebody else has set or removed since stays as it
+ * is.
+ */
+export function undoUserFacts(app: Application, task: TaskRecord, walk: NotesWalk): void {
+  if (task.user === undefined) return;
+  // The notes tell what was set. The version that undoes it may have no memory.
+  const person = toPersonKey(spaceOf(task.id), task.user);
+  const currentFacts = readUser(app.tx, person)?.facts ?? {};
+
+  const changes: [string, UserFact | null][] = [];
+  for (const [name, { noteNumber, isRemoved }] of decodeFactsToRestore(walk)) {
+    const current = currentFacts[name];
+    const isLastWriter = current === undefined ? isRemoved : current.task === task.id;
+    if (!isLastWriter) continue;
+
+    const note = app.tx.get(keys.userFactNote(task.id, noteNumber));
+    if (note === undefined || !("before" in note)) continue;
+    const [, oldFact = null] = note.before.find(([one]) => one === name) ?? [];
+    changes.push([name, oldFact]);
+  }
+
+  if (changes.length === 0) return;
+  changeUserFacts(
+    app,
+    person,
+    fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]),
+    task,
+  );
+}

@@ -1,0 +1,344 @@
+/**
+ * Stores the long-term memory of each user, for a team with `memory`. It has facts, such as
+ * `user:language`, and exchanges: a message with its answer. Both outlive tasks and conversations,
+ * within limits of age and size.
+ *
+ * `person` is the key of a user within a tenant. A trace is a back reference from a conversation to
+ * a fact or an exchange that came from it. By these, deleting a conversation on request also
+ * deletes what is remembered of it.
+ */
+import {
+  type Body,
+  type CommandResult,
+  cutWithMark,
+  type Exchange,
+  limits,
+  type SetUserFacts,
+  spaceOf,
+  utf8Length,
+} from "@triad/protocol";
+import { toPersonKey } from "../../accounts/person.ts";
+import { getAgentInput, getAgentInputBody } from "../../records/input-records.ts";
+import { keys } from "../../records/keys.ts";
+import type { TaskRecord } from "../../records/records.ts";
+import type { TraceRecord, UserFact, UserRecord } from "../../records/user-records.ts";
+import { type Application, ok, refuseCommand } from "../../store/application.ts";
+import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
+import { countFactBytes } from "../../conversations/facts.ts";
+import { computeMinimumRetention, readProvenRetention } from "./memory-retention.ts";
+import { hasHolders } from "../../conversations/replaced-facts.ts";
+
+export const USER_FACTS_TOO_LARGE: {
+  readonly code: "TRIAD_FACTS_TOO_LARGE";
+  readonly message: string;
+} = {
+  code: "TRIAD_FACTS_TOO_LARGE",
+  message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names`,
+};
+
+/**
+ * Exchanges are numbered from `first` up to `next` - 1. `lastAt` is when something was last added,
+ * and `keepMs` the retention. `version` is the number of the command that last changed a fact.
+ */
+const EMPTY_MEMORY: UserRecord = {
+  facts: {},
+  version: 0,
+  first: 1,
+  next: 1,
+  exchangeBytes: 0,
+  lastAt: 0,
+  keepMs: 0,
+};
+
+/** Undefined if the version has no memory. */
+export const readMemoryRetention = (
+  tx: StateReader,
+  version: string | undefined,
+): number | undefined => readTeamSettings(tx, version).userRetentionMs;
+
+/** Undefined if the task has no user, or the version that runs it has no memory. */
+export function findTaskPerson(
+  tx: StateReader,
+  task: TaskRecord,
+  version?: string,
+): string | undefined {
+  if (
+    task.user === undefined ||
+    readMemoryRetention(tx, version ?? chooseVersion(tx, task)) === undefined
+  )
+    return undefined;
+  return toPersonKey(spaceOf(task.id), task.user);
+}
+
+export const readUser = (tx: StateReader, person: string): UserRecord | undefined =>
+  tx.get(keys.user(person));
+const readExchange = (tx: StateReader, person: string, n: number): Exchange | undefined =>
+  tx.get(keys.exchange(person, n));
+const countExchangeBytes = ({ input, output }: Exchange): number =>
+  utf8Length(input) + utf8Length(output);
+
+/** The user's exchanges with a number below `before`, newest first. */
+export function* readExchanges(
+  tx: StateReader,
+  person: string,
+  before: number,
+): Generator<Exchange> {
+  const { first, next } = readUser(tx, person) ?? EMPTY_MEMORY;
+  for (let n = Math.min(before, next) - 1; n >= first; n--) {
+    const exchange = readExchange(tx, person, n);
+    if (exchange !== undefined) yield exchange;
+  }
+}
+
+/**
+ * A conversation's id can be used again after retention. Whether the exchange is from the
+ * conversation that has its id now.
+ */
+export function isInTranscript(tx: StateReader, { conversation, at }: Exchange): boolean {
+  return (
+    tx.conversation(conversation) !== undefined &&
+    (tx.event(conversation, 1)?.at ?? Number.POSITIVE_INFINITY) <= at
+  );
+}
+
+/**
+ * Adds or removes a trace. A fact that was set through the API has no conversation ("").
+ * @param item a fact's name, or an exchange's number
+ */
+function putTrace(
+  { tx }: Application,
+  conversation: string,
+  person: string,
+  item: TraceRecord["item"],
+  isThere: boolean,
+): void {
+  if (conversation === "") return;
+  const key = keys.trace(conversation, `${person} ${encodeURIComponent(item)}`);
+  if (isThere) tx.put(key, { person, item });
+  else tx.remove(key);
+}
+
+/**
+ * Returns the user's record after a task or a person has added something. memory-retention.ts has
+ * the rules.
+ */
+function touchUser(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
+  const before = readUser(app.tx, person) ?? EMPTY_MEMORY;
+  const configuredMs =
+    task === undefined
+      ? readProvenRetention(app.tx)
+      : readMemoryRetention(app.tx, chooseVersion(app.tx, task));
+  const keepMs = configuredMs ?? (before.keepMs || (readMemoryRetention(app.tx, undefined) ?? 0));
+  return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, computeMinimumRetention(app)) };
+}
+
+/**
+ * Stores the record without the exchanges that are too old or too many, or removes it if nothing is
+ * left.
+ */
+function putUser(app: Application, person: string, given: UserRecord): void {
+  let { dueAt, ...user } = given;
+  let oldest: Exchange | undefined;
+  for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
+    oldest = readExchange(app.tx, person, user.first);
+    const isOverLimit =
+      user.next - user.first > limits.EXCHANGES_MAX ||
+      user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
+    if (oldest !== undefined && !isOverLimit && oldest.at + user.keepMs > app.at) break;
+    if (oldest !== undefined) user = removeExchange(app, person, user, user.first);
+    oldest = undefined;
+  }
+  cancelExpiry(app, "user", person, dueAt);
+  if (oldest === undefined && Object.keys(user.facts).length === 0) {
+    app.tx.remove(keys.user(person));
+    return;
+  }
+  dueAt = (oldest?.at ?? user.lastAt) + user.keepMs;
+  scheduleExpiry(app, "user", person, dueAt);
+  app.tx.put(keys.user(person), { ...user, dueAt });
+}
+
+function removeExchange(app: Application, person: string, user: UserRecord, n: number): UserRecord {
+  const exchange = readExchange(app.tx, person, n);
+  if (exchange === undefined) return user;
+  app.tx.remove(keys.exchange(person, n));
+  putTrace(app, exchange.conversation, person, n, false);
+  return { ...user, exchangeBytes: user.exchangeBytes - countExchangeBytes(exchange) };
+}
+
+export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
+
+function applyFactChanges(
+  app: Application,
+  person: string,
+  user: UserRecord,
+  changes: FactChanges,
+): UserRecord {
+  const facts = new Map(Object.entries(user.facts));
+  for (const [name, fact] of changes) {
+    putTrace(app, facts.get(name)?.conversation ?? "", person, name, false);
+    putTrace(app, fact?.conversation ?? "", person, name, true);
+    if (fact === null) facts.delete(name);
+    else facts.set(name, fact);
+  }
+  return { ...user, facts: Object.fromEntries(facts), version: app.seq };
+}
+
+export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
+  const after = new Map([...Object.entries(readUser(tx, person)?.facts ?? {}), ...changes]);
+  const sizes = [...after].flatMap(([name, fact]) =>
+    fact === null ? [] : [countFactBytes(name, fact.value)],
+  );
+  return (
+    sizes.length <= limits.FACT_NAMES_MAX &&
+    sizes.reduce((sum, bytes) => sum + bytes, 0) <= limits.USER_FACTS_BYTES_MAX
+  );
+}
+
+/** The last change of a name wins. Call `fitsUser` first. */
+export function changeUserFacts(
+  app: Application,
+  person: string,
+  changes: FactChanges,
+  task?: TaskRecord,
+): void {
+  putUser(app, person, applyFactChanges(app, person, touchUser(app, person, task), changes));
+}
+
+/**
+ * Remembers a completed task, and the messages whose work it has taken over. What agents say to
+ * each other and what a guardrail has refused is left out.
+ */
+export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
+  if (
+    app.rehearsal ||
+    task.status !== "completed" ||
+    task.isStaffTry ||
+    task.isTemporary ||
+    task.parent !== undefined ||
+    task.refusal === "input"
+  )
+    return;
+  const output = task.output ?? "";
+  for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
+    addExchange(app, asked, agent, output);
+}
+
+/** Each message goes to its own user. */
+function addExchange(app: Application, task: TaskRecord, agent: string, output: Body): void {
+  const person = findTaskPerson(app.tx, task);
+  if (person === undefined) return;
+  const cut = (text: string, isBeginning: boolean): string =>
+    cutWithMark(text, limits.REMEMBERED_LENGTH_MAX, isBeginning);
+  const user = touchUser(app, person, task);
+  const { id, conversation } = task;
+  const request = app.tx.input(id);
+  const texts = {
+    input: cut(getAgentInput(request), getAgentInputBody(request) !== undefined),
+    output: typeof output === "string" ? cut(output, false) : cut(output.head, true),
+  };
+  const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
+  app.tx.put(keys.exchange(person, exchange.n), exchange);
+  putTrace(app, conversation, person, exchange.n, true);
+  putUser(app, person, {
+    ...user,
+    next: user.next + 1,
+    exchangeBytes: user.exchangeBytes + countExchangeBytes(exchange),
+  });
+}
+
+export function forgetItems(
+  app: Application,
+  person: string,
+  items: readonly TraceRecord["item"][],
+): void {
+  let user = readUser(app.tx, person);
+  if (user === undefined) return;
+  for (const item of items)
+    if (typeof item === "number") user = removeExchange(app, person, user, item);
+  const factRemovals = items.flatMap((item) =>
+    typeof item === "string" ? [[item, null] as const] : [],
+  );
+  putUser(
+    app,
+    person,
+    factRemovals.length === 0 ? user : applyFactChanges(app, person, user, factRemovals),
+  );
+}
+
+/** Forgets some of the messages that are remembered of a conversation. */
+export function forgetExchanges(
+  app: Application,
+  conversation: string,
+  isUnwanted: (exchange: Exchange) => boolean,
+): void {
+  for (const record of [
+    ...app.tx.first(keys.traces(conversation), limits.EXCHANGES_MAX).values(),
+  ]) {
+    const { person, item } = record;
+    const exchange = typeof item === "number" ? readExchange(app.tx, person, item) : undefined;
+    if (exchange !== undefined && isUnwanted(exchange)) forgetItems(app, person, [item]);
+  }
+}
+
+export const hasTraces = (tx: StateReader, conversation: string): boolean =>
+  tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
+
+/**
+ * Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most
+ * `countMax`, and returns their number.
+ */
+export function forgetTraces(app: Application, conversation: string, countMax: number): number {
+  const items = new Map<string, TraceRecord["item"][]>();
+  const traces = app.tx.first(keys.traces(conversation), countMax);
+  for (const record of traces.values()) {
+    const { person, item } = record;
+    if (!items.has(person)) items.set(person, []);
+    items.get(person)?.push(item);
+  }
+  for (const [person, own] of items) forgetItems(app, person, own);
+  return traces.size;
+}
+
+/**
+ * An exchange goes when it is old enough. The facts go when the user has been away for that long.
+ */
+export function expireUser(app: Application, person: string): void {
+  const user = readUser(app.tx, person);
+  if (user === undefined) return;
+  // The team may have got a longer retention since the user last wrote.
+  const keepMs = Math.max(user.keepMs, readProvenRetention(app.tx) ?? 0);
+  app.tx.put(keys.user(person), { ...user, keepMs });
+  forgetItems(app, person, user.lastAt + keepMs > app.at ? [] : Object.keys(user.facts));
+}
+
+export function setUserFacts(
+  app: Application,
+  { space, user, facts, who = "" }: SetUserFacts,
+): CommandResult {
+  const person = toPersonKey(space, user);
+  if (
+    (readMemoryRetention(app.tx, undefined) ?? readProvenRetention(app.tx)) === undefined &&
+    readUser(app.tx, person) === undefined
+  )
+    return refuseCommand(
+      "TRIAD_BAD_REQUEST",
+      "the team remembers nothing about users; give it `memory: true`",
+    );
+  const invalidName = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
+  if (invalidName !== undefined)
+    return refuseCommand(
+      "TRIAD_BAD_REQUEST",
+      `the name of a user's fact begins with "user:", and "${invalidName}" does not`,
+    );
+  const origin = { at: app.at, by: who, task: "", conversation: "" };
+  const changes = Object.entries(facts).map(
+    ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
+  );
+  if (!fitsUser(app.tx, person, changes))
+    return refuseCommand("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
+  changeUserFacts(app, person, changes);
+  return ok;
+}
