@@ -6,7 +6,7 @@
 import { FAILED_VERDICT } from "@triad/protocol/internal";
 import type { EffectOptions, Turn } from "triad";
 import { describe, expect, test } from "vitest";
-import { sleepOnTimer } from "../../packages/agent-worker/src/effects/pause-step.ts";
+import { sleepOnTimer } from "../../packages/agent-worker/src/effects/timeouts/pause-step.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { failAtFirst, runEffect, runJob, runTool } from "./failing-calls.ts";
 import { HttpBank } from "./http-bank.ts";

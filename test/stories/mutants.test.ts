@@ -35,7 +35,7 @@ const MUTANTS: {
   },
   once: {
     name: "a repeat does not get the key of the unanswered call",
-    file: `${WORKER}/effects/call-maker.ts`,
+    file: `${WORKER}/effects/journal/call-maker.ts`,
     find: "equalCall?.key",
     replace: "undefined",
     rule: "once/repeat-has-new-key",
@@ -47,7 +47,7 @@ const MUTANTS: {
   },
   work: {
     name: "the model is not told of a kept key",
-    file: `${WORKER}/effects/call-maker.ts`,
+    file: `${WORKER}/effects/journal/call-maker.ts`,
     find: "equalCall?.sharesKey === true",
     replace: "false",
     rule: "work/second-order-swallowed",
@@ -59,7 +59,7 @@ const MUTANTS: {
   },
   undo: {
     name: "an undo is skipped",
-    file: `${WORKER}/effects/undo-work.ts`,
+    file: `${WORKER}/effects/undo/undo-work.ts`,
     find: "undo(result as never, key)",
     replace: "null",
     rule: "undo/missing",

@@ -7,11 +7,11 @@ import { type CommandResult, type EffectOutcome, loadOutcome, spaceOf } from "@t
 import { type ChatApproval, nameApproval } from "@triad/protocol/internal";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { never } from "../effects/effect-call.ts";
-import { toRefusalError } from "../effects/effect-outcome.ts";
-import { hashJson } from "../effects/input-digest.ts";
+import { toRefusalError } from "../effects/outcome/effect-outcome.ts";
+import { hashJson } from "../effects/replay/input-digest.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
-import { recordToError } from "../effects/thrown-error.ts";
-import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
+import { recordToError } from "../effects/outcome/thrown-error.ts";
+import { OutcomeUnknown } from "../effects/outcome/uncertain-outcome.ts";
 import { asJson } from "../tools/json-value.ts";
 import type { ChatPorts } from "./chat-ports.ts";
 import type { ToolRules } from "./model-record.ts";

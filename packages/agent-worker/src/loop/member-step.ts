@@ -16,7 +16,7 @@ import type { AgentDefinition } from "../authoring/definition.ts";
 import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { StepResult, Turn } from "../authoring/turn.ts";
-import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
 import { isReleasedMemberStep, runReleasedMemberStep } from "./compat/released-member.ts";
 import { countOverflow, EVENT_SHARE } from "./fit.ts";

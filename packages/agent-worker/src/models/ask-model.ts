@@ -14,8 +14,8 @@ import {
   type TokenCounts,
 } from "../authoring/price.ts";
 import { classifyFailure } from "../core/failures/classify.ts";
-import type { OutageWaits } from "../effects/outages.ts";
-import type { PausePorts } from "../effects/pause-step.ts";
+import type { OutageWaits } from "../effects/retry/outages.ts";
+import type { PausePorts } from "../effects/timeouts/pause-step.ts";
 import type { CallEnd, ModelCall } from "../ports.ts";
 import type { ToolPorts } from "../tools/tool-use.ts";
 import { CallMeter, estimateTokens } from "./call-meter.ts";

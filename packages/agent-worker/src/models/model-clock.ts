@@ -3,7 +3,7 @@
  * still because an endpoint was overloaded.
  */
 
-import { callClock } from "../effects/call-clocks.ts";
+import { callClock } from "../effects/timeouts/call-timeouts.ts";
 
 /** If a call took this share of the step's time, another attempt is not expected to be faster. */
 const NEARLY_ALL = 0.8;

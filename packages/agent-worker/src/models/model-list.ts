@@ -5,9 +5,9 @@
 
 import { limits, TriadError } from "@triad/protocol";
 import { decideNext, getLastFailure, lacksAccess } from "../core/failures/policy.ts";
-import { callMarks, pickedModelErrors } from "../effects/call-marks.ts";
-import { markOutage } from "../effects/outages.ts";
-import { pauseStep } from "../effects/pause-step.ts";
+import { callMarks, pickedModelErrors } from "../effects/journal/call-marks.ts";
+import { markOutage } from "../effects/retry/outages.ts";
+import { pauseStep } from "../effects/timeouts/pause-step.ts";
 import type { ModelPorts } from "./ask-model.ts";
 import { isCustomersFailure } from "./model-keys.ts";
 import { type ListCall, ModelTries } from "./model-tries.ts";

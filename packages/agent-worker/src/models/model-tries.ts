@@ -13,7 +13,7 @@ import {
   type RequestForm,
   type Try,
 } from "../core/failures/policy.ts";
-import { markReached } from "../effects/outages.ts";
+import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
 import type { ControlRoute } from "./control-route.ts";

@@ -7,7 +7,7 @@ import type { Json, ToolCall } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isPageTool } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
-import { CallOrder } from "../effects/call-order.ts";
+import { CallOrder } from "../effects/journal/call-order.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
@@ -47,7 +47,7 @@ export function runInOrder(tool: Tool): void {
 }
 
 /**
- * Runs the calls of one response together, as far as effects/call-order.ts allows. The results have
+ * Runs the calls of one response together, as far as effects/journal/call-order.ts allows. The results have
  * the order of the calls.
  */
 export function runTools(

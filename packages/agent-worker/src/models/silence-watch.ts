@@ -4,7 +4,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { Failure } from "../core/failures/classify.ts";
-import { createCallController } from "../effects/call-controller.ts";
+import { createCallController } from "../effects/timeouts/call-controller.ts";
 import type { ModelClock, WatchedRequest } from "./model-clock.ts";
 
 export interface SilenceLimits {

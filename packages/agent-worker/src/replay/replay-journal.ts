@@ -10,11 +10,11 @@ import {
   type JournalPorts,
   PATCHED_NOTE,
 } from "../effects/effect-call.ts";
-import { readInput } from "../effects/effect-input.ts";
-import { EffectJournal, type NoteFields } from "../effects/effect-journal.ts";
+import { readInput } from "../effects/replay/effect-input.ts";
+import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
-import { recordToError } from "../effects/thrown-error.ts";
-import type { UndoWork } from "../effects/undo-work.ts";
+import { recordToError } from "../effects/outcome/thrown-error.ts";
+import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { omitCutNoteFromCall } from "../loop/compat/cut-note.ts";
 import { hasEnded, type Sought, type TaskRecord } from "./record.ts";
 import { unsealed } from "./seal.ts";

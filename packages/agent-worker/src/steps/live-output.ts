@@ -13,7 +13,7 @@ import {
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
-import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { LiveChannel } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import { asJson } from "../tools/json-value.ts";

@@ -6,7 +6,7 @@ import type { ConversationMemory } from "./conversation-memory.ts";
 /** The inputs of hand-offs as they were sent. The code of one dispatch may run several times. */
 const sentInputs = new WeakMap<Dispatch, string>();
 
-/** A hand-off passes a text in quotes (effects/input-notes.ts). */
+/** A hand-off passes a text in quotes (effects/journal/input-notes.ts). */
 function setInput(dispatch: Dispatch, text: string): void {
   if (dispatch.inputFromStep === undefined) {
     Object.assign(dispatch, { input: text });

@@ -25,7 +25,7 @@ import {
 } from "../authoring/input/value-diff.ts";
 import type { OpenInput } from "../authoring/loop-turn.ts";
 import type { AnswerSchema } from "../authoring/turn.ts";
-import type { InputNotes } from "../effects/input-notes.ts";
+import type { InputNotes } from "../effects/journal/input-notes.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import { findIgnoredField, HANDOFF_ADVICE, needsHandoffInput } from "./handoff-output.ts";
 import { describeInputChange } from "./input-change.ts";

@@ -4,7 +4,7 @@
  */
 import { isStoreOutage } from "@triad/protocol";
 import { computePauseMs } from "../core/failures/backoff.ts";
-import { type PausePorts, pauseStep } from "../effects/pause-step.ts";
+import { type PausePorts, pauseStep } from "../effects/timeouts/pause-step.ts";
 
 /** @throws what `access` throws, unless the store is away and `waitMs` is not over */
 export async function waitForStore<T>(

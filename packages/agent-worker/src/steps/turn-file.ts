@@ -5,9 +5,9 @@
 import { createHash } from "node:crypto";
 import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
-import { addOrReplaceFile, callMarks } from "../effects/call-marks.ts";
-import type { EffectJournal } from "../effects/effect-journal.ts";
-import { within } from "../effects/within.ts";
+import { addOrReplaceFile, callMarks } from "../effects/journal/call-marks.ts";
+import type { EffectJournal } from "../effects/journal/effect-journal.ts";
+import { within } from "../effects/journal/within.ts";
 import { orderFileFields } from "./event-order.ts";
 import type { StepFiles } from "./step-files.ts";
 

@@ -3,7 +3,7 @@
 import { type Dispatch, getDefaults, withoutLogins } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { McpServer, Tool } from "../authoring/turn.ts";
-import type { EffectJournal } from "../effects/effect-journal.ts";
+import type { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { UsedServer } from "../loop/round-context.ts";
 import type { McpLink } from "../ports.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";

@@ -12,8 +12,8 @@ import {
   never,
   type StepJournal,
 } from "../effects/effect-call.ts";
-import { EffectJournal } from "../effects/effect-journal.ts";
-import type { UndoWork } from "../effects/undo-work.ts";
+import { EffectJournal } from "../effects/journal/effect-journal.ts";
+import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { findToolQuestion } from "../tools/tool-question.ts";
 import { type StandIns, UNDO } from "./stand-ins.ts";
 import type { EffectRun, ToolRun } from "./step-run.ts";

@@ -16,7 +16,7 @@ import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { ASK_AGAIN } from "../effects/effect-call.ts";
-import { truncateToBytes } from "../effects/effect-input.ts";
+import { truncateToBytes } from "../effects/replay/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
 import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";

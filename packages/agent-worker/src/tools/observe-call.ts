@@ -2,7 +2,7 @@
 
 import { limits } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
-import { callMarks } from "../effects/call-marks.ts";
+import { callMarks } from "../effects/journal/call-marks.ts";
 import { isCancelled, readFrames, toStepFailure } from "../effects/step-failure.ts";
 import type { ToolRun } from "../ports.ts";
 import { shortenToolName } from "./tool-names.ts";

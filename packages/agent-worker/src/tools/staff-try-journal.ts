@@ -4,9 +4,9 @@
  */
 import { TriadError } from "@triad/protocol";
 import { checkCall, type EffectCall } from "../effects/effect-call.ts";
-import { EffectJournal } from "../effects/effect-journal.ts";
-import { enclosingTool } from "../effects/enclosing-tool.ts";
-import { serializeInput } from "../effects/input-digest.ts";
+import { EffectJournal } from "../effects/journal/effect-journal.ts";
+import { enclosingTool } from "../effects/journal/enclosing-tool.ts";
+import { serializeInput } from "../effects/replay/input-digest.ts";
 import { askPerson, fitQuestion } from "./ask-person.ts";
 
 export class StaffTryJournal extends EffectJournal {

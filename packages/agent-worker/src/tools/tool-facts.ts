@@ -2,15 +2,15 @@
  * The facts that a step's tools read and change. A call copies each at its first use, with the
  * changes of all calls that have ended. Its own changes are recorded with its result.
  *
- * effects/call-order.ts keeps such calls from running together. If two have read before either has
+ * effects/journal/call-order.ts keeps such calls from running together. If two have read before either has
  * ended, the one that ends last wins, and the model is told.
  */
 
 import { type FactsDelta, type Json, limits } from "@triad/protocol";
 import { isMergedElsewhere } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
-import { markPrivate, runUnmarked } from "../effects/call-marks.ts";
-import { CallOrder } from "../effects/call-order.ts";
+import { markPrivate, runUnmarked } from "../effects/journal/call-marks.ts";
+import { CallOrder } from "../effects/journal/call-order.ts";
 import type { RecordedFacts } from "../effects/effect-call.ts";
 import { MergedFacts } from "./compat/merged-facts.ts";
 import { FactCopy, type Facts } from "./fact-copy.ts";

@@ -2,8 +2,8 @@
 import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
-import type { CallClocks } from "../effects/call-clocks.ts";
-import type { CallOrder, OrderedCall } from "../effects/call-order.ts";
+import type { CallClocks } from "../effects/timeouts/call-timeouts.ts";
+import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
 import type { LinePorts } from "./call-limits.ts";

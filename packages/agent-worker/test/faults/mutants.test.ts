@@ -68,13 +68,13 @@ const RULES: readonly Mutant[] = [
   },
   {
     name: "a call waits for its MCP server",
-    file: `${SOURCE}/effects/decide-call.ts`,
+    file: `${SOURCE}/effects/replay/decide-call.ts`,
     find: "call.isServerCall === true",
     replace: "false",
   },
   {
     name: "a request waits for the file store",
-    file: `${SOURCE}/effects/outages.ts`,
+    file: `${SOURCE}/effects/retry/outages.ts`,
     find: "isStoreOutage(error) ?",
     replace: "false ?",
   },

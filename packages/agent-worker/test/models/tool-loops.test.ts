@@ -6,7 +6,7 @@
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
-import { checkCount } from "../../src/effects/effect-count.ts";
+import { checkCount } from "../../src/effects/journal/effect-count.ts";
 import { countTokens } from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
 import { toSdkMessages } from "../../src/models/compat/round-messages.ts";

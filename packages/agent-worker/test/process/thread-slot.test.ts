@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { describe, expect, test, vi } from "vitest";
-import type { CallClock } from "../../src/effects/call-clocks.ts";
+import type { CallClock } from "../../src/effects/timeouts/call-timeouts.ts";
 import { CallDeadlines } from "../../src/process/threads/call-deadlines.ts";
 import { FrameChannel, type FromThread, type ToThread } from "../../src/process/threads/frames.ts";
 import { ThreadSlot } from "../../src/process/threads/thread-slot.ts";

@@ -1,5 +1,5 @@
 import { FREE } from "../../src/authoring/price.ts";
-import { OutageWaits } from "../../src/effects/outages.ts";
+import { OutageWaits } from "../../src/effects/retry/outages.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import { askModels } from "../../src/models/model-list.ts";

@@ -8,8 +8,8 @@ import { cutWithMark, shownAddress, TriadError, withoutLogins } from "@triad/pro
 import { jsonSchema } from "ai";
 import { z } from "zod";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
-import { markServerCall } from "../../effects/outages.ts";
-import { sleepOnTimer } from "../../effects/pause-step.ts";
+import { markServerCall } from "../../effects/retry/outages.ts";
+import { sleepOnTimer } from "../../effects/timeouts/pause-step.ts";
 import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
 import { assertNotRounded } from "../../tools/rounded-numbers.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";

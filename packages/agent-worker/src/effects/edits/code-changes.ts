@@ -12,10 +12,10 @@ import {
   type RecordedEffect,
 } from "../../core/effects/effect-matcher.ts";
 import type { EffectMatcher } from "../../core/index.ts";
-import type { Match } from "../decide-call.ts";
-import type { DrawSource } from "../derived-randomness.ts";
+import type { Match } from "../replay/decide-call.ts";
+import type { DrawSource } from "../replay/derived-randomness.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
-import type { ReadInput } from "../effect-input.ts";
+import type { ReadInput } from "../replay/effect-input.ts";
 import { GivenResults } from "./given-results.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
 import { type Findings, PastFit } from "./past-fit.ts";

@@ -12,8 +12,8 @@
  */
 import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
 import type { RecordedEffect } from "../../core/index.ts";
-import type { Match } from "../decide-call.ts";
-import type { DrawSource } from "../derived-randomness.ts";
+import type { Match } from "../replay/decide-call.ts";
+import type { DrawSource } from "../replay/derived-randomness.ts";
 import type { GivenResults } from "./given-results.ts";
 import type { Findings, PastFit } from "./past-fit.ts";
 import type { RecordedPast } from "./recorded-past.ts";

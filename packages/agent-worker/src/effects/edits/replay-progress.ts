@@ -18,7 +18,7 @@ import {
   isSettled,
   type RecordedEffect,
 } from "../../core/effects/effect-matcher.ts";
-import type { Match } from "../decide-call.ts";
+import type { Match } from "../replay/decide-call.ts";
 import { ASK_AGAIN, type EffectCall } from "../effect-call.ts";
 import { isUsable } from "./recorded-past.ts";
 

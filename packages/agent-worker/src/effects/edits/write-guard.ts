@@ -9,7 +9,7 @@
  */
 import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
-import type { Match } from "../decide-call.ts";
+import type { Match } from "../replay/decide-call.ts";
 import type { GivenResults } from "./given-results.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
 import type { Findings, PastFit } from "./past-fit.ts";

@@ -8,7 +8,7 @@ import type { Json } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
 import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
 import type { EffectCall, InputPart } from "../effect-call.ts";
-import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "../replay/input-digest.ts";
 import { type StepBegin, withoutTransient } from "./transient-values.ts";
 
 /** A sketch uses no more of a text's beginning, and of its end. */

@@ -7,7 +7,7 @@ import { type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/definition.ts";
 import type { StepResult, Turn } from "../../authoring/turn.ts";
 import { countTokens, isIdentified } from "../../core/index.ts";
-import type { EffectJournal } from "../../effects/effect-journal.ts";
+import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import type { ModelRequest } from "../../model.ts";
 import { createAgentTools } from "../agent-tools.ts";
 import { selectNewestMessages } from "../fit.ts";

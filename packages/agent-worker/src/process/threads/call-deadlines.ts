@@ -4,7 +4,7 @@
  *
  * Before its first `await`, a call is known to be the one that runs. After that, it may be any.
  */
-import type { CallClock, DeadlineBoard } from "../../effects/call-clocks.ts";
+import type { CallClock, DeadlineBoard } from "../../effects/timeouts/call-timeouts.ts";
 
 /** The thread's shared memory begins with two other numbers (frames.ts). */
 const UNTIL = 1;

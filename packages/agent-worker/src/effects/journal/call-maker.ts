@@ -1,0 +1,404 @@
+/**
+ * Makes the calls of a step that have no recorded outcome: records the intent, runs the code or
+ * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
+ */
+import type { CommandResult } from "@triad/protocol";
+import type { KeyNote } from "@triad/protocol/internal";
+import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
+import type { RecordedEffect } from "../../core/index.ts";
+import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
+import { orderedCall } from "./call-order.ts";
+import type { CallResults } from "./call-results.ts";
+import { CallRetries } from "../retry/call-retries.ts";
+import { decideRepeat } from "../replay/decide-call.ts";
+import {
+  ALREADY_BEGUN,
+  createEffectKey,
+  type EffectCall,
+  getCallKind,
+  never,
+  type StepJournal,
+} from "../effect-call.ts";
+import type { ReadInput } from "../replay/effect-input.ts";
+import type { Place } from "./effect-log.ts";
+import { type Ended, invokeCall, type Threw } from "../outcome/invocation.ts";
+import { pauseStep } from "../timeouts/pause-step.ts";
+import { awaitEndOfSleep } from "./sleep-end.ts";
+import type { StepStart } from "./step-start.ts";
+import { recordToError } from "../outcome/thrown-error.ts";
+import { OutcomeUnknown } from "../outcome/uncertain-outcome.ts";
+
+export interface PendingCall {
+  readonly call: EffectCall;
+  readonly input: ReadInput;
+  readonly invoke: (key: string) => unknown;
+  /** The number of the failed effect that the step repeats with this one. */
+  readonly repeats?: number | undefined;
+}
+
+/** What a call carries from one try to the next. */
+interface CallProgress {
+  /** Undefined until a new call's first try begins. */
+  place: Place | undefined;
+  earlier: Intent["earlier"];
+  /** The cluster may answer its intent with a question to a person. */
+  mayAsk: boolean;
+  failedTries: number;
+  /** An earlier attempt of the step has made the call too. */
+  readonly isLaterAttempt: boolean;
+  /** The end of its `retryForMs`, once its first try has begun. */
+  retryUntil: number | undefined;
+  /** The error of its last try, if that has ended. */
+  lastFailure: { readonly error: unknown } | undefined;
+  /** One of those may have happened. */
+  isInDoubt: boolean;
+  /** `once` has prevented it. */
+  isDuplicate: boolean;
+  /** Undefined if no model reads them. */
+  readonly keyNotes: Set<KeyNote> | undefined;
+}
+
+export class CallMaker {
+  /** The calls whose code runs, the oldest first. */
+  readonly running: Set<EffectCall> = new Set();
+  /** Why failed effects got no default tries, by their numbers. */
+  readonly missingTries: Map<number, string> = new Map();
+  private readonly retries: CallRetries;
+  private readonly start: StepStart;
+  private readonly results: CallResults;
+  private readonly journal: StepJournal;
+  private timeToAsk: Promise<void> | undefined;
+
+  constructor(start: StepStart, results: CallResults, journal: StepJournal) {
+    this.start = start;
+    this.results = results;
+    this.journal = journal;
+    this.retries = new CallRetries(start.ports);
+  }
+
+  /** @param record what an earlier start has recorded about the call */
+  async makeCall(pending: PendingCall, record?: RecordedEffect): Promise<unknown> {
+    const { start, results } = this;
+    const { phase, queue, ports } = start;
+    const { call } = pending;
+    if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
+
+    // The cluster answers the second intent of such a call with a question to a person.
+    const isInDoubt = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
+    const mayAsk = isInDoubt === true && call.onDoubt === "ask";
+    if (mayAsk) {
+      orderedCall.getStore()?.stepAside();
+      await this.untilTimeToAsk();
+    } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
+    if (phase.isOver) return never();
+
+    const progress = this.createProgress(pending, record, mayAsk);
+    const last = await this.makeTries(pending, progress, record?.retryAt);
+    const { place } = progress;
+    if (last === undefined || place === undefined) return never();
+    const ended = attachKeyNotes(call, last, progress);
+
+    if (phase.is === "returned" && !phase.isAborted)
+      ports.warn(
+        `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
+      );
+    await queue.awaitDelivery(place.n, true);
+    const result =
+      "error" in ended
+        ? results.recordFailure(place.n, ended, call)
+        : results.recordResult(place.n, ended, call);
+    // The tool's call never ends now, and the start can't end while other calls wait for it.
+    if (phase.isOver) call.ordered?.stepAside();
+    return result;
+  }
+
+  /** J3: all calls that wait here are asked about together. */
+  private untilTimeToAsk(): Promise<void> {
+    const { activity, asksWhileRunning } = this.start;
+    if (!asksWhileRunning) return activity.untilIdle("doubt");
+    activity.ignoreBackoffs();
+    this.timeToAsk ??= activity.untilIdle("doubt").then(() => {
+      this.timeToAsk = undefined;
+    });
+    return this.timeToAsk;
+  }
+
+  private createProgress(
+    { call, repeats }: PendingCall,
+    record: RecordedEffect | undefined,
+    mayAsk: boolean,
+  ): CallProgress {
+    const mayHaveHappened = record !== undefined && (record.doubt ?? record.outcome === undefined);
+    // A retry of the task removes `retryUntil`, so the call begins anew.
+    const outcome = record?.retryUntil === undefined ? undefined : record.outcome;
+    return {
+      place: record,
+      earlier: repeats === undefined ? undefined : { repeats },
+      mayAsk,
+      failedTries: record?.failedTries ?? 0,
+      isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
+      retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
+      lastFailure: outcome?.kind === "threw" ? { error: recordToError(outcome.error) } : undefined,
+      isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
+      isDuplicate: false,
+      keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
+    };
+  }
+
+  /**
+   * J8. Returns how the last try has ended, or undefined if the start has ended before it.
+   * @param retryAt the end of a pause that an earlier start has begun
+   */
+  private async makeTries(
+    pending: PendingCall,
+    progress: CallProgress,
+    retryAt: number | undefined,
+  ): Promise<Ended | undefined> {
+    const { call } = pending;
+    let pauseMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
+    for (;;) {
+      if (pauseMs !== undefined && !(await this.pause(pauseMs, progress))) return undefined;
+      const ended = await this.makeTry(pending, progress);
+      if (ended === undefined) return undefined;
+      if (!("error" in ended)) {
+        this.retries.noteSuccess(call);
+        return ended;
+      }
+      // A call that `once` has prevented has not begun.
+      if (progress.isDuplicate) return { ...ended, proof: undefined };
+      if (this.results.findOutage(call, ended) !== undefined) return ended;
+
+      const { n } = progress.place as Place;
+      const failedTries = ++progress.failedTries;
+      const { retryUntil } = progress;
+      const decision = this.retries.decide(call, ended, failedTries, retryUntil);
+      if (typeof decision !== "number")
+        return { ...this.endTries(n, call, ended, decision), retryUntil };
+
+      pauseMs = decision;
+      progress.lastFailure = ended;
+      this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs });
+      call.ordered?.notePause();
+      progress.isInDoubt ||= ended.isInDoubt;
+      progress.earlier = { ...progress.earlier, failedTries };
+      progress.mayAsk = false;
+    }
+  }
+
+  private async makeTry(pending: PendingCall, progress: CallProgress): Promise<Ended | undefined> {
+    const { start } = this;
+    const { phase, activity, log } = start;
+    const { call, input } = pending;
+
+    // Before the intent, so that a crash leaves no doubt about a call that only waited.
+    const releaseLimit =
+      call.place === undefined
+        ? () => undefined
+        : await activity.during(phase.waitForLimit(limitWait(call.place, progress)));
+    if (releaseLimit === undefined) return undefined;
+
+    const isRepeat = progress.place !== undefined;
+    progress.place ??= start.createPlace(input.sought);
+    const { place, earlier, mayAsk } = progress;
+    log.noteRecord({ n: place.n }, call);
+    if (call.retryForMs !== undefined) progress.retryUntil ??= Date.now() + call.retryForMs;
+    activity.beginCall();
+    try {
+      const keepsRunning = mayAsk && start.asksWhileRunning;
+      const record = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
+      const reply = await record(start, { place, call, input, earlier, keepsRunning });
+      if (reply?.isAsked === true) {
+        void start.waits.awaitQuestion(place.n);
+        return undefined;
+      }
+      if (isRepeat) call.onRepeat?.();
+      return reply && (await this.runCode(pending, place.n, reply, progress));
+    } finally {
+      releaseLimit();
+      activity.endCall();
+    }
+  }
+
+  /** Returns false if the start has ended. The next one then goes on with the call. */
+  private async pause(ms: number, progress: CallProgress): Promise<boolean> {
+    const { phase, activity, log, ports } = this.start;
+    if (phase.isOver) return false;
+    const wait = async (over: AbortSignal): Promise<() => void> => {
+      const signal = (): AbortSignal => AbortSignal.any([ports.pauses.signal(), over]);
+      await Promise.all([pauseStep(ms, { ...ports.pauses, signal }), log.allRecorded]);
+      return () => undefined;
+    };
+    const endsAt = Date.now() + ms;
+    const hasWaited = await activity.duringBackoff(endsAt, phase.waitForLimit(wait));
+    // The test kit skips a backoff, and the skipped time counts too.
+    if (progress.retryUntil !== undefined) progress.retryUntil -= Math.max(0, endsAt - Date.now());
+    return hasWaited !== undefined;
+  }
+
+  /** Notes what follows if the step does not handle the error. */
+  private endTries(n: number, call: EffectCall, failure: Threw, why: "spent" | "none"): Threw {
+    const { error, proof } = failure;
+    const isUnproven = proof?.isCertain === false && !(why === "spent" && proof.isRepeatable);
+    // A person decides about the next try, so the step needs another attempt in which to ask.
+    if (isUnproven) return { ...failure, needsPerson: true };
+    if (proof !== undefined) return { ...failure, isSpent: true, errorKind: "final" };
+    // The step may throw an error of its own in place of a NonRetryableError.
+    if (why === "spent" || isNonRetryable(error)) return { ...failure, isSpent: true };
+    if (this.retries.isUnrecognized(call, failure))
+      return { ...failure, errorKind: "unrecognized" };
+
+    const reason = this.retries.explainMissingTries(call, failure);
+    if (reason !== undefined) {
+      if (this.missingTries.size === 0) this.start.ports.warn(reason);
+      this.missingTries.set(n, reason);
+    }
+    return failure;
+  }
+
+  /** J7 */
+  async repeatCall(pending: PendingCall, record: RecordedEffect): Promise<unknown> {
+    switch (decideRepeat(pending.call, record)) {
+      case "call":
+        return this.makeCall(pending, record);
+      case "failAsUnknown":
+        return this.makeCall({ ...pending, invoke: throwCutOff }, record);
+      case "approveAgain":
+        this.start.log.noteRecord({ n: record.n }, pending.call);
+        await pending.call.approveAgain?.(`${record.n} ${record.seq}`);
+        return this.makeCall(pending, record);
+    }
+  }
+
+  private async runCode(
+    { call, invoke }: PendingCall,
+    n: number,
+    { effect, equalCall, hasTimedOut }: CommandResult,
+    progress: CallProgress,
+  ): Promise<Ended> {
+    const { dispatch, attemptEnd, ports, phase, queue } = this.start;
+    if (call.ordered !== undefined) {
+      // The tool must see the changes of the calls that an earlier start has recorded.
+      await phase.unlessAborted(queue.awaitRecordedResults());
+      await phase.unlessAborted(call.ordered.awaitReaders());
+    }
+    const isDuplicate = equalCall?.isDuplicate === true;
+    const key = equalCall?.key ?? createEffectKey(dispatch, n, effect?.round ?? 0);
+    const hasRetries = this.retries.appliesTo(call);
+    // The error of an MCP server says itself whether the call was taken.
+    const isAuthorsCode = (call.kind === "tool" || call.kind === "effect") && !call.isServerCall;
+    const judgesRequests = isAuthorsCode && !call.readOnly && !call.isUnwatched && !isDuplicate;
+    const hasOwnDoubt = progress.isInDoubt && call.readOnly !== true;
+    const { callKey } = call.defaultTries ?? {};
+    const keys = callKey === undefined ? [key] : [key, callKey];
+    progress.isDuplicate = isDuplicate;
+    const { lastFailure } = progress;
+    let runs = 0;
+    const code = (): unknown => {
+      if (hasTimedOut && call.endsAtTimeout) throwTimedOut();
+      // A crash or a rate limit has delayed this retry beyond `retryForMs`.
+      if (lastFailure !== undefined && isOverdue(progress)) throw lastFailure.error;
+      call.onRun?.({ n, name: `${progress.failedTries}.${runs++}` });
+      return invoke(key);
+    };
+    this.running.add(call);
+    attemptEnd.hasCalled = true;
+    try {
+      return await invokeCall(call, isDuplicate ? throwDuplicate : code, {
+        journal: this.journal,
+        watchedKeys: isAuthorsCode || hasRetries ? keys : undefined,
+        judgesRequests,
+        hasRetries,
+        hasEarlierDoubt: hasOwnDoubt || (judgesRequests && equalCall?.isInDoubt === true),
+        sharesKey: equalCall?.sharesKey === true,
+        keyNotes: progress.keyNotes,
+        isRetriedLater: (failure) =>
+          this.retries.replacesRepeat(call, failure) ||
+          (progress.isLaterAttempt && this.retries.isUnrecognized(call, failure)) ||
+          isOverdue(progress),
+        pauseClock: ports.pauses.pause,
+        nowMs: () => ports.nowMs(),
+        isAborted: () => phase.isAborted,
+      });
+    } finally {
+      this.running.delete(call);
+    }
+  }
+
+  /** J4: for a question, a sleep or the call of an agent. */
+  private async waitWithoutWorker(
+    { call, input }: PendingCall,
+    record: RecordedEffect | undefined,
+  ): Promise<unknown> {
+    const { start, results } = this;
+    const { phase, activity, log, queue, waits } = start;
+    const place = record ?? start.createPlace(input.sought);
+    const isAgentCall = getCallKind(call).endedBy === "task";
+    log.noteRecord(place, call);
+    if (record?.isOpen !== true) {
+      activity.beginCall();
+      try {
+        await recordIntent(start, { place, call, input, keepsRunning: !isAgentCall });
+      } finally {
+        activity.endCall();
+      }
+    }
+
+    const isQuestion = !isAgentCall && call.kind !== "sleep";
+    if (start.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
+    if (isQuestion) return waits.awaitQuestion(place.n);
+    const answer = await (isAgentCall
+      ? waits.awaitAnswer(place.n)
+      : waits.awaitSleep(place.n, awaitEndOfSleep(call, record?.until)));
+    if (answer !== undefined) return results.replay(answer, answer.outcome, call);
+
+    // The worker's own timer has ended the sleep.
+    if (phase.isOver) return never();
+    await queue.awaitDelivery(place.n, true);
+    return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);
+  }
+}
+
+const isOverdue = ({ retryUntil }: CallProgress): boolean =>
+  retryUntil !== undefined && Date.now() >= retryUntil;
+
+type SlotWait = NonNullable<EffectCall["place"]>;
+
+/** A retry waits for a slot of its rate limit only until its `retryForMs` is over. */
+function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
+  const { retryUntil, lastFailure } = progress;
+  if (retryUntil === undefined || lastFailure === undefined) return wait;
+  return async (over) => {
+    const timeout = AbortSignal.timeout(Math.max(0, retryUntil - Date.now()));
+    try {
+      return await wait(AbortSignal.any([over, timeout]));
+    } catch (error) {
+      if (!timeout.aborted) throw error;
+      // A timer may fire just before its time.
+      progress.retryUntil = Math.min(retryUntil, Date.now());
+      return () => undefined;
+    }
+  };
+}
+
+function attachKeyNotes(call: EffectCall, ended: Ended, { keyNotes: seen }: CallProgress): Ended {
+  if (seen === undefined) return ended;
+  // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
+  if (call.kind === "tool" && !("error" in ended)) seen.delete("written");
+  const keyNotes = call.readKeyNotes?.() ?? [...seen];
+  return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
+}
+
+/** The call's failure if `once` forbids it. */
+function throwDuplicate(): never {
+  throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
+}
+
+function throwCutOff(): never {
+  throw new OutcomeUnknown("its step was stopped during the call");
+}
+
+/** Its time ran out while it blocked its thread, so the earlier start could record nothing. */
+function throwTimedOut(): never {
+  throw new OutcomeUnknown(new CallTimeout("the tool did not end within its time limit"));
+}

@@ -1,0 +1,297 @@
+/**
+ * Gives a step's code the results and errors of its calls. A new one is recorded first, and is then
+ * read from its record, so that the code gets the same value as in a replay. The labels are those
+ * of effect-journal.ts.
+ */
+
+import {
+  type EffectDone,
+  type EffectOutcome,
+  hasOnlyAsked,
+  listOutcomeBodies,
+  loadOutcome,
+  type Outage,
+  type StoredBody,
+  TriadError,
+} from "@triad/protocol";
+import type { ErrorKind } from "@triad/protocol/internal";
+import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
+import { textToValue } from "../../authoring/results/stored-value.ts";
+import type { RecordedEffect } from "../../core/index.ts";
+import { AttachedFiles } from "./attached-files.ts";
+import { markPrivate, pickedModelErrors } from "./call-marks.ts";
+import { lacksRetry } from "../retry/call-retries.ts";
+import { canWaitForService, decideFailure } from "../replay/decide-call.ts";
+import type { Delivery } from "../replay/delivered-results.ts";
+import { type EffectCall, getCallKind, never } from "../effect-call.ts";
+import { createOutcome, readUsage, wasMade } from "../outcome/effect-outcome.ts";
+import { noteDoubtInTool } from "./enclosing-tool.ts";
+import type { Returned, Threw } from "../outcome/invocation.ts";
+import { RepeatedEffects } from "../retry/repeated-effects.ts";
+import { readFrames } from "../step-failure.ts";
+import type { StepStart } from "./step-start.ts";
+import { errorToRecord, rebuildError, recordToError } from "../outcome/thrown-error.ts";
+
+type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
+
+export class CallResults {
+  readonly files: AttachedFiles = new AttachedFiles();
+  readonly repeats: RepeatedEffects = new RepeatedEffects();
+  /** Numbers of the calls that have had their own tries, like the failed tasks of agents. */
+  readonly spentCalls: Set<number> = new Set();
+  /** By the numbers of failed calls. */
+  readonly errorKinds: Map<number, ErrorKind> = new Map();
+  /** The names of failed effects that `retry` would have retried, by their numbers. */
+  readonly unretried: Map<number, string> = new Map();
+  /** Numbers of the recorded failures that the code has not got yet. */
+  readonly undeliveredFailures: Set<number> = new Set();
+  private readonly start: StepStart;
+
+  constructor(start: StepStart) {
+    this.start = start;
+  }
+
+  /** Returns or throws what an earlier start has recorded. */
+  async replay(record: RecordedEffect, outcome: EffectOutcome, call: EffectCall): Promise<unknown> {
+    const { log, queue, phase, delivered, attemptEnd, matcher } = this.start;
+    const { n } = record;
+    log.noteRecord(record, call);
+    call.ordered?.noteReplay(outcome.kind === "returned" && outcome.overwritten !== undefined);
+    const isFailure = outcome.kind === "threw" && !wasMade(outcome);
+    if (isFailure) this.undeliveredFailures.add(n);
+    if (record.errorKind !== undefined) this.errorKinds.set(n, record.errorKind);
+    const loading =
+      outcome.kind === "returned" && listOutcomeBodies(outcome).length > 0
+        ? loadOutcome(outcome, (body) => this.loadBody(body), call.order !== undefined)
+        : undefined;
+    await queue.awaitDelivery(n, false, loading);
+    if (phase.isOver) return never();
+
+    this.undeliveredFailures.delete(n);
+    delivered.deliver(record, call);
+    this.start.edits.given.add(n, record.seq ?? 0, true);
+    if (outcome.kind === "threw") {
+      const error = recordToError(outcome.error);
+      if (record.doubt) noteDoubtInTool(call);
+      if (isFailure) attemptEnd.noteFailure(n, error, call);
+      if (isFailure) this.repeats.noteFailure(n, call);
+      const hasAgentFailed = call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED";
+      if (hasAgentFailed || record.isSpent) this.spentCalls.add(n);
+      else if (isFailure) this.noteUnretried(n, call, error);
+      if (outcome.keyNotes !== undefined) call.onKeyNotes?.(outcome.keyNotes);
+      return this.deliverError(error);
+    }
+    const whole = (await loading) ?? outcome;
+    matcher.isGiven(undefined);
+    return this.deliverResult(n, record.seq ?? 0, call, whole);
+  }
+
+  /** Records the result of a call that has just ended, and returns it. */
+  recordResult(
+    n: number,
+    { value, marks, serviceMs, keyReport, keyNotes }: Returned,
+    call: EffectCall,
+  ): unknown {
+    const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
+    const plain = createOutcome(call, value, marks, ports.allowsLargeValues);
+    const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
+    const delivery = this.numberDelivery(n, call);
+    const { reached, failedModels, invalidCalls } = marks ?? {};
+    const fields = {
+      ...(getCallKind(call).work === "model" && readUsage(value)),
+      ...delivery,
+      ...(ports.outages?.waitMs && reached ? { reached } : {}),
+      ...(failedModels && { failedModels }),
+      ...(invalidCalls && { invalidCalls }),
+      // A tool that has asked a person goes on with its key.
+      ...((outcome.kind === "threw" || hasOnlyAsked(outcome.value)) && keyReport),
+      // A result that can't be stored is recorded as a failure, but the call was made.
+      ...(outcome.kind === "threw" && { doubt: true as const }),
+    };
+    log.record(n, outcome, serviceMs, fields, call);
+    if (phase.isOver) {
+      // Calls that still run must not overwrite what the next start will get from this record.
+      const isInOrder = outcome.kind === "returned" && outcome.overwritten !== undefined;
+      if (isInOrder && phase.is !== "returned") {
+        call.facts?.keep(outcome.facts ?? {}, outcome.overwritten);
+      }
+      return never();
+    }
+
+    if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
+    if (n <= lastRecordedNumber) matcher.isGiven(n);
+    return this.deliverResult(n, delivery.seq, call, outcome);
+  }
+
+  /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
+  recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
+    const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.start;
+    const { error, serviceMs, keyReport, keyNotes, isSpent, errorKind } = failure;
+    const outage = this.findOutage(call, failure);
+    if (outage !== undefined) return this.waitForService(n, failure, call, outage);
+
+    const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
+    if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
+    switch (decideFailure(call, failure, phase.isOver, ports.handlesUnknownErrors === true)) {
+      case "askPerson":
+        if (hasLevel9) {
+          const own = errorToRecord(failure.ownError ?? error);
+          log.record(n, { kind: "threw", error: own }, serviceMs, { staysOpen: true });
+        }
+        return this.start.restart();
+      case "approveAgain":
+        log.record(n, outcome, serviceMs, {
+          ...delivered.next(),
+          ...keyReport,
+          doubt: true,
+          again: true,
+        });
+        return this.start.restart();
+      case "hold":
+        // Code that has ended can't go on after this failure. The call stays in doubt.
+        if (phase.isOver) return never();
+        heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(n, call) });
+        return this.deliverFailure(n, failure, call, outcome);
+      case "record": {
+        const fields = {
+          ...this.numberDelivery(n, call),
+          ...pickedModelErrors.get(error as object),
+          ...this.describeFailure(failure),
+          ...readFrames(error),
+          ...(isSpent && { isSpent }),
+        };
+        const noted = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
+        const recorded = log.record(n, noted, serviceMs, fields, call);
+        return this.deliverFailure(n, failure, call, recorded);
+      }
+    }
+  }
+
+  /** Records a failure that nobody gets, because the call is tried again. */
+  recordTry(n: number, failure: Threw, retry: NonNullable<EffectDone["retry"]>): void {
+    const { log, delivered } = this.start;
+    const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
+    const fields = { ...this.describeFailure(failure), seq: delivered.newestSeq, retry };
+    log.record(n, outcome, failure.serviceMs, { ...fields, again: true });
+  }
+
+  private describeFailure(failure: Threw): Partial<EffectDone> {
+    const { isInDoubt, isWatchDoubt, needsPerson, keyReport, errorKind, retryUntil } = failure;
+    const { hasLevel9 } = this.start;
+    // With a doubt of the error itself, the record says already that the call may have happened.
+    const asksFirst = isWatchDoubt || (needsPerson === true && !isInDoubt);
+    return {
+      ...(isInDoubt && { doubt: true }),
+      ...(asksFirst && { isWatchDoubt: true }),
+      ...keyReport,
+      ...(hasLevel9 && errorKind && { errorKind }),
+      ...(hasLevel9 && retryUntil !== undefined && { retryUntil }),
+    };
+  }
+
+  private noteUnretried(n: number, call: EffectCall, error: unknown): void {
+    if (lacksRetry(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
+  }
+
+  /** Set if the step is to wait for the call's service (J6). */
+  findOutage(call: EffectCall, failure: Threw): Outage | undefined {
+    if (!canWaitForService(call, failure)) return undefined;
+    return this.start.ports.outages?.findOutage(failure.lastError ?? failure.error);
+  }
+
+  /** J6 */
+  private async waitForService(
+    n: number,
+    { error, serviceMs, isInDoubt }: Threw,
+    call: EffectCall,
+    outage: Outage,
+  ): Promise<never> {
+    const { log, delivered, activity } = this.start;
+    // Only a record in doubt is found again if the next start's prompt has another time in it.
+    const doubt = isInDoubt || getCallKind(call).work === "model" ? { doubt: true as const } : {};
+    const fields = {
+      ...delivered.next(),
+      ...pickedModelErrors.get(error as object),
+      ...doubt,
+      again: true as const,
+    };
+    log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
+    await activity.untilIdle("outage");
+    return this.start.suspend(outage);
+  }
+
+  /** Gives a new outcome its place in the order of results (J5). */
+  private numberDelivery(n: number, call: EffectCall): Required<Delivery> {
+    const { delivered, phase } = this.start;
+    const delivery = delivered.next();
+    if (!phase.isOver) delivered.deliver(delivery, call);
+    this.start.edits.given.add(n, delivery.seq);
+    return delivery;
+  }
+
+  /** @param body the whole value, if the log has only its beginning */
+  private deliverResult(
+    n: number,
+    seq: number,
+    call: EffectCall,
+    { value, facts, overwritten, files, isPrivate, modelOutput, keyNotes }: ReturnedOutcome,
+  ): unknown {
+    this.start.attemptEnd.noteDeliveredResult(n, call);
+    if (facts !== undefined) call.facts?.keep(facts, overwritten);
+    if (files !== undefined) this.files.add(files, call.kind === "note");
+    if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
+    if (keyNotes !== undefined) call.onKeyNotes?.(keyNotes);
+    if (isPrivate === true) markPrivate();
+    const result =
+      call.order === undefined
+        ? textToValue(value)
+        : { output: undefined, ...(JSON.parse(value) as object) };
+    this.start.undoing?.noteResult(n, seq, result);
+    return result;
+  }
+
+  private deliverFailure(
+    n: number,
+    { error, isInDoubt, followsDoubt, isSpent }: Threw,
+    call: EffectCall,
+    recorded: EffectOutcome,
+  ): Promise<never> {
+    const { phase, ports, attemptEnd } = this.start;
+    if (phase.isOver) {
+      attemptEnd.noteLateFailure(n);
+      return never();
+    }
+    if (isInDoubt || followsDoubt) noteDoubtInTool(call);
+    if (isSpent) this.spentCalls.add(n);
+    else this.noteUnretried(n, call, error);
+    if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
+    this.repeats.noteFailure(n, call);
+    const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
+    const thrown =
+      isRebuilt && recorded.kind === "threw" ? rebuildError(recorded.error, error) : error;
+    attemptEnd.noteFailure(n, thrown, call);
+    return this.deliverError(thrown);
+  }
+
+  private deliverError(error: unknown): never {
+    this.start.attemptEnd.noteDeliveredError(error);
+    this.start.matcher.isGiven(undefined);
+    throw error;
+  }
+
+  /**
+   * If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a
+   * failure of the call.
+   */
+  private async loadBody(body: StoredBody): Promise<string> {
+    try {
+      return await this.start.ports.readBody(body);
+    } catch (error) {
+      throw this.start.log.break(
+        error instanceof TriadError
+          ? error
+          : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)),
+      );
+    }
+  }
+}

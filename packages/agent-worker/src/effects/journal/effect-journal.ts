@@ -1,0 +1,574 @@
+/**
+ * The effects of one start of a step. Each call is logged before it is made, and its outcome
+ * afterwards. A replay gets the recorded outcome, and nothing is called (docs/steps/effects.md).
+ *
+ * A call passes these files: core/effects finds its record, decide-call.ts decides whether it is
+ * made, call-maker.ts makes it, and call-results.ts gives its outcome to the step's code.
+ *
+ * - J1: `invoke` runs only after the intent and all earlier outcomes are in the log. An outcome and
+ *   the next intent are sent together.
+ * - J2: A call that was cut off by the end of the step may have happened. It stays in doubt.
+ * - J3: A person is asked whether a call was made only when nothing else of the step is running.
+ *   The call then waits like a question (J4). During an undo, none of the agent's code runs on.
+ * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their
+ *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes,
+ *   or the same code does if its thread has kept it (steps/kept-steps.ts).
+ * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the
+ *   order.
+ * - J6: If a call's service is away, the code does not get that failure. The step is suspended as
+ *   in J4, and the replay makes the call again.
+ * - J7: One approval allows one try. An approved call that was cut off fails with an unknown outcome.
+ *   Before it is made again, a person must approve again.
+ * - J8: A call may be tried again in place (call-retries.ts). Each try has its intent and its
+ *   outcome in the log, under one number. The code gets only the last outcome.
+ * - J9: The calls inside a chat agent's tool have a journal of their own (`openInner`). So a replay
+ *   that skips the tool never waits for their records, and one that runs it again gets them in order.
+ */
+
+import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
+import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
+import { textToValue } from "../../authoring/results/stored-value.ts";
+import type { RecordedEffect } from "../../core/index.ts";
+import type { AttachedFiles } from "./attached-files.ts";
+import { CallMaker, type PendingCall } from "./call-maker.ts";
+import { orderedCall } from "./call-order.ts";
+import { CallResults } from "./call-results.ts";
+import { RETRY_ADVICE } from "../retry/call-retries.ts";
+import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
+import type { DeliveredResults } from "../replay/delivered-results.ts";
+import type { DrawSource } from "../replay/derived-randomness.ts";
+import type { CallOrigin } from "../edits/code-changes.ts";
+import {
+  checkCall,
+  type EffectCall,
+  getCallKind,
+  type JournalPorts,
+  never,
+  PATCHED_NOTE,
+  type StepJournal,
+} from "../effect-call.ts";
+import { markSettled, readInput } from "../replay/effect-input.ts";
+import type { EffectLog } from "./effect-log.ts";
+import { createOutcome } from "../outcome/effect-outcome.ts";
+import { checkWords } from "../garbled-words.ts";
+import type { InputNotes } from "./input-notes.ts";
+import {
+  describeCompensatedFailure,
+  describeUnreachedCalls,
+  writeDoubtQuestion,
+} from "../replay/journal-messages.ts";
+import { OpenCalls } from "./open-calls.ts";
+import { toStepFailure } from "../step-failure.ts";
+import { StepStart } from "./step-start.ts";
+import type { UndoWork } from "../undo/undo-work.ts";
+import { within } from "./within.ts";
+
+/** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
+const LONG_STEP_EFFECTS = 64;
+
+export type NoteFields = Pick<EffectCall, "kind" | "id"> & { readonly input?: string };
+
+export class EffectJournal implements StepJournal {
+  /** The calls that the code has made so far, without those of agents. */
+  otherEffects = 0;
+  /** Runs just before `release` rejects the open calls. */
+  onRelease: (() => void) | undefined;
+  readonly delivered: DeliveredResults;
+  readonly files: AttachedFiles;
+  readonly log: EffectLog;
+  /** Set in tests. */
+  aroundTool?(...given: Parameters<NonNullable<StepJournal["aroundTool"]>>): unknown;
+  /** The journal of the step itself. */
+  private readonly root: EffectJournal;
+  private readonly start: StepStart;
+  private readonly results: CallResults;
+  private readonly maker: CallMaker;
+  private readonly openCalls = new OpenCalls();
+  private readonly patches = new Map<string, boolean>();
+  /** Replayed ones too. */
+  private modelCalls = 0;
+  private readonly innerJournals: EffectJournal[] = [];
+  private isFrozen = false;
+
+  constructor(
+    dispatch: Dispatch,
+    ports: JournalPorts,
+    parent?: { readonly root: EffectJournal; readonly n: number },
+  ) {
+    this.root = parent?.root ?? this;
+    this.start = new StepStart(dispatch, ports, parent && { ...parent, root: parent.root.start });
+    this.results = new CallResults(this.start);
+    this.maker = new CallMaker(this.start, this.results, this.root);
+    this.delivered = this.start.delivered;
+    this.files = this.results.files;
+    this.log = this.start.log;
+  }
+
+  /** @param undoing null for the effects of the undo itself */
+  run(
+    call: EffectCall,
+    invoke: PendingCall["invoke"],
+    undoing: UndoWork | null = this.start.undoing ?? null,
+  ): Promise<unknown> {
+    const { openCalls } = this;
+    const { parent } = this.start;
+    const own = parent === undefined ? call : { ...call, parent: parent.n };
+    return openCalls.track(openCalls.isReleased ? never() : this.runCall(own, invoke, undoing));
+  }
+
+  /**
+   * J9. Call `closeInner` on the result when the tool has ended. The inner calls go on as long as
+   * their tool does, even after the step's code has ended, because the step waits for that tool.
+   * @param n the number of the tool's record
+   */
+  openInner(n: number): EffectJournal {
+    const { root } = this;
+    // A step can't be suspended while a tool runs, so inner calls never wait for a service.
+    const { outages: _, ...ports } = root.start.ports;
+    const inner = new EffectJournal(root.start.dispatch, ports, { root, n });
+    if (root.aroundTool !== undefined) inner.aroundTool = root.aroundTool.bind(root);
+    root.innerJournals.push(inner);
+    if (root.isFrozen) inner.freeze();
+    return inner;
+  }
+
+  closeInner(): void {
+    this.start.heldFailures.record();
+  }
+
+  /** This start will never go on. Once no call runs, its other branches free what they hold. */
+  async release(): Promise<void> {
+    await this.start.activity.untilNoCalls();
+    this.onRelease?.();
+    this.openCalls.release();
+  }
+
+  private async runCall(
+    call: EffectCall,
+    invoke: PendingCall["invoke"],
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
+    const { ports, phase, matcher, activity, edits } = this.start;
+    this.noteMove();
+    checkCall(this, call);
+    if (getCallKind(call).operation === "chat") this.root.countModelCall();
+    if (call.order === undefined) this.otherEffects++;
+    const read = readInput(call, ports.begin);
+    const origin = edits.readOrigin();
+    if (phase.isOver) return never();
+    this.start.attemptEnd.noteNextCall(call);
+    this.start.heldFailures.record();
+    if (this.isAsking) await phase.gate;
+    if (phase.isOver) return never();
+
+    const { sought } = read;
+    let found = matcher.find(sought);
+    if (found === "unsure") {
+      // Other branches of the code take their own records first.
+      await activity.untilIdle("match");
+      if (phase.isOver) return never();
+      found = matcher.decide(sought, (record) => edits.mayGuess(record));
+    }
+    const isOfUndo = undoing === null && this.start.undoing !== undefined;
+    const { match, input } = isOfUndo
+      ? { match: found, input: read }
+      : edits.review(call, read, found, origin);
+    const pending = { call, input, invoke };
+    const { guard } = edits;
+    if (guard === undefined || typeof match !== "string" || this.start.hasMisfit)
+      return this.runMatched(pending, match, origin, undoing);
+
+    const current = { call, input, found: match, ...origin };
+    if (!guard.holds(current)) return this.runMatched(pending, match, origin, undoing);
+
+    await this.start.untilReplayIsIdle();
+    if (phase.isOver) return never();
+    phase.throwIfAborted();
+    const verdict = guard.decide(current);
+    return verdict === "skip"
+      ? this.runMatched(toSkipped(pending), "new", origin, undoing)
+      : this.runMatched(pending, verdict, origin, undoing);
+  }
+
+  /** Runs a call whose record is known, and tells the replay's progress about it. */
+  private runMatched(
+    pending: PendingCall,
+    match: Match,
+    origin: CallOrigin,
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
+    const { progress, guard } = this.start.edits;
+    if (typeof match !== "string") progress.noteClaim(match);
+    // A crash may have come between the intent of a skipped call and its outcome.
+    const isSkipped =
+      typeof match !== "string" && match.kind === "note" && pending.call.kind === "effect";
+    const result =
+      guard?.isInDryRun === true
+        ? this.runDry(pending, match, guard.continueDryRun({ ...pending, ...origin }, match))
+        : this.runFitting(isSkipped ? toSkipped(pending) : pending, match, undoing);
+    if (!progress.hasOtherVersions) return result;
+
+    const note = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
+    // The caller gets the same promise, and with it the error.
+    result.then(note, note);
+    return result;
+  }
+
+  /** See edits/write-guard.ts. */
+  private async runDry({ call }: PendingCall, match: Match, goesOn: boolean): Promise<unknown> {
+    if (goesOn && typeof match === "string")
+      return call.order === undefined ? undefined : { output: "", facts: {} };
+
+    if (typeof match !== "string") {
+      this.start.queue.noteReached(match.n);
+      if (goesOn && match.outcome) return this.results.replay(match, match.outcome, call);
+    }
+    await this.start.untilReplayIsIdle();
+    this.start.phase.throwIfAborted();
+    return this.start.leaveMisfit();
+  }
+
+  private async runFitting(
+    pending: PendingCall,
+    match: Match,
+    undoing: UndoWork | null,
+  ): Promise<unknown> {
+    const { dispatch, matcher, activity, queue } = this.start;
+    const { call, input, invoke } = pending;
+    if (this.start.hasMisfit) {
+      // Other branches first claim the records that were lent, so that one more run is enough.
+      await activity.untilIdle("match");
+      return this.start.leaveMisfit();
+    }
+
+    activity.noteMove();
+    if (undoing?.stopsAt(call, invoke, match) === true) {
+      orderedCall.getStore()?.stepAside();
+      return never();
+    }
+
+    const isUndoing = this.start.undoing !== undefined;
+    const decision = decideCall(call, match, {
+      sought: input.sought,
+      matcher,
+      attempt: dispatch.attempt,
+      isUndoing,
+    });
+    if (typeof match !== "string") queue.noteReached(match.n);
+    if ("record" in decision && decision.record !== match) queue.noteReached(decision.record.n);
+    if (decision.kind !== "replay") this.start.recordDecisions();
+    return this.carryOut(decision, { ...pending, repeats: this.results.repeats.take(call) });
+  }
+
+  private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
+    const { call, input } = pending;
+    // Also in a replay, so that the round's other calls start as they did before the answer.
+    const { endedBy } = getCallKind(call);
+    const isForPerson = endedBy === "person" || decision.kind === "askPerson";
+    const isOvertaken = endedBy !== "worker" && this.start.ports.overtakesWaitingCalls === true;
+    if (isForPerson || isOvertaken || call.signal !== undefined) {
+      orderedCall.getStore()?.stepAside();
+    }
+    switch (decision.kind) {
+      case "replay":
+        return this.results.replay(decision.record, decision.outcome, call);
+      case "call":
+        if (decision.because === "reworded")
+          return this.maker.makeCall({ ...pending, input: markSettled(input) });
+        if (decision.because === "new") this.checkEncoding(call);
+        return this.maker.makeCall(pending);
+      case "callAgain":
+        return this.maker.repeatCall(pending, decision.record);
+      case "askPerson":
+        return this.askWhetherDone(pending, decision.candidates);
+    }
+  }
+
+  /** The journal breaks, so that a loop which catches each error ends too. */
+  private countModelCall(): void {
+    const { modelCallsMax = Number.POSITIVE_INFINITY } = this.start.ports;
+    if (++this.modelCalls <= modelCallsMax || this.start.undoing !== undefined) return;
+    const message = `more than ${modelCallsMax} model calls in one step; if its loop is right, raise the agent's \`modelCallsMax\``;
+    throw this.log.break(new TriadError("TRIAD_EFFECTS_TOO_MANY", message, { modelCallsMax }));
+  }
+
+  private checkEncoding(call: EffectCall): void {
+    const { dispatch, ports, attemptEnd, lastRecordedNumber } = this.start;
+    const warning = checkWords(call, dispatch, attemptEnd.hasCalled || lastRecordedNumber > 0);
+    if (warning !== undefined) ports.warn(warning);
+  }
+
+  /** The question is an effect with its own number. */
+  private askWhetherDone(
+    { call, input }: PendingCall,
+    candidates: readonly RecordedEffect[],
+  ): Promise<unknown> {
+    const question = writeDoubtQuestion(call.name, input.shown(), candidates);
+    this.start.ports.warn(
+      `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
+    );
+    return this.maker.makeCall({
+      call: { ...call, onDoubt: "ask", question },
+      input: markSettled(input),
+      invoke() {
+        throw new Error("a question was run as a call");
+      },
+    });
+  }
+
+  /**
+   * Records a value that the step itself made, before any call that may depend on it. `make` gets
+   * the `seq` of the last result that the code got.
+   */
+  note<T>(name: string, make: (after: number) => T, about: NoteFields = { kind: "note" }): T {
+    const { ports, matcher, queue } = this.start;
+    this.noteMove();
+    const call = { name, input: null, ...about, onDoubt: "sameKey" } as const;
+    const input = readInput(call, ports.begin);
+    const match = matcher.find(input.sought);
+    const record = typeof match === "string" ? undefined : match;
+    if (record !== undefined) queue.noteReached(record.n);
+    if (record?.outcome?.kind === "returned") return textToValue(record.outcome.value) as T;
+
+    const value = make(this.delivered.lastSeq);
+    const outcome = createOutcome({ name }, value);
+    this.whenFitting(() => {
+      const place = record ?? this.start.createPlace(input.sought);
+      // The next call waits for both records (J1).
+      void this.log.propose(place, call, input);
+      this.log.record(place.n, outcome, 0);
+    });
+    return value;
+  }
+
+  /** The first result for a name counts for the whole step, and is recorded. */
+  patched(name: string): boolean {
+    const about = { kind: "note", id: name, input: name } as const;
+    checkCall(this, { ...about, name: PATCHED_NOTE, onDoubt: "sameKey" });
+    const isPatched =
+      this.patches.get(name) ?? this.note(PATCHED_NOTE, () => this.decidePatch(name), about);
+    this.patches.set(name, isPatched);
+    return isPatched;
+  }
+
+  /** For a name without a record. An undo only replays, so the task has passed every position. */
+  protected decidePatch(_name: string): boolean {
+    return this.start.undoing === undefined && !this.start.edits.progress.isInPast;
+  }
+
+  /** The function of a call does not run in a replay, so its random values need no record. */
+  recallDraw(derived: DrawSource): DrawSource {
+    return within.getStore() === this ? derived : this.start.edits.draw(derived);
+  }
+
+  readLike(call: EffectCall): string {
+    return readInput(call, this.start.ports.begin).sought.like;
+  }
+
+  /** See CodeChanges. */
+  whenFitting(show: () => void): void {
+    this.start.edits.whenFitting(show);
+  }
+
+  endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
+    this.noteMove();
+    if (this.start.undoing === undefined && !this.start.phase.isOver)
+      this.log.recordToolEnd(toolCall, readOutcome);
+  }
+
+  /**
+   * Undoes what the step did, for a start that does nothing else.
+   * @param code the end of its replay
+   */
+  async undo(code: unknown, timeoutMs: number): Promise<void> {
+    const { undoing, activity } = this.start;
+    await undoing?.awaitReplay(code, timeoutMs);
+    await activity.untilIdle("question");
+    await undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
+  }
+
+  /** The undo has left something for a person, and has not asked yet. */
+  get hasUndoQuestions(): boolean {
+    return this.start.undoing?.hasQuestions === true;
+  }
+
+  get inputNotes(): InputNotes {
+    return this.start.inputNotes;
+  }
+
+  get allowsLargeValues(): boolean {
+    return this.start.ports.allowsLargeValues === true;
+  }
+
+  get broken(): TriadError | undefined {
+    return this.log.broken;
+  }
+
+  /** The recorded calls of the step that this start has not reached yet. */
+  get unreached(): readonly Pick<RecordedEffect, "name" | "like">[] {
+    return this.start.matcher.left;
+  }
+
+  /** How far the replay has come, for `triad deploy --check`. */
+  get replayPosition(): { readonly isInPast: boolean; readonly blockingWrite: string | undefined } {
+    const { progress, guard } = this.start.edits;
+    return { isInPast: progress.isInPast, blockingWrite: guard?.blockingWrite?.name };
+  }
+
+  /** The name of the oldest call that still runs. */
+  get runningCall(): string | undefined {
+    const [oldest] = this.maker.running;
+    return oldest?.name;
+  }
+
+  /**
+   * The cluster is being told that the step waits for a person. From now on, the step's code must
+   * not notice how this start ends.
+   */
+  get isAsking(): boolean {
+    return this.start.phase.gate !== undefined;
+  }
+
+  /** Whether the suspended step is worth keeping. After a single call, one replay is cheaper. */
+  get canBeKept(): boolean {
+    const { undoing, matcher, waits, agentCalls, isAtRest } = this.start;
+    const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
+    const isWide = waits.hasCalls && agentCalls.size > 1;
+    const isLong = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
+    return isAtRest && (isWide || isLong) && hasReplayedAll && !this.broken;
+  }
+
+  /** Whether the suspended step has done all that it can with the results of its records. */
+  get hasCaughtUp(): boolean {
+    const { ports, undoing, edits, isAtRest, hasLevel9 } = this.start;
+    const isStored = ports.stops !== undefined && hasLevel9;
+    return isStored && isAtRest && !undoing && edits.progress.findAhead() === undefined;
+  }
+
+  /** Gives a kept step the new answers. Returns false if it must be replayed instead. */
+  resume(next: Dispatch): boolean {
+    const { phase, waits, isAtRest } = this.start;
+    if (!isAtRest || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
+    this.noteMove();
+    phase.resume();
+    this.delivered.resume(next.start);
+    waits.deliver(next.effects ?? []);
+    return true;
+  }
+
+  /** The code has moved. If the step is suspended, it was woken by something that no log has. */
+  noteMove(): void {
+    this.start.isAtRest = false;
+  }
+
+  /** The step's code gets no more results or errors, as if its process had crashed. */
+  freeze(): void {
+    this.isFrozen = true;
+    this.start.phase.end("suspended");
+    for (const inner of this.innerJournals) inner.freeze();
+  }
+
+  /** The step was ended from outside. Calls that wait here are rejected. */
+  abort(reason: unknown): void {
+    this.start.phase.abort(reason);
+  }
+
+  /**
+   * The step's code has returned. Stays pending while a person is being asked, because the returned
+   * result does not count then.
+   */
+  async closeAfterReturn(isHandoff = false): Promise<void> {
+    const { phase, heldFailures, queue, matcher, undoing, ports, edits } = this.start;
+    if (this.isAsking) await phase.gate;
+    edits.fit.check();
+    edits.guard?.checkEnd(isHandoff);
+    edits.check();
+    if (this.start.hasMisfit) return this.start.leaveMisfit();
+
+    this.start.recordDecisions();
+    heldFailures.record();
+    phase.end("returned");
+    await queue.end();
+    const warning = describeUnreachedCalls(matcher.left);
+    if (warning !== undefined && undoing === undefined) ports.warn(warning);
+  }
+
+  /** The step's code has thrown. Waits for pending calls and starts no new ones. */
+  async closeAfterThrow(thrown: unknown): Promise<void> {
+    const { phase, attemptEnd } = this.start;
+    if (this.isAsking) await phase.gate;
+    this.checkThrow(thrown);
+    if (this.start.hasMisfit) return this.start.leaveMisfit();
+
+    this.start.recordDecisions();
+    // The next attempt calls again what had failed, even if this one never got the failure.
+    for (const n of this.results.undeliveredFailures) attemptEnd.noteLateFailure(n);
+    phase.end("threw");
+    await this.start.endCalls();
+  }
+
+  private checkThrow(thrown: unknown): void {
+    const { edits, attemptEnd } = this.start;
+    const { error } = toStepFailure(thrown);
+    // The failure of a call takes its usual way, because another attempt may succeed.
+    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) edits.checkThrow(error);
+    edits.check();
+  }
+
+  /** Ends the attempt. Returns the numbers of the effects that the next one calls again. */
+  endAttempt(thrown: unknown): readonly number[] {
+    const { attemptEnd, heldFailures, ports } = this.start;
+    for (const [n, compensation] of attemptEnd.listCompensatedFailures(thrown))
+      ports.warn(describeCompensatedFailure(n, compensation));
+    const toRepeat = attemptEnd.listCallsToRepeat(thrown, ports.keepsRejectedAnswer);
+    heldFailures.record(toRepeat);
+    return toRepeat;
+  }
+
+  /**
+   * A called agent had its own attempts. Another attempt of this step would open a new task, which
+   * repeats what the failed one had done. A call that was tried again in place had its own too.
+   */
+  includesSpentCall(effects: readonly number[]): boolean {
+    const repeated = this.listRepeated(effects);
+    return (repeated.length > 0 ? repeated : effects).some((n) => this.results.spentCalls.has(n));
+  }
+
+  /** Each further attempt repeats all of these calls, so all of their errors must allow that. */
+  mayBeTransient(effects: readonly number[]): boolean {
+    const repeated = this.listRepeated(effects);
+    const { errorKinds } = this.results;
+    return repeated.length > 0 && repeated.every((n) => errorKinds.get(n) === "unrecognized");
+  }
+
+  /** The next attempt gets a final error from its record. */
+  private listRepeated(effects: readonly number[]): readonly number[] {
+    return effects.filter((n) => this.results.errorKinds.get(n) !== "final");
+  }
+
+  /** Explains why one of these failed effects got no default retries, if a request was the reason. */
+  explainMissingTries(effects: readonly number[]): string | undefined {
+    const [reason] = effects.flatMap((n) => this.maker.missingTries.get(n) ?? []);
+    return reason && ` (${reason})`;
+  }
+
+  /** Names the option `retry`, if it would have retried an error that the step has failed with. */
+  suggestRetry(thrown: unknown, again: readonly number[]): string | undefined {
+    const { attemptEnd, ports } = this.start;
+    if (ports.handlesUnknownErrors !== true || this.mayBeTransient(again)) return undefined;
+    const causes = [...again, ...attemptEnd.listUnrepeatedFailures(thrown)];
+    const [name] = causes.flatMap((n) => this.results.unretried.get(n) ?? []);
+    return name && ` ("${name}" was not retried with backoff; ${RETRY_ADVICE})`;
+  }
+
+  /** Explains why another attempt could only repeat this one, if that is so. */
+  explainLackOfProgress(thrown: unknown): string | undefined {
+    return this.start.attemptEnd.explainLackOfProgress(thrown);
+  }
+}
+
+/** A skipped effect is recorded as a note with its name and input, so every replay finds it. */
+function toSkipped({ call, input }: PendingCall): PendingCall {
+  const note = { kind: "note", name: call.name, input: call.input, onDoubt: "sameKey" } as const;
+  return { call: note, input, invoke: () => undefined };
+}

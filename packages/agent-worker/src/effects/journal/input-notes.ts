@@ -1,0 +1,139 @@
+/**
+ * Writes the notes that hold a step's parsed input, and the input of its hand-off. The matcher never
+ * sees them, so they play no part in the rules for edited code.
+ */
+import {
+  type Dispatch,
+  type EffectOutcome,
+  limits,
+  parsedJson,
+  type TaskError,
+} from "@triad/protocol";
+import {
+  HANDOFF_INPUT_NOTE,
+  type InputSource,
+  isInputNote,
+  PARSED_INPUT_NOTE,
+} from "@triad/protocol/internal";
+import type { RecordedEffect, SoughtEffect } from "../../core/index.ts";
+import { sha256 } from "../../sha256.ts";
+import type { CodeChanges } from "../edits/code-changes.ts";
+import type { EffectCall, JournalPorts } from "../effect-call.ts";
+import { readInput } from "../replay/effect-input.ts";
+import type { EffectLog, Place } from "./effect-log.ts";
+import type { Phase } from "./phase.ts";
+
+/** What this needs of a StepStart. */
+interface Start {
+  readonly dispatch: Dispatch;
+  readonly ports: JournalPorts;
+  readonly phase: Phase;
+  readonly edits: CodeChanges;
+  readonly log: EffectLog;
+  readonly hasLevel9: boolean;
+  readonly lastRecordedNumber: number;
+  createPlace(sought: SoughtEffect): Place;
+  leaveMisfit(): Promise<never>;
+}
+
+export interface InputStop {
+  readonly reason: string;
+  /** The step could go on with its recorded input. */
+  readonly mayKeep: boolean;
+  /** The fields that would change, as JSON. */
+  readonly input?: { readonly recorded: string; readonly current: string };
+  /** The error with which the step fails after "redo". Without it, the step gets the new value. */
+  readonly end?: TaskError;
+}
+
+export class InputNotes {
+  /** How many of the step's effects are such notes. */
+  count: number;
+  private readonly start: Start;
+  private readonly records: readonly RecordedEffect[];
+  private pending: string | undefined;
+
+  constructor(start: Start, all: readonly RecordedEffect[]) {
+    this.start = start;
+    this.records = all.filter(isInputNote).sort((a, b) => a.n - b.n);
+    // The limit already leaves out what an undo has recorded.
+    this.count = this.records.filter(({ isUndo }) => !isUndo).length;
+  }
+
+  /** The parsed inputs of the step's earlier starts, oldest first. */
+  listParsed(): readonly EffectOutcome[] {
+    return this.records.flatMap(({ name, outcome }) =>
+      name === PARSED_INPUT_NOTE && outcome !== undefined ? [outcome] : [],
+    );
+  }
+
+  /** Whether an earlier start has made a call. */
+  get hasRecordedCalls(): boolean {
+    return this.start.lastRecordedNumber > this.records.length;
+  }
+
+  /**
+   * Records a parsed input before the step's next new call, wait or end. By then the code is known
+   * to fit its records, so no dry run writes anything. `undefined` takes it back.
+   */
+  deferParsed(record: string | undefined): void {
+    this.pending = record;
+  }
+
+  flush(): void {
+    const { pending, start } = this;
+    this.pending = undefined;
+    // Below level 9 the note counts towards the limit, and must not fail a step that has reached it.
+    const hasRoom = start.hasLevel9 || start.lastRecordedNumber + 1 < limits.EFFECTS_MAX;
+    if (pending === undefined || !hasRoom) return;
+
+    const { inputFromStep: fromStep } = start.dispatch;
+    const source: InputSource = fromStep === undefined ? {} : { fromStep };
+    this.write(PARSED_INPUT_NOTE, source, pending);
+  }
+
+  /** Resolves when all notes are in the log. @throws TriadError if the cluster has refused one */
+  async untilRecorded(): Promise<void> {
+    this.flush();
+    await this.start.log.allRecorded;
+    if (this.start.log.broken !== undefined) throw this.start.log.broken;
+  }
+
+  /** Returns the number of the note. steps/load-request.ts reads its value. */
+  recordHandoff(input: string): number {
+    // The value of a record is JSON, so a text that is no object gets quotes.
+    const isObject = /^[[{]/.test(input) && parsedJson(input) !== undefined;
+    const value = isObject ? input : JSON.stringify(input);
+    return this.write(HANDOFF_INPUT_NOTE, { digest: sha256(Buffer.from(input)) }, value);
+  }
+
+  /** Stops the step, unless an operator has answered such a stop of this version. */
+  async stop(stop: InputStop): Promise<"keep" | "redo"> {
+    const { edits } = this.start;
+    const answer = edits.answers.findInputAnswer();
+    if (answer === "redo" || (answer === "keep" && stop.mayKeep)) return answer;
+
+    edits.fit.stopDespiteRedo({ ...stop, isAboutInput: true });
+    this.start.phase.throwIfAborted();
+    return this.start.leaveMisfit();
+  }
+
+  private write(name: string, about: object, value: string): number {
+    const { log, ports } = this.start;
+    const call: EffectCall = { kind: "note", name, input: about, onDoubt: "sameKey" };
+    const input = readInput(call, ports.begin);
+    const equal = this.records.filter(
+      (one) => one.name === name && one.inputDigest === input.sought.inputDigest,
+    );
+    const done = equal.find(({ outcome }) => outcome?.kind === "returned");
+    if (done !== undefined && name === HANDOFF_INPUT_NOTE) return done.n;
+
+    // A crash may have come between a note's intent and its outcome.
+    const open = equal.find(({ outcome }) => outcome === undefined);
+    const place = open ?? this.start.createPlace(input.sought);
+    if (open === undefined) this.count++;
+    void log.propose(place, call, input);
+    log.record(place.n, { kind: "returned", value }, 0);
+    return place.n;
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Tells the cluster what a call of a model has cost, if no outcome says so: the call was cut off,
+ * or its answer came after the end of its step.
+ */
+import type { CallPaid, Dispatch } from "@triad/protocol";
+import type { EffectRecorder } from "../../ports.ts";
+import { COMMAND_BYTES } from "../step-command.ts";
+
+const MODEL_LENGTH_MAX = 512;
+
+let reports = 0;
+
+export function recordPaid(
+  { task, step, member, fence }: Dispatch,
+  recorder: EffectRecorder,
+  {
+    model,
+    ...paid
+  }: Pick<CallPaid, "usage" | "effect" | "kind" | "isAnswered"> & {
+    readonly model: string | undefined;
+  },
+): void {
+  const named = model === undefined ? {} : { model: model.slice(-MODEL_LENGTH_MAX).toWellFormed() };
+  void recorder.record(
+    { type: "CallPaid", task, step, member, fence, n: ++reports, ...paid, ...named },
+    COMMAND_BYTES + MODEL_LENGTH_MAX,
+  );
+}

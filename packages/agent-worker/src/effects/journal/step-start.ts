@@ -1,0 +1,237 @@
+/**
+ * The state of one start of a step, which the parts of the journal share. It also ends the start
+ * when the step must wait.
+ *
+ * The calls inside a recorded tool have a StepStart of their own, with only their records. It shares
+ * the log, the numbers of calls and results, and the abort with that of the step.
+ */
+import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/protocol";
+import { isInputNote } from "@triad/protocol/internal";
+import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../../core/index.ts";
+import { AttemptEnd } from "../retry/attempt-end.ts";
+import { DeliveredResults } from "../replay/delivered-results.ts";
+import { CodeChanges } from "../edits/code-changes.ts";
+import { DECISIONS_NOTE, isOperatorRecord } from "../edits/operator-answers.ts";
+import { isStop, type Stop, toStopQuestion } from "../edits/stop-question.ts";
+import { ASK_AGAIN, type EffectCall, type JournalPorts, never } from "../effect-call.ts";
+import { readInput } from "../replay/effect-input.ts";
+import { EffectLog, type Place } from "./effect-log.ts";
+import { createOutcome, JournalRoom } from "../outcome/effect-outcome.ts";
+import { HeldFailures } from "../retry/held-failures.ts";
+import { InputNotes } from "./input-notes.ts";
+import { OpenWaits } from "./open-waits.ts";
+import { Phase } from "./phase.ts";
+import { ResultQueue } from "../replay/result-queue.ts";
+import { StepActivity } from "./step-activity.ts";
+import { classifyRecord } from "../outcome/uncertain-outcome.ts";
+import { UndoWork } from "../undo/undo-work.ts";
+
+/** A recorded tool whose code runs. */
+export interface ParentCall {
+  /** That of the step itself, also for a tool inside another. */
+  readonly root: StepStart;
+  readonly n: number;
+}
+
+export class StepStart {
+  readonly dispatch: Dispatch;
+  readonly ports: JournalPorts;
+  readonly parent: ParentCall | undefined;
+  readonly phase: Phase;
+  readonly attemptEnd: AttemptEnd = new AttemptEnd();
+  readonly matcher: EffectMatcher;
+  readonly edits: CodeChanges;
+  readonly log: EffectLog;
+  readonly queue: ResultQueue;
+  readonly delivered: DeliveredResults;
+  readonly activity: StepActivity;
+  readonly heldFailures: HeldFailures;
+  readonly waits: OpenWaits;
+  readonly inputNotes: InputNotes;
+  /** Set if the step starts only to undo what it did. */
+  readonly undoing: UndoWork | undefined;
+  /** Numbers of the calls of agents, in all starts. */
+  readonly agentCalls: Set<number>;
+  /** The highest effect number of earlier starts. */
+  readonly lastRecordedNumber: number;
+  private readonly recordsByParent: ReadonlyMap<number | undefined, readonly RecordedEffect[]>;
+  private lastNumber: number;
+  private replayIdle: Promise<void> | undefined;
+  /** Set while the step is suspended, and its code stands where a replay would come to stand. */
+  isAtRest = false;
+
+  constructor(dispatch: Dispatch, ports: JournalPorts, parent?: ParentCall) {
+    const { root } = parent ?? {};
+    const ofStep = root === undefined ? listRecords(dispatch) : [];
+    this.recordsByParent = root?.recordsByParent ?? Map.groupBy(ofStep, (one) => one.parent);
+    const all = this.recordsByParent.get(parent?.n) ?? [];
+    const withoutInputs = all.filter((record) => !isInputNote(record));
+    const records = withoutInputs.filter((record) => !isOperatorRecord(record));
+    this.dispatch = dispatch;
+    this.ports = ports;
+    this.parent = parent;
+    this.phase = new Phase(root?.phase);
+    this.delivered = root?.delivered ?? new DeliveredResults(dispatch);
+    this.undoing = dispatch.undoes === true ? new UndoWork(dispatch, ports) : undefined;
+    this.matcher = new EffectMatcher(records);
+    this.edits = new CodeChanges(dispatch, withoutInputs, this.matcher, ports);
+    this.queue = new ResultQueue(records, () => {
+      this.activity.noteMove();
+      ports.onResult?.();
+    });
+    // Once the approved try has a result, no start reaches such a question again.
+    for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
+    this.activity = new StepActivity(() => this.queue.isDelivering);
+    this.lastRecordedNumber =
+      root?.lastRecordedNumber ?? Math.max(dispatch.undos?.last ?? 0, ...ofStep.map(({ n }) => n));
+    this.lastNumber = this.lastRecordedNumber;
+    this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
+    this.log =
+      root?.log ?? new EffectLog(dispatch, ports.recorder, new JournalRoom(dispatch.effects ?? []));
+    this.heldFailures = new HeldFailures(this.log);
+    this.waits = new OpenWaits(this.activity, () => void this.suspend());
+    this.inputNotes = root?.inputNotes ?? new InputNotes(this, all);
+  }
+
+  /** A cluster at level 8 can't store the kind of an error, or wake a step after a backoff. */
+  get hasLevel9(): boolean {
+    return (this.dispatch.level ?? 0) >= 9;
+  }
+
+  /**
+   * Whether the step keeps its worker while it asks whether a call has happened, so that it can ask
+   * about several calls. An undo must not begin before the answer, so it gives its worker up.
+   */
+  get asksWhileRunning(): boolean {
+    return this.hasLevel9 && this.undoing === undefined;
+  }
+
+  /** Gives a new call the next number. */
+  createPlace({ name, inputDigest }: SoughtEffect): Place {
+    return { n: ++(this.parent?.root ?? this).lastNumber, name, inputDigest };
+  }
+
+  /** Resolves when each branch has claimed the records that it can reach. */
+  untilReplayIsIdle(): Promise<void> {
+    // Held writes share one wait, so that they still run in parallel afterwards.
+    this.replayIdle ??= this.activity.untilIdle("write").then(() => {
+      this.replayIdle = undefined;
+    });
+    return this.replayIdle;
+  }
+
+  /**
+   * Records the parsed input, and what the answers of operators have decided, so that both survive
+   * a deployment.
+   */
+  recordDecisions(): void {
+    this.inputNotes.flush();
+    const { answers, guard } = this.edits;
+    if (guard === undefined) return;
+    guard.dismissAnsweredWrites();
+
+    // A step at its limit of effects rather stops again than fails.
+    while (this.lastNumber + 1 < limits.EFFECTS_MAX) {
+      const decisions = answers.takeUnrecorded();
+      if (decisions.length === 0) return;
+      const name = DECISIONS_NOTE;
+      const call: EffectCall = { kind: "note", name, input: null, onDoubt: "sameKey" };
+      const input = readInput(call, this.ports.begin);
+      const place = this.createPlace(input.sought);
+      void this.log.propose(place, call, input);
+      this.log.record(place.n, createOutcome(call, decisions), 0);
+    }
+  }
+
+  /** Frees the worker. The cluster starts the step again when a wait has ended. */
+  async suspend(outage?: Outage): Promise<never> {
+    if (this.phase.isOver) return never();
+    if (outage === undefined) this.edits.check();
+    if (this.hasMisfit) return this.leaveMisfit();
+
+    const wakeInMs = this.activity.getBackoffLeftMs();
+    this.recordDecisions();
+    this.phase.end("suspended");
+    this.isAtRest = outage === undefined && wakeInMs === undefined;
+    this.heldFailures.record();
+    await this.log.allRecorded;
+    this.ports.halt("waits", this.waits.asks, outage, wakeInMs);
+    return never();
+  }
+
+  /** The code does not fit its records, so it must not go on. */
+  get hasMisfit(): boolean {
+    return this.edits.fit.misfit !== undefined && !this.phase.isAborted;
+  }
+
+  /** Once its running calls have ended, the code runs again, or the step stops. */
+  async leaveMisfit(): Promise<never> {
+    const { misfit } = this.edits.fit;
+    if (this.phase.isOver || misfit === undefined) return never();
+
+    if (misfit !== "rerun") this.recordDecisions();
+    this.phase.end("suspended");
+    this.heldFailures.record();
+    await this.endCalls();
+    await this.log.allRecorded;
+
+    if (misfit === "rerun") {
+      // After a write, the code needs a new dispatch. Only progress makes that free, so it can't loop.
+      if (this.lastNumber > this.lastRecordedNumber) this.ports.halt("replay");
+      else this.ports.halt(this.log.hasWritten ? "again" : "rerun");
+      return never();
+    }
+
+    // The step's open questions stay, also those that this code does not reach.
+    const { openEffects = [] } = this.dispatch;
+    const open = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
+    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askStaff(misfit)];
+    this.ports.halt("waits", [...new Set(asks)]);
+    return never();
+  }
+
+  /** Returns the number of the question. If it is open already, nobody is asked again. */
+  private async askStaff(stop: Stop): Promise<number> {
+    const call = toStopQuestion(stop);
+    const input = readInput(call, this.ports.begin);
+    const open = this.edits.answers.stops.find(
+      ({ isOpen, like }) => isOpen && like === input.sought.like,
+    );
+    if (open !== undefined) return open.n;
+
+    const place = this.createPlace(input.sought);
+    await this.log.propose(place, call, input, { more: true, after: 0 });
+    return place.n;
+  }
+
+  /**
+   * Resolves when all running calls have ended, and have given their results to the log. A result
+   * that still waited for its delivery would be lost, and the next start would repeat its call.
+   */
+  async endCalls(): Promise<void> {
+    await this.queue.end();
+    await this.activity.untilNoCalls();
+    await this.queue.end();
+  }
+
+  /** Starts the step anew when its running calls have ended, so that it can ask a person. */
+  async restart(): Promise<never> {
+    this.phase.end("suspended");
+    this.heldFailures.record();
+    await this.endCalls();
+    await this.log.allRecorded;
+    this.ports.halt("replay");
+    return never();
+  }
+}
+
+function listRecords({ effects = [], openEffects = [], undoes }: Dispatch): RecordedEffect[] {
+  const ended = effects.map(undoes === true ? settleFailure : classifyRecord);
+  return [...ended, ...openEffects];
+}
+
+/** An undo makes no failed call again. But the code has never got the error of a mere try. */
+function settleFailure(entry: JournalEntry): RecordedEffect {
+  const { again: _, ...settled } = entry;
+  return entry.retryAt === undefined ? settled : entry;
+}

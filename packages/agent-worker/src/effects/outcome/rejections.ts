@@ -1,0 +1,89 @@
+/**
+ * Decides whether a call's error is a rejection: an HTTP 4xx other than 408, 409 and 429. The
+ * service has understood the request and has not carried it out, so repeating it does not help.
+ * Nothing here depends on a library's classes or messages. Without evidence, an error is no rejection.
+ */
+import type { Exchange } from "./http-exchanges.ts";
+import { toStepFailure } from "../step-failure.ts";
+import { classifyError } from "./uncertain-outcome.ts";
+
+/** A try that has thrown, with its HTTP requests. */
+export interface EndedTry {
+  readonly error: unknown;
+  readonly exchanges: readonly Exchange[];
+  /** Writes that were sent during the try outside of any call, for example by a client's queue. */
+  readonly strays: readonly Exchange[];
+  /** The moment of the error. Reports may have been answered since. */
+  readonly threwAt: number;
+}
+
+const CAUSES_MAX = 8;
+
+const isRejectionStatus = (status: unknown): boolean =>
+  typeof status === "number" && status >= 400 && status < 500 && ![408, 409, 429].includes(status);
+
+/** Whether a rejected write explains the error, or the error itself has such a status. */
+export function isRejection(ended: EndedTry): boolean {
+  const { error, exchanges, strays } = ended;
+  const causes = listCauses(error);
+  const status = causes.map(readStatus).find((one) => one !== undefined);
+  if (status !== undefined) return isRejectionStatus(status);
+  // An error of a socket or a file can't be the response to a request.
+  if (classifyError(error) !== undefined || causes.some((one) => "syscall" in one)) return false;
+
+  const last = findLastRequest(ended, false);
+  if (last?.isWrite === true && isRejected(last)) return true;
+
+  // The code may have reported the rejection before it threw, or a queue may have sent the request.
+  const writes = [...exchanges, ...strays].filter(({ isWrite }) => isWrite);
+  const numbers = toStepFailure(error).error.message.split(/[^\w.-]+|\.(?!\w)/);
+  if (writes.some((one) => isRejected(one) && numbers.includes(String(one.status)))) return true;
+  return strays.length > 0 && writes.every(isRejected) && isBareError(error);
+}
+
+/**
+ * Whether the code has thrown its own error after a rejected read, such as a 404. That does not
+ * prove that the call did nothing, because the read may have shown that a write was still due.
+ */
+export function followsRejectedRead(ended: EndedTry): boolean {
+  const last = findLastRequest(ended, false);
+  return last !== undefined && isRejected(last) && isBareError(ended.error);
+}
+
+const isRejected = ({ status }: Exchange): boolean => isRejectionStatus(status);
+
+/** `new Error("…")`, as authors write it. A library adds a class or fields to its errors. */
+const isBareError = (error: unknown): boolean =>
+  error instanceof Error && error.constructor === Error && Object.keys(error).length === 0;
+
+function readStatus({ status, statusCode, response }: Record<string, unknown>): number | undefined {
+  const candidates = [status, statusCode, Object(response).status, Object(response).statusCode];
+  return candidates.find((one): one is number => typeof one === "number");
+}
+
+/** The error and its causes, the outermost first. */
+function listCauses(error: unknown): readonly Record<string, unknown>[] {
+  const causes: Record<string, unknown>[] = [];
+  for (let next = error; typeof next === "object" && next !== null; next = Object(next).cause) {
+    if (causes.push(Object(next)) === CAUSES_MAX) break;
+  }
+  return causes;
+}
+
+/**
+ * The request that the code has heard of last, or has given up waiting for. An open one without the
+ * key may be a report that nobody waits for, and one with a status has only an unread body.
+ */
+export function findLastRequest(
+  { exchanges, threwAt }: EndedTry,
+  lacksAnswer: boolean,
+): Exchange | undefined {
+  const readMoment = ({ answeredAt = threwAt, begunAt, hasKey, isWrite }: Exchange): number => {
+    if (answeredAt < threwAt) return answeredAt;
+    return hasKey || !isWrite || lacksAnswer ? begunAt : 0;
+  };
+  const last = exchanges.toSorted((a, b) => readMoment(a) - readMoment(b)).at(-1);
+  if (last === undefined || readMoment(last) === 0) return undefined;
+  const isOnlyUnread = last.isOpen && last.status !== undefined && !lacksAnswer;
+  return isOnlyUnread ? undefined : last;
+}

@@ -1,0 +1,170 @@
+/**
+ * Watches the HTTP requests of one try of a call. Clients wrap their errors in many ways, so only
+ * the requests show whether a payment may have gone through, and whether an error may pass.
+ *
+ * - W1: A write without the key that is still open when the call throws is mostly a report of that
+ *   error. It gets two seconds for its answer.
+ * - W2: It may also be a payment that the tool has raced against a timer. If a person decides about
+ *   repeats, W1 holds only for what follows a refusal.
+ * - W3: A client's queue sends a request in the async context of an earlier call, or of none. Such
+ *   a stray request may belong to any call that was running.
+ * - W4: The requests of a tool inside another tool count for both.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
+import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
+import { within } from "../journal/within.ts";
+
+const REPORT_MS = 2_000;
+const POLL_MS = 20;
+const READS_KEPT = 64;
+const STRAYS_KEPT = 1_024;
+
+export interface SeenRequests {
+  readonly requests: readonly WritingRequest[];
+  /** The labels of the successful ones. */
+  readonly successes: readonly string[];
+  /** All writes, and the latest reads. */
+  readonly exchanges: readonly Exchange[];
+}
+
+const watches = new AsyncLocalStorage<RequestWatch>();
+
+/** W3: a list of the thread's stray writes, oldest first. */
+interface StrayList {
+  next?: { readonly stray: Exchange; readonly rest: StrayList };
+}
+
+/**
+ * Only a watch refers to the strays that follow its start. So they are freed when no call needs
+ * them, and a user's name in an address does not stay in memory.
+ */
+let endOfStrays: StrayList = {};
+let isFollowing = false;
+
+export class RequestWatch {
+  private readonly begunAt = nextMoment();
+  private readonly keys: string[];
+  private readonly outer: RequestWatch | undefined = watches.getStore();
+  private readonly writes: Exchange[] = [];
+  private readonly reads: Exchange[] = [];
+  /** The writes that have followed a refused read in this iteration of the event loop. */
+  private readonly justBegun: Exchange[] = [];
+  private strays: StrayList = endOfStrays;
+  private isOpen = true;
+
+  /** @param keys the call's idempotency keys */
+  constructor(...keys: string[]) {
+    this.keys = keys;
+    if (isFollowing) return;
+    isFollowing = true;
+    followRequests(RequestWatch.begin);
+  }
+
+  /** The running call also uses this key, as for an inner tool that has no watch of its own. */
+  static addKey(key: string): void {
+    watches.getStore()?.keys.push(key);
+  }
+
+  private static begin(target: Target): Exchange | undefined {
+    const watch = watches.getStore();
+    if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
+    // Triad's own calls, such as those of models, have no watch.
+    if (watch === undefined && within.getStore() !== undefined) return undefined;
+    const stray = new Exchange(target, []);
+    return stray.isWrite ? addStray(stray) : undefined;
+  }
+
+  run<T>(call: () => T): T {
+    return watches.run(this, call);
+  }
+
+  private add(exchange: Exchange): Exchange {
+    if (this.outer?.isOpen) this.outer.add(exchange);
+    if (!exchange.isWrite) return keepLatest(this.reads, exchange, READS_KEPT);
+    this.writes.push(exchange);
+    if (this.reads.slice(-1).some(isRefusal)) {
+      this.justBegun.push(exchange);
+      setImmediate(() => this.justBegun.shift());
+    }
+    return exchange;
+  }
+
+  /** W1, W2: whether the call has open writes, and all of them may be reports. */
+  hasOnlyOpenReports(doesPersonDecide: boolean): boolean {
+    const open = this.writes.filter(({ isOpen }) => isOpen);
+    const mayBeReport = (write: Exchange): boolean =>
+      !write.hasKey && (!doesPersonDecide || this.followsRefusal(write));
+    return open.length > 0 && open.every(mayBeReport);
+  }
+
+  /**
+   * A request to the refused address is another try. A refused read may only have shown that the
+   * payment is still due, so it counts only if no timer can have fired since.
+   */
+  private followsRefusal(write: Exchange): boolean {
+    const refused = this.writes.filter(
+      (earlier) => isRefusal(earlier) && (earlier.answeredAt ?? 0) < write.begunAt,
+    );
+    if (refused.length === 0) return this.justBegun.includes(write);
+    return refused.every(({ label }) => label !== write.label);
+  }
+
+  /** W1 */
+  async awaitReports(): Promise<void> {
+    this.stopAdding();
+    for (let waitedMs = 0; waitedMs < REPORT_MS; waitedMs += POLL_MS) {
+      if (!this.writes.some(({ isOpen }) => isOpen)) return;
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+  }
+
+  /** W3: unless a refusal explains the call's error, the strays with an unclear end count for it. */
+  adoptStrays(): void {
+    if (this.writes.some(isRefusal)) return;
+    this.writes.push(...this.listStrays().filter((one) => !one.isOpen && isUnclear(one)));
+  }
+
+  /** W3: the stray writes that have begun during the call. Call this before `close`. */
+  listStrays(): readonly Exchange[] {
+    const strays: Exchange[] = [];
+    for (let { next } = this.strays; next !== undefined; next = next.rest.next)
+      strays.push(next.stray);
+    return strays
+      .slice(-STRAYS_KEPT)
+      .filter((stray) => stray.begunAt > this.begunAt && !this.writes.includes(stray));
+  }
+
+  close(): SeenRequests {
+    this.stopAdding();
+    this.strays = {};
+    const writes = this.writes.splice(0);
+    const successes = writes.filter(({ status }) => status !== undefined && status < 400);
+    return {
+      requests: writes.map(({ answer, hasKey }) => ({ answer, hasKey })),
+      successes: [...new Set(successes.map(({ label }) => label))].slice(0, WRITES_KEPT),
+      exchanges: [...writes, ...this.reads.splice(0)],
+    };
+  }
+
+  /** A timer that the call has started keeps its context, and may send requests for ever. */
+  private stopAdding(): void {
+    if (!this.isOpen) return;
+    this.isOpen = false;
+    for (const write of this.writes) {
+      if (write.isOpen && !write.hasKey) addStray(write);
+    }
+  }
+}
+
+function addStray(stray: Exchange): Exchange {
+  const rest: StrayList = {};
+  endOfStrays.next = { stray, rest };
+  endOfStrays = rest;
+  return stray;
+}
+
+function keepLatest(list: Exchange[], exchange: Exchange, countMax: number): Exchange {
+  if (list.push(exchange) > countMax) list.shift();
+  return exchange;
+}

@@ -1,0 +1,110 @@
+/**
+ * Converts what a call threw to a record in the log, and back. The agent's code may decide by an
+ * error's `name`, `code` or `status`. A replay must get an error with the same values, or it would
+ * take another path.
+ */
+import {
+  errorFromBody,
+  isErrorCode,
+  isJson,
+  type Json,
+  messageOf,
+  type TaskError,
+} from "@triad/protocol";
+import { isNonRetryable, NonRetryableError } from "../../authoring/non-retryable-error.ts";
+import { toStepFailure } from "../step-failure.ts";
+
+/** For the error's own fields as JSON. Further fields are left out. */
+const FIELDS_LENGTH_MAX = 2048;
+const PLAIN_CODE = "TRIAD_STEP_FAILED";
+/** So that `instanceof` also works in a replay. */
+const OWN_KINDS = {
+  TypeError,
+  RangeError,
+  SyntaxError,
+  ReferenceError,
+  EvalError,
+  URIError,
+  NonRetryableError,
+} as const;
+
+interface KeptError {
+  readonly message: string;
+  /** For an Error: its name and its own fields. */
+  readonly name?: string;
+  readonly fields?: Readonly<Record<string, Json>>;
+  /** For anything else that was thrown: the value itself. */
+  readonly value?: Json;
+}
+
+export function errorToRecord(thrown: unknown): TaskError {
+  const { error } = toStepFailure(thrown);
+  if (error.code !== PLAIN_CODE) return error;
+  try {
+    return { ...error, details: { ...(error.details as object), ...readErrorFields(thrown) } };
+  } catch {
+    // A getter threw. The message is enough.
+    return error;
+  }
+}
+
+export function recordToError(error: TaskError): unknown {
+  const kept =
+    error.code === PLAIN_CODE ? (error.details as unknown as KeptError | undefined) : undefined;
+  if (kept === undefined || typeof kept !== "object" || kept === null) return errorFromBody(error);
+  if ("value" in kept) return kept.value;
+  if (kept.name === undefined) return errorFromBody(error);
+  const Kind = Object.hasOwn(OWN_KINDS, kept.name)
+    ? OWN_KINDS[kept.name as keyof typeof OWN_KINDS]
+    : Error;
+  // The recorded message ends with the messages of the causes. They come back as a single cause, so
+  // that the full message stays the same.
+  const causes = error.message.startsWith(`${kept.message}: `)
+    ? error.message.slice(kept.message.length + 2)
+    : "";
+  const thrown = causes === "" ? new Kind(kept.message) : new Kind(kept.message, { cause: causes });
+  if (thrown.name !== kept.name)
+    Object.defineProperty(thrown, "name", { value: kept.name, configurable: true, writable: true });
+  return Object.assign(thrown, kept.fields);
+}
+
+/** The error that a replay will get, with the stack of the original for the log. */
+export function rebuildError(record: TaskError, original: unknown): unknown {
+  const error = recordToError(structuredClone(record));
+  if (error instanceof Error && original instanceof Error && original.stack !== undefined)
+    error.stack = original.stack;
+  return error;
+}
+
+/** A copy whose message begins with words for the model. Code still finds its class and fields. */
+export function prefixError(words: string, error: unknown): Error {
+  return rewordError(words + messageOf(error), error);
+}
+
+/** A copy with the same class and fields. */
+export function rewordError(message: string, error: unknown): Error {
+  const copy = new Error(message, { cause: error });
+  if (!(error instanceof Error)) return copy;
+  const { message: _message, stack: _stack, ...fields } = Object.getOwnPropertyDescriptors(error);
+  Object.defineProperties(copy, { ...fields, name: { value: error.name, configurable: true } });
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
+}
+
+function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
+  if (!(thrown instanceof Error))
+    return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
+      ? { value: thrown }
+      : {};
+  // Of its causes, only the words are recorded.
+  const fields: Record<string, Json> = isNonRetryable(thrown) ? { isNonRetryable: true } : {};
+  let length = 0;
+  // The code of a DOMException is inherited, not an own field.
+  const own = thrown instanceof DOMException ? { code: thrown.code } : thrown;
+  for (const [name, value] of Object.entries(own)) {
+    if (!isJson(value) || isErrorCode(value)) continue;
+    length += name.length + JSON.stringify(value).length;
+    if (length > FIELDS_LENGTH_MAX) break;
+    fields[name] = value;
+  }
+  return { name: String(thrown.name), ...(Object.keys(fields).length === 0 ? {} : { fields }) };
+}

@@ -1,0 +1,147 @@
+/**
+ * Decides whether a call that threw may have happened. An error of the network only says that no
+ * answer came. So it is in doubt, unless it is known to come before the request was sent. For any other
+ * error, the call's HTTP requests decide (request-watch.ts).
+ *
+ * Don't extend the lists in this file. They can never be complete, so an error that they don't know
+ * gets the safe treatment elsewhere (at-most-once.ts, and R4 of call-retries.ts).
+ */
+import type { JournalEntry } from "@triad/protocol";
+import type { RecordedEffect } from "../../core/index.ts";
+import type { EffectCall } from "../effect-call.ts";
+import { prefixError, recordToError } from "./thrown-error.ts";
+
+/**
+ * The codes of errors that come before anything is sent: a wrong request, no address, no
+ * connection, or a failed TLS handshake.
+ */
+const UNSENT_CODE = anyOf(
+  /ECONNREFUSED|ENOTFOUND|EAI_\w+|EADDRNOTAVAIL|ERR_INVALID_URL|ERR_SOCKET_(?:BAD_\w+|CONNECTION_TIMEOUT)/,
+  /UND_ERR_(?:CONNECT_TIMEOUT|INVALID_ARG|NOT_SUPPORTED|PRX_\w+)/,
+  /ERR_HTTP2_(?:GOAWAY_SESSION|INVALID_SESSION|OUT_OF_STREAMS)/,
+  /CERT_\w+|\w*SELF_SIGNED_CERT\w*|UNABLE_TO_GET_ISSUER_CERT\w*|ERR_TLS_CERT_\w+|UNABLE_TO_VERIFY_LEAF_SIGNATURE|HOSTNAME_MISMATCH|ERR_TLS_HANDSHAKE_TIMEOUT/,
+  /ERR_SSL_\S*(?:CERTIFICATE\w*|WRONG_VERSION_NUMBER|HANDSHAKE_FAILURE|PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL|UNKNOWN_CA|PACKET_LENGTH_TOO_LONG)/,
+);
+/**
+ * The same for errors whose code does not say it. A refused stream of HTTP/2 was not processed (RFC
+ * 9113, section 8.7).
+ */
+const UNSENT_MESSAGE =
+  /^(?:bad port|unknown scheme|Proxy response \(\d+\) !== 200.*|.* before secure TLS connection was established|.*NGHTTP2_REFUSED_STREAM.*)$/;
+/** A host that can't be reached on an open connection has perhaps got the request. */
+const UNREACHABLE = /^E(?:HOST|NET)(?:UNREACH|DOWN)$/;
+/**
+ * The codes of the system's sockets, of Node's HTTP, HTTP/2 and TLS, of undici, axios and MySQL, by
+ * their families.
+ */
+const NETWORK_CODE = anyOf(
+  /E(?:CONN\w+|HOST\w+|NET\w+|NOTCONN|PIPE|PROTO|SHUTDOWN|(?:SOCKET)?TIMEDOUT)/,
+  /(?:UND_ERR|HPE|ERR_HTTP2|ERR_QUIC|ERR_SOCKET|ERR_SSL|ERR_TLS|ERR_FR)_\S+/,
+  /ABORT_ERR|ERR_CANCELED|ERR_NETWORK|ERR_STREAM_PREMATURE_CLOSE|PROTOCOL_CONNECTION_LOST/,
+);
+/** A gateway lost the server behind it, or gave up waiting for it. */
+const GATEWAY_STATUSES: ReadonlySet<unknown> = new Set([502, 504, 520, 524]);
+/**
+ * `TimeoutError`, `AbortError`, `APIConnectionError`, `MongoNetworkError`, and similar names used
+ * by libraries.
+ */
+const UNANSWERED_NAME = /timeout|timedout|abort|(?:connection|network|socket)error$/i;
+/** `fetch` has these two messages for all that goes wrong on its way. */
+const FETCH_MESSAGE = /^(?:fetch failed|terminated)$/;
+/** Clients of gRPC, Postgres and Redis report a lost connection without such a code. */
+const UNANSWERED_MESSAGE =
+  /^(?:connection terminated(?: unexpectedly)?|socket closed unexpectedly|\d+ (?:DEADLINE_EXCEEDED|UNAVAILABLE: (?!no connection|name resolution)|INTERNAL: received RST_STREAM).*)$/i;
+/**
+ * The client of Postgres never got a connection. The cause of this error has the message for a lost
+ * one.
+ */
+const UNCONNECTED_MESSAGE = /^connection terminated due to connection timeout$/i;
+/** Nested errors: under `fetch failed`, a reset connection is two levels deep. */
+const DEPTH_MAX = 8;
+
+/** The author's `certain` decides. Without it, the error does. */
+export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
+  if (error instanceof OutcomeUnknown) return true;
+  return !(certain?.(error) ?? !mayHaveHappened(error));
+}
+
+/** Marks a record whose failure proves that the call did not happen. */
+export function classifyRecord(entry: JournalEntry): RecordedEffect {
+  const { again, outcome, doubt, isWatchDoubt } = entry;
+  // Records before level 3 don't store their doubt.
+  const isVoid =
+    again === true &&
+    doubt !== true &&
+    isWatchDoubt !== true &&
+    outcome.kind === "threw" &&
+    !mayHaveHappened(recordToError(outcome.error));
+  return isVoid ? { ...entry, isVoid } : entry;
+}
+
+export function mayHaveHappened(thrown: unknown): boolean {
+  return classifyError(thrown) === "unanswered";
+}
+
+/** Whether the call never reached the server. Then it also says nothing about an earlier call. */
+export function neverArrived(thrown: unknown): boolean {
+  return classifyError(thrown) === "unsent";
+}
+
+export function classifyError(thrown: unknown): "unanswered" | "unsent" | undefined {
+  try {
+    return classifyNested(thrown, DEPTH_MAX);
+  } catch {
+    // The error can't be inspected.
+    return undefined;
+  }
+}
+
+/** The innermost error that is conclusive decides. Outer errors only pass it on. */
+function classifyNested(error: unknown, depth: number): "unanswered" | "unsent" | undefined {
+  if (typeof error !== "object" || error === null || depth === 0) return undefined;
+  const { cause, errors, code, name, message, status, statusCode, syscall } = error as Record<
+    string,
+    unknown
+  >;
+  if (typeof message === "string" && UNCONNECTED_MESSAGE.test(message)) return "unsent";
+  const nested = [cause, ...(Array.isArray(errors) ? errors : [])].map((inner) =>
+    classifyNested(inner, depth - 1),
+  );
+  if (nested.includes("unanswered")) return "unanswered";
+  if (nested.includes("unsent")) return "unsent";
+  const [ofCode = "", ofName = "", ofMessage = ""] = [code, name, message].map((one) =>
+    typeof one === "string" ? one : undefined,
+  );
+  const isConnecting =
+    syscall === "connect" ||
+    syscall === "getaddrinfo" ||
+    (syscall === undefined && UNREACHABLE.test(ofCode));
+  if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "unsent";
+  const isOfNetwork =
+    NETWORK_CODE.test(ofCode) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
+  // A recorded error has only the words of its cause, so it can't be judged again.
+  const isOfFetch = FETCH_MESSAGE.test(ofMessage) && typeof cause !== "string";
+  return isOfNetwork ||
+    isOfFetch ||
+    UNANSWERED_NAME.test(ofName) ||
+    UNANSWERED_MESSAGE.test(ofMessage)
+    ? "unanswered"
+    : undefined;
+}
+
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(`^(?:${patterns.map(({ source }) => source).join("|")})$`);
+}
+
+/** A model that takes such a call for failed would make it again. */
+export class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+
+  constructor(cause: unknown) {
+    super("The outcome is unknown. The call got no answer, and may have happened", { cause });
+  }
+}
+
+/** The tool's own error, for a call whose request got no clear answer. */
+export const addDoubt = (error: unknown): Error =>
+  prefixError("The outcome is unknown. The call may have happened despite this error: ", error);

@@ -1,0 +1,116 @@
+/**
+ * Decides whether a call is made, and what follows if it fails. These functions only decide. The
+ * journal acts. The labels are those of effect-journal.ts.
+ */
+import type { EffectOutcome } from "@triad/protocol";
+import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
+import { type EffectCall, getCallKind, needsApprovalAfterCrash } from "../effect-call.ts";
+import { wasMade } from "../outcome/effect-outcome.ts";
+import type { Threw } from "../outcome/invocation.ts";
+
+/** A call's record. `unsure`: it may be one of the records that have another input. */
+export type Match = RecordedEffect | "new" | "unsure";
+
+export type CallDecision =
+  /** The code gets the recorded outcome, and nothing is called. */
+  | { readonly kind: "replay"; readonly record: RecordedEffect; readonly outcome: EffectOutcome }
+  /** The call gets a new record, and with it a new key. */
+  | { readonly kind: "call"; readonly because: "new" | "harmless" | "reworded" }
+  /** The call was cut off, or its failure has ended an attempt. It keeps its record. */
+  | { readonly kind: "callAgain"; readonly record: RecordedEffect }
+  /** Only a person can say whether the call is one of these. */
+  | { readonly kind: "askPerson"; readonly candidates: readonly RecordedEffect[] };
+
+interface CallSituation {
+  readonly sought: SoughtEffect;
+  readonly matcher: Pick<EffectMatcher, "find" | "left">;
+  readonly attempt: number;
+  /** The step starts only to undo what it did. */
+  readonly isUndoing: boolean;
+}
+
+export function decideCall(
+  call: EffectCall,
+  match: Match,
+  { sought, matcher, attempt, isUndoing }: CallSituation,
+): CallDecision {
+  if (match === "new") return { kind: "call", because: "new" };
+  if (match === "unsure") {
+    // It does no harm to read or to wait twice, so nobody is asked.
+    if (call.readOnly === true || call.signal !== undefined)
+      return { kind: "call", because: "harmless" };
+    if (sought.isWorded) return { kind: "call", because: "reworded" };
+    return { kind: "askPerson", candidates: matcher.left };
+  }
+
+  const { outcome } = match;
+  const isBetweenTries = match.retryAt !== undefined;
+  if (outcome === undefined || isBetweenTries) return { kind: "callAgain", record: match };
+  if (isUndoing) return { kind: "replay", record: match, outcome };
+  if (hasEndedAttempt(match, attempt)) return { kind: "callAgain", record: match };
+  const hasLostResult = wasMade(outcome) && match.attempt < attempt;
+  if (!hasLostResult) return { kind: "replay", record: match, outcome };
+
+  // The call was made, but its result could not be stored. A person gives the result, and that
+  // question is the next record with this input.
+  const question = matcher.find(sought);
+  if (typeof question === "string") return { kind: "askPerson", candidates: [match] };
+  if (question.outcome === undefined) return { kind: "callAgain", record: question };
+  return { kind: "replay", record: question, outcome: question.outcome };
+}
+
+/**
+ * Records of the first release do not say which call has ended an attempt, so there every failure
+ * of an earlier attempt counts.
+ */
+function hasEndedAttempt(record: RecordedEffect, attempt: number): boolean {
+  const isOfFirstRelease = record.like === undefined;
+  const hasFailedEarlier = record.outcome?.kind === "threw" && record.attempt < attempt;
+  return record.again === true || (isOfFirstRelease && hasFailedEarlier);
+}
+
+/** What a call needs before it is made again (J7). `failAsUnknown`: it is not made. */
+export function decideRepeat(
+  call: EffectCall,
+  { outcome, doubt, isWatchDoubt, question, isUndoneElsewhere }: RecordedEffect,
+): "call" | "approveAgain" | "failAsUnknown" {
+  // If there was a question, a person has said that the call must be made.
+  if (call.approveAgain === undefined || question !== undefined) return "call";
+  if (outcome === undefined && call.repeatsAfterCrash === true) return "call";
+  // A call that `once` had prevented has not begun.
+  const wasPrevented = isUndoneElsewhere === true && doubt !== true;
+  if (outcome === undefined && !wasPrevented) return "failAsUnknown";
+  return doubt || isWatchDoubt ? "approveAgain" : "call";
+}
+
+/**
+ * - `askPerson`: the call gets no outcome. The next start asks whether it has happened.
+ * - `approveAgain`: the next start asks for another try. This is J7 for an effect inside a tool. If
+ *   the model repeated the tool, its earlier effects would run twice.
+ * - `hold`: the code gets the error, which is recorded later (held-failures.ts).
+ * - `record`: the error is recorded, and the code gets it.
+ */
+export function decideFailure(
+  call: EffectCall,
+  { isInDoubt, isWatchDoubt, proof }: Threw,
+  hasCodeEnded: boolean,
+  asksBeforeCatch: boolean,
+): "askPerson" | "approveAgain" | "hold" | "record" {
+  // An MCP tool has `ask` by default, and the server's error is its result.
+  const isUnproven = proof?.isCertain === false && call.isServerCall !== true;
+  if (asksBeforeCatch && isUnproven && call.onDoubt === "ask") return "askPerson";
+  if (!isInDoubt) return "record";
+  // For an older team, a step gets the error, and a person is asked before the next attempt.
+  const isOfTool = call.kind === "tool" || call.equality !== undefined;
+  if (call.onDoubt === "ask" && (isOfTool || !isWatchDoubt)) return "askPerson";
+  if (isWatchDoubt) return "record";
+  const isInApprovedTool = needsApprovalAfterCrash(call) && call.kind === "effect";
+  if (isInApprovedTool && !hasCodeEnded) return "approveAgain";
+  return call.onDoubt === "repeat" ? "hold" : "record";
+}
+
+/** Whether the failed call can be made again without doing anything twice (J6). */
+export function canWaitForService(call: EffectCall, { isInDoubt }: Threw): boolean {
+  if (isInDoubt && call.onDoubt !== "sameKey") return false;
+  return getCallKind(call).work === "model" || call.readOnly === true || call.isServerCall === true;
+}

@@ -1,0 +1,65 @@
+/**
+ * Converts an effect's input to what the log keeps: digests, and the beginning of the text for
+ * people.
+ */
+import { limits, utf8Length } from "@triad/protocol";
+import type { DrawRun } from "@triad/protocol/internal";
+import { type SoughtEffect, settledLike } from "../../core/index.ts";
+import { type EffectCall, getCallKind } from "../effect-call.ts";
+import { likenessOf } from "../guesses/likeness.ts";
+import type { StepBegin } from "../guesses/transient-values.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
+import { shortenPrompt } from "../journal/shortened-prompt.ts";
+
+export interface ReadInput {
+  readonly sought: SoughtEffect;
+  /** The random values that are recorded with the call. */
+  readonly draws?: readonly DrawRun[];
+  /** The beginning of the input as JSON text. A replay does not need it. */
+  shown(): string;
+}
+
+export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
+  const { name, input, parts, id, words, question } = call;
+  const { text, value } = serializeInput(name, input);
+  const inputDigest =
+    parts === undefined
+      ? hashJson(value)
+      : combineDigests(parts.map((part) => hashInputPart(name, part)));
+  const digests =
+    id === undefined
+      ? { inputDigest }
+      : { inputDigest: hashJson({ id }), plainDigest: inputDigest };
+  const asks =
+    question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
+  const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
+  return {
+    sought: {
+      name,
+      ...digests,
+      like: likenessOf(call, value, begin),
+      isWorded: words !== undefined || parts !== undefined,
+      ...asks,
+    },
+    shown: () =>
+      truncateToBytes(
+        getCallKind(call).operation === "chat"
+          ? shortenPrompt(call.sent?.() ?? value, bytesMax)
+          : text,
+        bytesMax,
+      ),
+  };
+}
+
+/** For a call that may be a recorded one with another input. */
+export function markSettled(input: ReadInput): ReadInput {
+  return { ...input, sought: { ...input.sought, like: settledLike(input.sought.like) } };
+}
+
+/** Cuts a text to a number of bytes, without splitting a character. */
+export function truncateToBytes(text: string, bytesMax: number): string {
+  if (text.length * 3 <= bytesMax || utf8Length(text) <= bytesMax) return text;
+  const bytes = new Uint8Array(bytesMax);
+  const { read } = new TextEncoder().encodeInto(text, bytes);
+  return text.slice(0, read);
+}

@@ -1,0 +1,127 @@
+/**
+ * Delivers results to a step's code one at a time. After each, the code runs until it waits: one
+ * iteration of the event loop. The order is that of ResultOrder, so a replay takes the same way.
+ */
+import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/index.ts";
+
+/** How long a result waits for calls that once came before it. */
+const MOMENT_MS = 100;
+
+interface Waiting extends DueResult {
+  /** A stored result is loaded before it is delivered. */
+  isReady: boolean;
+  readonly deliver: () => void;
+  readonly delivery: Promise<void>;
+}
+
+export class ResultQueue {
+  private readonly order: ResultOrder;
+  private readonly waiting: Waiting[] = [];
+  private readonly onDelivery: () => void;
+  private isRunning = false;
+  private isOver = false;
+  private nextIteration: Promise<void> | undefined;
+  /** Ends a pause of the loop. */
+  private wake: () => void = () => undefined;
+
+  /** @param onDelivery called whenever the code gets a result */
+  constructor(records: readonly RecordedEffect[], onDelivery: () => void) {
+    this.order = new ResultOrder(records);
+    this.onDelivery = onDelivery;
+  }
+
+  /** Whether the code is about to get a result. */
+  get isDelivering(): boolean {
+    return this.waiting.length > 0;
+  }
+
+  /** This start has reached a recorded call. */
+  noteReached(n: number): void {
+    this.order.made(n);
+    this.wake();
+  }
+
+  /**
+   * Resolves when this result is next, or at once if the code has ended.
+   * @param ready settles when a recorded result is loaded
+   */
+  async awaitDelivery(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
+    if (this.isOver) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const result: Waiting = {
+      n,
+      isNew,
+      isReady: ready === undefined,
+      deliver: resolve,
+      delivery: promise,
+    };
+    this.waiting.splice(this.order.findPosition(this.waiting, result), 0, result);
+    const loaded = (): void => {
+      result.isReady = true;
+      this.wake();
+    };
+    ready?.then(loaded, loaded);
+    this.wake();
+    if (!this.isRunning) void this.deliverAll();
+    await promise;
+  }
+
+  /** Resolves when the code has got the recorded results that it can reach by now. */
+  async awaitRecordedResults(): Promise<void> {
+    for (;;) {
+      const recorded = this.waiting.find(({ isNew }) => !isNew);
+      if (recorded === undefined) return;
+      await recorded.delivery;
+      // With that result, the code may reach another recorded call.
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  }
+
+  /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */
+  async end(): Promise<void> {
+    this.isOver = true;
+    for (const { deliver } of this.waiting.splice(0)) deliver();
+    this.wake();
+    await (this.nextIteration ?? new Promise((resolve) => setImmediate(resolve)));
+  }
+
+  /**
+   * Begins the wait of `end` before a result is recorded. If that result is the last one, the step
+   * ends before the record leaves the thread, so both share a message and a commit.
+   */
+  private prepareEnd(): void {
+    this.nextIteration = new Promise((resolve) => {
+      setImmediate(() => {
+        this.nextIteration = undefined;
+        resolve();
+      });
+    });
+  }
+
+  private async deliverAll(): Promise<void> {
+    this.isRunning = true;
+    while (this.waiting.length > 0) {
+      await new Promise((resolve) => setImmediate(resolve));
+      const next = this.order.next(this.waiting) as Waiting | undefined;
+      if (next?.isReady === true) {
+        this.waiting.shift();
+        this.order.told(next.n);
+        this.onDelivery();
+        this.prepareEnd();
+        next.deliver();
+      } else if (this.waiting.length > 0 && !(await this.awaitChange(next === undefined)))
+        this.order.leaveOut();
+    }
+    this.isRunning = false;
+  }
+
+  /** Waits until something changes. Returns false if nothing has, for a moment. */
+  private async awaitChange(isLimited: boolean): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = isLimited ? setTimeout(() => resolve(false), MOMENT_MS) : undefined;
+    this.wake = () => resolve(true);
+    const hasChanged = await promise;
+    clearTimeout(timer);
+    return hasChanged;
+  }
+}

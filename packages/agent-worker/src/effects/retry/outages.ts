@@ -1,0 +1,113 @@
+/**
+ * Decides whether a failed call makes its step wait for a service. The code that knows the service
+ * marks the error. The journal then suspends the step, whose code never gets that error.
+ */
+import { type Dispatch, isStoreOutage, limits, messageOf, type Outage } from "@triad/protocol";
+import type { Suspicion } from "@triad/protocol/internal";
+import { addControl, isRequestsFault } from "../../core/failures/fault.ts";
+import { callMarks } from "../journal/call-marks.ts";
+
+interface MarkedOutage extends Omit<Outage, "reason" | "waitMs"> {
+  /** The server has answered a control since. The calls of models count their strikes themselves. */
+  readonly strike?: { readonly isOverload: boolean };
+}
+
+const STORE_OUTAGE: MarkedOutage = {
+  kind: "files",
+  services: ["file store"],
+  reached: ["file store"],
+};
+
+const marked = new WeakMap<object, MarkedOutage>();
+/** The past waits whose call has ended. A start has several OutageWaits. */
+const settled = new WeakSet<object>();
+const serverCalls = new WeakSet<object>();
+
+/** Says that this error passes when a service is back. Returns the same error. */
+export function markOutage<E extends object>(error: E, outage: MarkedOutage): E {
+  marked.set(error, outage);
+  return error;
+}
+
+export function readOutage(error: unknown): MarkedOutage | undefined {
+  return isStoreOutage(error) ? STORE_OUTAGE : marked.get(error as object);
+}
+
+/** Says that a service has answered the running call. */
+export function markReached(service: string): void {
+  const marks = callMarks.getStore();
+  if (marks !== undefined) marks.reached = service;
+}
+
+/**
+ * Says that a tool's `execute` does nothing but call its server. An author's function around it may
+ * have done more before the server failed, so that one is not called again.
+ */
+export function markServerCall<F extends object>(execute: F): F {
+  serverCalls.add(execute);
+  return execute;
+}
+
+export function isServerCall(execute: object | undefined): boolean {
+  return execute !== undefined && serverCalls.has(execute);
+}
+
+/** What one start of a step may wait for. */
+export class OutageWaits {
+  /** 0 if the step waits for nothing. */
+  readonly waitMs: number;
+  readonly past: Dispatch["pastWaits"];
+
+  /** @param waitMs the agent's `outageWaitMs` */
+  constructor({ undoes, pastWaits }: Pick<Dispatch, "undoes" | "pastWaits">, waitMs: number) {
+    this.waitMs = undoes === true ? 0 : waitMs;
+    this.past = pastWaits;
+  }
+
+  findSuspicion(service: string): Suspicion {
+    const suspicions =
+      this.past === undefined || settled.has(this.past) ? [] : this.past.suspicions;
+    return (
+      suspicions?.find((one) => one.service === service) ?? {
+        service,
+        strikes: 0,
+        isOverload: false,
+        paidUsd: 0,
+      }
+    );
+  }
+
+  /** The awaited call has ended. The step's next call must not inherit its strikes. */
+  endSuspicions(): void {
+    if (this.past !== undefined) settled.add(this.past);
+  }
+
+  get hasExpired(): boolean {
+    return this.past?.ended.some(({ why }) => why === "expired") === true;
+  }
+
+  /** Whether the cluster would let the step wait for this service. */
+  judge(service: string): "allowed" | "declined" | "expired" {
+    if (this.waitMs === 0) return "declined";
+    return this.past?.ended.find((ended) => ended.service === service)?.why ?? "allowed";
+  }
+
+  /** Undefined if the step's code is to get the error. */
+  findOutage(error: unknown): Outage | undefined {
+    const outage = readOutage(error);
+    const services = outage?.services.filter((service) => this.judge(service) === "allowed") ?? [];
+    if (outage === undefined || services.length === 0) return undefined;
+    const reason = messageOf(error)
+      .slice(0, limits.OUTAGE_REASON_LENGTH_MAX)
+      .replaceAll(/\s+/g, " ")
+      .toWellFormed();
+    const { strike, suspicions = [], ...fields } = outage;
+    const wait = { ...fields, services, reason, waitMs: this.waitMs };
+    if (strike === undefined) return { ...wait, suspicions };
+
+    const suspicion = addControl(this.findSuspicion(services[0] as string), "answered", strike);
+    return isRequestsFault(suspicion.strikes, strike)
+      ? undefined
+      : { ...wait, suspicions: [suspicion] };
+  }
+}

@@ -1,0 +1,90 @@
+/** Judges by a failed try's HTTP requests whether its error may pass, and whether a repeat is safe. */
+
+import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import type { Exchange } from "../outcome/http-exchanges.ts";
+import { type EndedTry, findLastRequest, followsRejectedRead, isRejection } from "../outcome/rejections.ts";
+import { readRetryAfter } from "./retry-after.ts";
+import { toStepFailure } from "../step-failure.ts";
+import { classifyError } from "../outcome/uncertain-outcome.ts";
+
+export interface RetryOutlook {
+  readonly mayPass: boolean;
+  /** If a service has failed: the label of a write that a repeat could make twice. */
+  readonly unsafeWrite: string | undefined;
+  /** The pause that a service has asked for, or 0. */
+  readonly retryAfterMs: number;
+  /** Nothing shows that the error is permanent, or that a repeat would write twice. */
+  readonly deservesPatience: boolean;
+}
+
+interface RetriedTry extends EndedTry {
+  readonly isReadOnly: boolean;
+  /** Its repeat has the same idempotency key. */
+  readonly keepsKey: boolean;
+  /** An earlier try with its key may have happened. */
+  readonly followsDoubt: boolean;
+}
+
+/** A wrong address or certificate does not pass. */
+const UNREACHABLE = /ECONNREFUSED|EAI_AGAIN|UNREACH|E(?:HOST|NET)DOWN|ETIMEDOUT|Connect Timeout/;
+
+const isUnreachable = (error: unknown): boolean =>
+  UNREACHABLE.test(`${Object(error).code} ${toStepFailure(error).error.message}`);
+
+/** The service has not begun the work. 529 is the status of an overloaded model provider. */
+const isTurnedAway = (status: unknown): boolean =>
+  status === 429 || status === 503 || status === 529;
+
+/** `fetch` throws a TypeError too, but with a cause. */
+const isBug = (error: unknown): boolean =>
+  [TypeError, ReferenceError, RangeError, SyntaxError].some(
+    (bug) => error instanceof bug && error.cause === undefined,
+  );
+
+const isSafeToRepeat = ({ answer, isWrite, hasKey, status }: Exchange, keepsKey = true): boolean =>
+  !isWrite || (hasKey && keepsKey) || answer === "unsent" || isTurnedAway(status);
+
+export function judgeOutlook(ended: RetriedTry): RetryOutlook {
+  const { exchanges, isReadOnly, followsDoubt } = ended;
+  const failures = exchanges.filter((exchange) => hasPassingFault(exchange, followsDoubt));
+  const mayPass = isPassingError(ended, failures);
+  const checksWrites = !isReadOnly && (mayPass || failures.length > 0);
+  const unsafe = checksWrites ? exchanges.find((one) => !isSafeToRepeat(one)) : undefined;
+  const { retryAfter = "0" } = failures.findLast((one) => one.retryAfter !== undefined) ?? {};
+  const retryAfterMs = readRetryAfter({ "retry-after": retryAfter }, Date.now()) ?? 0;
+  const deservesPatience =
+    !isPermanent(ended) &&
+    (isReadOnly || exchanges.every((one) => isSafeToRepeat(one, ended.keepsKey)));
+  return { mayPass, unsafeWrite: unsafe?.label, retryAfterMs, deservesPatience };
+}
+
+/** The effect's own timeout counts, because each further try would take as long. */
+function isPermanent(ended: EndedTry): boolean {
+  const { error } = ended;
+  const isOwnFault = error instanceof CallTimeout || isBug(error);
+  return isOwnFault || isRejection(ended) || followsRejectedRead(ended);
+}
+
+function hasPassingFault({ answer, status = 0, error }: Exchange, followsDoubt: boolean): boolean {
+  if (answer === "unsent") return isUnreachable(error);
+  if (status < 400) return answer === "unanswered";
+  // With 409, a service says that the earlier try with this key still runs.
+  return status === 408 || status === 429 || status >= 500 || (status === 409 && followsDoubt);
+}
+
+function isPassingError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
+  const { error, exchanges, isReadOnly } = ended;
+  const { status, code } = Object(error);
+  // The time limit of the call itself, or of an undo.
+  if (error instanceof CallTimeout || code === "TRIAD_STEP_TIMEOUT") return false;
+  const errorKind = classifyError(error);
+  if (errorKind === "unsent") return isUnreachable(error);
+  // Without a failed request, it was another protocol, such as SMTP, whose key nobody sees.
+  if (errorKind === "unanswered" && isReadOnly) return true;
+
+  // A test's stand-in sends no request.
+  if (exchanges.length === 0) return isTurnedAway(status);
+  if (status !== undefined && failures.some((one) => one.status === status)) return true;
+  const last = findLastRequest(ended, errorKind === "unanswered");
+  return last !== undefined && failures.includes(last);
+}

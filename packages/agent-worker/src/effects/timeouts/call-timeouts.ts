@@ -1,0 +1,254 @@
+/**
+ * The time limits of a step's tools and effects. A call that is cut off by any limit gets a
+ * CallTimeout, so its outcome is unknown. It is never repeated as after a crash.
+ *
+ * - C1: With `defaults: "0.8"`, a call runs until its own `timeoutMs`, or else its agent's. The
+ *   step's time stands still meanwhile, and counts from its last result (steps/step-runner.ts).
+ * - C2: For an older team, the step's limit cuts off its running tools.
+ * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
+ *   most, and is then made.
+ */
+import { StepStorage } from "../../step-storage.ts";
+
+export class CallTimeout extends Error {
+  override readonly name = "TimeoutError";
+}
+
+export interface TimedCall {
+  readonly kind: "tool" | "effect";
+  readonly name: string;
+  readonly timeoutMs: number | undefined;
+  /** A repeat shares one of these with it: its key, or its task and input. */
+  listIdentities(): readonly string[];
+  /** The step's, or that of a framework's loop. */
+  readonly signal: AbortSignal;
+  /** Resolves if the code has asked a person. It never goes on then. */
+  readonly asked?: Promise<unknown> | undefined;
+}
+
+/** Shows the limits of the running calls to the thread's watchdog. */
+export interface DeadlineBoard {
+  begin<T>(call: CallClock, runUntilAwait: () => T): T;
+  end(call: CallClock): void;
+}
+
+interface ClockPorts {
+  readonly agentTimeoutMs: number;
+  /** The team's default. */
+  readonly timesEachCall: boolean;
+  /** The calls of this thread that were cut off and still run, by their identities. */
+  readonly overdue: Map<string, Promise<unknown>>;
+  readonly deadlines: DeadlineBoard | undefined;
+  /** The step's time without its pauses. */
+  ownMs(): number;
+}
+
+/** A timer that is this late shows that the thread was blocked. */
+export const BLOCKED_MS = 1_000;
+
+/** The clock of the call whose code runs here. */
+export const callClock: StepStorage<CallClock> = new StepStorage();
+
+export class CallClocks {
+  /** The `ownMs` of the step's last result. */
+  progressAtMs: number = Number.NEGATIVE_INFINITY;
+  private readonly ports: ClockPorts;
+  private readonly cutOff = new WeakSet<CallClock>();
+  private readonly running = new Set<CallClock>();
+  private isAbandoned = false;
+
+  constructor(ports: ClockPorts) {
+    this.ports = ports;
+  }
+
+  get hasRunningCalls(): boolean {
+    return this.running.size > 0;
+  }
+
+  /** The signal of this step's call whose code runs here. An older team's tool has the step's. */
+  findSignal(): AbortSignal | undefined {
+    const clock = callClock.getStore();
+    if (clock === undefined || !(this.running.has(clock) || this.cutOff.has(clock)))
+      return undefined;
+    return this.ports.timesEachCall || clock.call.kind === "effect" ? clock.signal : undefined;
+  }
+
+  noteProgress(): void {
+    this.progressAtMs = this.ports.ownMs();
+  }
+
+  /** Stops the clocks of the running calls and gives later calls none. No timer is left. */
+  abandon(): void {
+    this.isAbandoned = true;
+    for (const clock of this.running) clock.stop();
+  }
+
+  /** C2. Returns how long the oldest has run, or undefined if no tool runs. */
+  cutTools(): number | undefined {
+    const tools = [...this.running].filter(({ call }) => call.kind === "tool");
+    for (const tool of tools)
+      tool.cut(`did not end within its agent's ${this.ports.agentTimeoutMs} ms`);
+    return tools[0]?.ranMs;
+  }
+
+  /** @throws CallTimeout, or what the code throws */
+  run(call: TimedCall, code: (signal: AbortSignal) => unknown): Promise<unknown> {
+    const { overdue, timesEachCall } = this.ports;
+    const earlier =
+      overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
+    const runCode = (): Promise<unknown> =>
+      this.runTimed(call, (clock) => {
+        const running = (async () => code(clock.signal))();
+        if (timesEachCall) clock.onAbort = () => this.keepOverdue(call, running);
+        return running;
+      });
+    if (earlier.length === 0) return runCode();
+    // The wait has a clock, so that the step's time stands still. Its time-out only ends the wait.
+    return Promise.allSettled([this.runTimed(call, () => Promise.all(earlier))]).then(() => {
+      call.signal.throwIfAborted();
+      return runCode();
+    });
+  }
+
+  private async runTimed(
+    call: TimedCall,
+    work: (clock: CallClock) => Promise<unknown>,
+  ): Promise<unknown> {
+    const { agentTimeoutMs, timesEachCall } = this.ports;
+    const deadlines = timesEachCall ? this.ports.deadlines : undefined;
+    const limitMs = call.timeoutMs ?? (timesEachCall ? agentTimeoutMs : undefined);
+    const clock = new CallClock(call, this.isAbandoned ? undefined : limitMs);
+    const stop = (): void => {
+      clock.stop();
+      deadlines?.end(clock);
+      this.running.delete(clock);
+      if (clock.signal.aborted) this.cutOff.add(clock);
+      this.noteProgress();
+    };
+    this.running.add(clock);
+    void call.asked?.then(stop);
+    const stopFollowing = followSignal(call.signal, clock);
+    try {
+      const begin = (): Promise<unknown> => callClock.run(clock, work, clock);
+      return await Promise.race([clock.timeout, deadlines?.begin(clock, begin) ?? begin()]);
+    } finally {
+      stop();
+      // What the code has left running still ends with an older team's step.
+      if (timesEachCall) stopFollowing();
+    }
+  }
+
+  /** C3. Code that has not ended after another time limit counts as dead. */
+  private keepOverdue(call: TimedCall, running: Promise<unknown>): void {
+    const { overdue } = this.ports;
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    const identities = call.listIdentities();
+    const release = (): void => {
+      clearTimeout(timer);
+      for (const id of identities) if (overdue.get(id) === ended) overdue.delete(id);
+      resolve();
+    };
+    const timer = setTimeout(release, call.timeoutMs ?? this.ports.agentTimeoutMs).unref();
+    for (const id of identities) overdue.set(id, ended);
+    // Its late result or error counts for nothing: the call has a recorded outcome.
+    Promise.race([running, call.asked ?? running]).then(release, release);
+  }
+}
+
+/** One listener serves all calls of a signal. Adding each of 10,000 would scan those before it. */
+const followers = new WeakMap<AbortSignal, Set<CallClock>>();
+
+function followSignal(signal: AbortSignal, clock: CallClock): () => void {
+  const clocks = followers.get(signal) ?? new Set();
+  if (!followers.has(signal))
+    signal.addEventListener("abort", () => {
+      for (const one of clocks) one.abort(signal.reason);
+    });
+  followers.set(signal, clocks.add(clock));
+  if (signal.aborted) clock.abort(signal.reason);
+  return () => clocks.delete(clock);
+}
+
+export class CallClock {
+  readonly call: TimedCall;
+  onAbort: (() => void) | undefined;
+  private readonly controller = new AbortController();
+  private readonly expiry = Promise.withResolvers<never>();
+  private readonly startedAtMs = performance.now();
+  private readonly limitMs: number | undefined;
+  private dueAtMs = 0;
+  private timer: NodeJS.Timeout | undefined;
+  private pauses = 0;
+  private leftAtPauseMs = 0;
+  private wasBlocked = false;
+
+  constructor(call: TimedCall, limitMs: number | undefined) {
+    this.call = call;
+    this.limitMs = limitMs;
+    this.startTimer(limitMs ?? 0);
+  }
+
+  get signal(): AbortSignal {
+    return this.controller.signal;
+  }
+
+  get timeout(): Promise<never> {
+    return this.expiry.promise;
+  }
+
+  get ranMs(): number {
+    return performance.now() - this.startedAtMs;
+  }
+
+  get leftMs(): number {
+    return this.pauses > 0 ? this.leftAtPauseMs : this.dueAtMs - performance.now();
+  }
+
+  /** Stops the clock until the returned function is called, as for a rate limit. */
+  pause(): () => void {
+    this.leftAtPauseMs = this.leftMs;
+    this.pauses++;
+    clearTimeout(this.timer);
+    return () => {
+      if (--this.pauses === 0) this.startTimer(this.leftAtPauseMs);
+    };
+  }
+
+  stop(): void {
+    this.pause();
+    this.onAbort = undefined;
+  }
+
+  cut(problem: string): void {
+    // A model reads the error of a tool, and an author that of an effect.
+    const error = new CallTimeout(
+      this.call.kind === "tool"
+        ? `the tool ${problem}`
+        : `the effect "${this.call.name}" ${problem}; to allow more time, raise its \`timeoutMs\``,
+    );
+    this.expiry.reject(error);
+    this.abort(error);
+  }
+
+  abort(reason: unknown): void {
+    if (this.signal.aborted) return;
+    this.onAbort?.();
+    this.controller.abort(reason);
+  }
+
+  private startTimer(leftMs: number): void {
+    const { limitMs } = this;
+    if (limitMs === undefined) return;
+    this.dueAtMs = performance.now() + leftMs;
+    this.timer = setTimeout(
+      () => {
+        // Its answer may have come while another call blocked the thread. It gets that time, once.
+        const lateMs = -this.leftMs;
+        if (lateMs < BLOCKED_MS || this.wasBlocked) this.cut(`did not end within ${limitMs} ms`);
+        else this.startTimer(Math.min(lateMs, limitMs));
+        this.wasBlocked = true;
+      },
+      Math.max(0, leftMs),
+    );
+  }
+}

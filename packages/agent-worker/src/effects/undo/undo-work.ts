@@ -1,0 +1,315 @@
+/**
+ * Undoes what a step did. The functions that undo are in the step's code, so the code is replayed:
+ * it gets its recorded results, and makes no new call. Then each undo runs as an effect, newest
+ * first.
+ *
+ * - U1: In the end, each call with `undo` is undone, or was never made, or a person is asked about
+ *   it.
+ * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again
+ *   with its key, which gives the result. With a new key it would happen twice, so a person is
+ *   asked. So is one if only the watch of its requests has found the doubt.
+ * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
+ * - U4: With `asksLater`, nobody is asked. The step starts again for its questions when the task
+ *   has undone all else (undo-passes.ts of the coordinator).
+ * - U5: If an operator answers "retry", the coordinator reopens the record of the failed undo, so
+ *   the next start runs it again with the same key (failed-undos.ts there).
+ */
+import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
+import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
+import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
+import type { RecordedEffect } from "../../core/index.ts";
+import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
+import {
+  createEffectKey,
+  type EffectCall,
+  type JournalPorts,
+  needsApprovalAfterCrash,
+  type StepJournal,
+} from "../effect-call.ts";
+import { wasMade } from "../outcome/effect-outcome.ts";
+import { hashJson } from "../replay/input-digest.ts";
+import { toStepFailure } from "../step-failure.ts";
+import { recordToError } from "../outcome/thrown-error.ts";
+import { isUncertain } from "../outcome/uncertain-outcome.ts";
+
+/** A call that the replay has reached. */
+interface Reached {
+  readonly call: EffectCall;
+  readonly invoke: (key: string) => unknown;
+  delivered?: { readonly seq: number; readonly result: unknown };
+}
+
+/**
+ * How long other branches of the code may take to reach their calls, once one has stopped at a call
+ * without a record.
+ */
+const STOPPED_MS = 1_000;
+const AGENT_CALL = "call";
+
+export class UndoWork {
+  /** U4 */
+  hasQuestions = false;
+  /** The calls of which a person must first say whether they were made. */
+  private readonly unasked = new Set<number>();
+  /** The calls whose undo has failed, and may work another time. */
+  private readonly retryable = new Set<number>();
+  private readonly dispatch: Dispatch;
+  /** Newest first. */
+  private readonly records: readonly RecordedEffect[];
+  private readonly reached = new Map<number, Reached>();
+  /** Records that can't be undone without the code. */
+  private readonly missing: Set<number>;
+  private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
+  private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
+  /** What the replay has thrown. */
+  private replayError: string | undefined;
+  private hasBegun = false;
+  /** With default tries, the journal makes and records them all (call-retries.ts). */
+  private readonly unrecordedTries: number;
+
+  constructor(dispatch: Dispatch, { defaultRetry }: JournalPorts) {
+    this.unrecordedTries = defaultRetry === undefined ? UNDO_TRIES : 1;
+    const { effects = [], openEffects = [] } = dispatch;
+    this.dispatch = dispatch;
+    this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
+    this.missing = new Set(this.records.flatMap(({ n, undo }) => (undo === true ? [n] : [])));
+    if (this.missing.size === 0) this.allReached.resolve();
+  }
+
+  /**
+   * Notes a call of the code. Returns whether the code gets nothing from it.
+   * @param found its record
+   */
+  stopsAt(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
+    if (this.hasBegun) return true;
+    if (typeof found !== "string") {
+      this.reached.set(found.n, { call, invoke });
+      if (this.missing.delete(found.n) && this.missing.size === 0) this.allReached.resolve();
+      // With `ask`, a person says whether the call was made, and what it returned.
+      const asksPerson =
+        call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined);
+      const isBetweenTries = found.retryAt !== undefined;
+      if (!isBetweenTries && found.outcome !== undefined) return false;
+      if (!isBetweenTries && asksPerson) {
+        if (this.dispatch.asksLater !== true) return false;
+        this.unasked.add(found.n);
+      }
+    }
+    this.stopped.resolve();
+    return true;
+  }
+
+  /** The code gets the result of a call. */
+  noteResult(n: number, seq: number, result: unknown): void {
+    const reached = this.reached.get(n);
+    if (reached !== undefined) reached.delivered = { seq, result };
+  }
+
+  /**
+   * Resolves when the code has reached all calls with `undo`, or never will. However it ends, what
+   * counts is what it did.
+   */
+  async awaitReplay(code: unknown, timeoutMs: number): Promise<void> {
+    using limit = startTimer(timeoutMs);
+    const ended = Promise.resolve(code).catch((error: unknown) => {
+      this.replayError = toStepFailure(error).error.message;
+    });
+    await Promise.race([this.allReached.promise, ended, limit.over, this.stopped.promise]);
+    using grace = startTimer(STOPPED_MS);
+    await Promise.race([this.allReached.promise, ended, limit.over, grace.over]);
+  }
+
+  /** U1. @param run makes an effect that is not of the step's code */
+  async undoAll(run: StepJournal["run"], timeoutMs: number): Promise<void> {
+    this.hasBegun = true;
+    const questions: EffectCall[] = [];
+    const answered = this.records.filter(
+      ({ name, outcome }) => name === UNDO_BY_HAND && outcome?.kind === "returned",
+    );
+    const confirmed = new Set(answered.map(({ inputDigest }) => inputDigest));
+    const withoutUndo = new Set(this.dispatch.callsWithoutUndo);
+    for (const record of this.records.filter(
+      ({ n }) => !withoutUndo.has(n) && !this.unasked.has(n),
+    )) {
+      const { n, name } = record;
+      const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
+      // Other code may reach the call by now, and must not undo it a second time.
+      const isUndoneByHand = confirmed.size > 0 && confirmed.has(hashJson({ id }));
+      if (isUndoneByHand) continue;
+
+      const problem = await this.undo(record, run, timeoutMs);
+      if (problem === undefined) continue;
+      const remedy = this.retryable.has(n)
+        ? 'Fix the cause and answer "retry" to run its undo again, or undo it yourself and answer "done".'
+        : "Undo it yourself, and then say so.";
+      const question = `"${name}" (effect ${n}) could not be undone: ${problem}. ${remedy}`;
+      questions.push({
+        kind: "question",
+        name: UNDO_BY_HAND,
+        input: n,
+        id,
+        question: cutWithMark(question, limits.QUESTION_LENGTH_MAX),
+        onDoubt: "ask",
+      });
+    }
+    if (this.dispatch.asksLater === true) {
+      this.hasQuestions = questions.length + this.unasked.size > 0;
+      return;
+    }
+    await Promise.all(questions.map((question) => run(question, () => undefined)));
+  }
+
+  /** Returns what a person must know, if the call is not undone. */
+  private async undo(
+    record: RecordedEffect,
+    run: StepJournal["run"],
+    timeoutMs: number,
+  ): Promise<string | undefined> {
+    const reached = this.reached.get(record.n);
+    const effect = createUndoEffect(record, reached?.delivered?.seq ?? record.seq);
+    const task = findCalledTask(record, reached);
+    if (task !== undefined)
+      return awaitProblem(
+        run(
+          { ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } },
+          () => undefined,
+        ),
+        true,
+      );
+    if (!this.needsUndo(record, reached?.call)) return undefined;
+    const undo = reached?.call.undo;
+    if (reached === undefined && this.replayError !== undefined) {
+      return `the code does not make this call any more, and throws: ${this.replayError}`;
+    }
+    if (reached === undefined || undo === undefined)
+      return "the code does not make this call any more, or has no `undo` for it";
+    const { call, invoke, delivered } = reached;
+    if (record.outcome !== undefined && wasMade(record.outcome))
+      return "it has happened, but its result could not be stored";
+    if (record.doubt && isQuestionOutcome(record.outcome))
+      return "an earlier try may have happened, and has no result";
+    // Follows U2.
+    const isUnanswered =
+      needsApprovalAfterCrash(call) ||
+      record.isWatchDoubt === true ||
+      (call.isSingleTry === true && record.outcome !== undefined);
+    if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
+      return "it may have happened, and has no result";
+    const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
+    const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
+    const tries = this.unrecordedTries;
+    let known: { readonly result: unknown } | undefined = delivered;
+    const undoOnce = async (key: string): Promise<null> => {
+      known ??= { result: await runWithRetries(() => invoke(callKey), limitMs, tries) };
+      const { result } = known;
+      await runWithRetries(() => undo(result as never, key), limitMs, tries);
+      return null;
+    };
+    const defaultTries = { of: "undo", callKey } as const;
+    const undone = run({ ...effect, place: call.place, defaultTries }, undoOnce);
+    const problem = await awaitProblem(undone, false);
+    if (problem !== undefined) this.retryable.add(record.n);
+    if (delivered === undefined)
+      return problem && `it may have happened, and its undo failed: ${problem}`;
+    const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
+    return (
+      problem ??
+      (hasLostTry
+        ? "its last try is undone, but an earlier one with another key may have happened too"
+        : undefined)
+    );
+  }
+
+  /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
+  private needsUndo(
+    { undo, outcome, doubt, again, kind, isUndoneElsewhere }: RecordedEffect,
+    call: EffectCall | undefined,
+  ): boolean {
+    if (outcome === undefined || kind === "note" || isUndoneElsewhere) return undo === true;
+    // An edit may have added the `undo`.
+    if (outcome.kind === "returned")
+      return undo === true || (call?.undo !== undefined && again !== true);
+    // Earlier releases did not record the doubt.
+    return (
+      undo === true &&
+      (doubt === true || (call !== undefined && isUncertain(call, recordToError(outcome.error))))
+    );
+  }
+}
+
+/**
+ * A call that is made again after its undo has another `seq`, or another attempt. So its next undo
+ * is another effect.
+ */
+function createUndoEffect(
+  { n, name, attempt }: RecordedEffect,
+  seq: number | undefined,
+): EffectCall {
+  const id = seq === undefined && attempt > 1 ? `${n} 0 ${attempt}` : `${n} ${seq ?? 0}`;
+  return {
+    kind: "effect",
+    name: `undo ${name}`.slice(0, limits.NAME_LENGTH_MAX),
+    input: { effect: n },
+    id,
+    onDoubt: "sameKey",
+    certain: () => true,
+    isUnwatched: true,
+  };
+}
+
+/** The task of a called agent, which undoes its own work. One that failed has done so already. */
+function findCalledTask(
+  { name, call, outcome }: RecordedEffect,
+  reached: Reached | undefined,
+): string | undefined {
+  if (name !== AGENT_CALL || outcome?.kind === "threw") return undefined;
+  return (
+    call ??
+    (reached?.call.order === undefined
+      ? undefined
+      : (reached.delivered?.result as { readonly task: string } | undefined)?.task)
+  );
+}
+
+async function awaitProblem(
+  undone: Promise<unknown>,
+  isTask: boolean,
+): Promise<string | undefined> {
+  try {
+    await undone;
+    return undefined;
+  } catch (error) {
+    // The called task has ended, and has undone its work before.
+    if (isTask && error instanceof TriadError && error.code === "TRIAD_CALL_FAILED")
+      return undefined;
+    return toStepFailure(error).error.message;
+  }
+}
+
+/** U3 */
+async function runWithRetries(
+  call: () => unknown,
+  timeoutMs: number,
+  tries: number,
+): Promise<unknown> {
+  for (let left = tries; ; ) {
+    try {
+      using limit = startTimer(timeoutMs);
+      const late = limit.over.then(() =>
+        Promise.reject(
+          new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`),
+        ),
+      );
+      return await Promise.race([call(), late]);
+    } catch (error) {
+      if (--left === 0 || isNonRetryable(error)) throw error;
+      await startTimer(UNDO_PAUSE_MS).over;
+    }
+  }
+}
+
+function startTimer(ms: number): Disposable & { readonly over: Promise<void> } {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const running = setTimeout(resolve, ms);
+  return { over: promise, [Symbol.dispose]: () => clearTimeout(running) };
+}
