@@ -17,7 +17,7 @@ import { basename, dirname, join } from "node:path";
 import { TriadError } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
-import { readLog } from "../../packages/coordinator/src/log/disk/wal-reader.ts";
+import { readLog } from "../../packages/coordinator/src/log/disk/wal/wal-reader.ts";
 
 const PAGE_BYTES = 4_096;
 const NEEDLE = "needle-in-the-last-batch";

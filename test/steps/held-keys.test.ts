@@ -2,7 +2,7 @@
 import type { ToolCallContext } from "triad";
 import { expect, test } from "vitest";
 import { findOmittedCalls } from "../../packages/coordinator/src/api/requests/omitted-calls.ts";
-import { listHeldKeys } from "../../packages/coordinator/src/api/views/held-keys.ts";
+import { listHeldKeys } from "../../packages/coordinator/src/api/views/tasks/held-keys.ts";
 import { HttpBank } from "./http-bank.ts";
 import { Shop } from "./shop.ts";
 

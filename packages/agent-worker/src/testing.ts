@@ -18,7 +18,7 @@ import { toInputText, type WithObjectInput } from "@triad/protocol/words";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamModels } from "./adapters/models/team-models.ts";
 import type { TeamDefinition } from "./authoring/define.ts";
-import { getModelLabel } from "./authoring/model-label.ts";
+import { getModelLabel } from "./authoring/models/model-label.ts";
 import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { Conversation } from "./testing/conversation.ts";
 import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";

@@ -4,7 +4,7 @@
  */
 import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
-import { addBackupCommands } from "./commands/backup-commands.ts";
+import { addBackupCommands } from "./commands/data/backup-commands.ts";
 import { addAccessCommands } from "./definitions/access-commands.ts";
 import { addExamples } from "./definitions/help-examples.ts";
 import { groupCommands } from "./definitions/help-groups.ts";
@@ -174,7 +174,7 @@ function addOneProcessCommands(program: Command, done: Done): void {
       "the same on another port, as with --inspect=PORT (default: 9229)",
     )
     .action(async (team: string | undefined, options) => {
-      done(await (await import("./commands/dev.ts")).runDev(team, options));
+      done(await (await import("./commands/project/dev.ts")).runDev(team, options));
     });
   oneProcess(program.command("start"), "7070")
     .description("run a team in one process in production, with JSON logs and without reloading")
@@ -188,7 +188,7 @@ function addOneProcessCommands(program: Command, done: Done): void {
       ),
     )
     .action(async (team: string | undefined, options) => {
-      done(await (await import("./commands/start.ts")).runStart(team, options));
+      done(await (await import("./commands/cluster/start.ts")).runStart(team, options));
     });
 }
 
@@ -217,7 +217,7 @@ function addTestCommand(program: Command, done: Done): void {
     .description("run a project's tests, such as those of single steps; they need no cluster")
     .argument("[files...]", "test files (default: every *.test.ts and *.test.js below this folder)")
     .action(async (files: readonly string[]) =>
-      done(await (await import("./commands/test.ts")).runTest(files)),
+      done(await (await import("./commands/project/test.ts")).runTest(files)),
     );
 }
 
@@ -232,7 +232,7 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--json", "print JSON")
     .action(async (dir: string | undefined, options) =>
-      done(await (await import("./commands/init.ts")).runInit(dir, options)),
+      done(await (await import("./commands/project/init.ts")).runInit(dir, options)),
     );
   program
     .command("generate")
@@ -250,7 +250,7 @@ function addClusterCommands(program: Command, done: Done): void {
     .argument("[team]", "team file (default: the one of `triad init`)")
     .option("--out <name>", "folder in the project for the files (default: deploy)")
     .action(async (target, team: string | undefined, options) =>
-      done(await (await import("./commands/generate.ts")).runGenerate(target, team, options)),
+      done(await (await import("./commands/project/generate.ts")).runGenerate(target, team, options)),
     );
   program
     .command("up")
@@ -296,7 +296,7 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
-    .action(async (options) => done(await (await import("./commands/up.ts")).runUp(options)));
+    .action(async (options) => done(await (await import("./commands/cluster/up.ts")).runUp(options)));
   program
     .command("down")
     .description(
@@ -308,11 +308,11 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (options) => done(await (await import("./commands/down.ts")).runDown(options)));
+    .action(async (options) => done(await (await import("./commands/cluster/down.ts")).runDown(options)));
   client(
     program.command("status").description("show the cluster's coordinators, workers and tasks"),
   ).action(async (options) =>
-    done(await (await import("./commands/status.ts")).runStatus(options)),
+    done(await (await import("./commands/cluster/status.ts")).runStatus(options)),
   );
   addChangeCommands(program, done);
   addMemberCommands(program, done);
@@ -339,7 +339,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (team: string | undefined, options) =>
-      done(await (await import("./commands/deploy.ts")).runDeploy(team, options)),
+      done(await (await import("./commands/cluster/deploy.ts")).runDeploy(team, options)),
     );
   program
     .command("restart")
@@ -365,7 +365,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (names: readonly string[], options) =>
-      done(await (await import("./commands/restart.ts")).runRestart(names, options)),
+      done(await (await import("./commands/cluster/restart.ts")).runRestart(names, options)),
     );
   const level = program
     .command("level")
@@ -377,7 +377,7 @@ function addChangeCommands(program: Command, done: Done): void {
       .command("show", { isDefault: true })
       .description("show the level, and the level that each coordinator supports"),
   ).action(async (options) =>
-    done(await (await import("./commands/level.ts")).runLevelShow(options)),
+    done(await (await import("./commands/cluster/level.ts")).runLevelShow(options)),
   );
   client(
     level
@@ -386,7 +386,7 @@ function addChangeCommands(program: Command, done: Done): void {
         "raise the level to the highest that every coordinator supports; older versions can't open the data afterwards",
       ),
   ).action(async (options) =>
-    done(await (await import("./commands/level.ts")).runLevelRaise(options)),
+    done(await (await import("./commands/cluster/level.ts")).runLevelRaise(options)),
   );
   const scale = program
     .command("scale")
@@ -403,7 +403,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (count: string, options) =>
-      done(await (await import("./commands/scale-workers.ts")).runScaleWorkers(count, options)),
+      done(await (await import("./commands/cluster/scale-workers.ts")).runScaleWorkers(count, options)),
     );
   scale
     .command("coordinators")
@@ -414,7 +414,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (count: string, options) =>
-      done(await (await import("./commands/coordinators.ts")).runScaleCoordinators(count, options)),
+      done(await (await import("./commands/cluster/coordinators.ts")).runScaleCoordinators(count, options)),
     );
 }
 
@@ -429,7 +429,7 @@ function addMemberCommands(program: Command, done: Done): void {
         "list the coordinators as the leader knows them, with the progress of a new one",
       ),
   ).action(async (options) =>
-    done(await (await import("./commands/coordinators.ts")).runCoordinatorsList(options)),
+    done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsList(options)),
   );
   coordinators
     .command("add")
@@ -437,7 +437,7 @@ function addMemberCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (options) =>
-      done(await (await import("./commands/coordinators.ts")).runCoordinatorsAdd(options)),
+      done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsAdd(options)),
     );
   coordinators
     .command("replace")
@@ -446,7 +446,7 @@ function addMemberCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/coordinators.ts")).runCoordinatorsReplace(id, options)),
+      done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsReplace(id, options)),
     );
   client(
     coordinators
@@ -456,7 +456,7 @@ function addMemberCommands(program: Command, done: Done): void {
   )
     .option("--force", "remove it even if the remaining coordinators have no majority that is up")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/coordinators.ts")).runCoordinatorsRemove(id, options)),
+      done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsRemove(id, options)),
     );
 }
 
@@ -515,7 +515,7 @@ function addWorkCommands(program: Command, done: Done): void {
     )
     .option("--stream", "print the answer while it is written")
     .action(async (text: string, options) =>
-      done(await (await import("./commands/submit.ts")).runSubmit(text, options)),
+      done(await (await import("./commands/tasks/submit.ts")).runSubmit(text, options)),
     );
   client(
     program
@@ -550,7 +550,7 @@ submitting and waits for running tasks; a second Ctrl-C exits at once. Run the s
 progress is kept in FILE.run, beside the file of --out.`,
     )
     .action(async (file: string, options) =>
-      done(await (await import("./commands/run.ts")).runRun(file, options)),
+      done(await (await import("./commands/tasks/run.ts")).runRun(file, options)),
     );
 }
 
@@ -574,7 +574,7 @@ function addLookCommands(program: Command, done: Done): void {
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .option("--conversation <id>", "as the next message of this conversation")
     .action(async (text: string, options) =>
-      done(await (await import("./commands/explain.ts")).runExplain(text, options)),
+      done(await (await import("./commands/tasks/explain.ts")).runExplain(text, options)),
     );
   program
     .command("examples")
@@ -591,7 +591,7 @@ function addLookCommands(program: Command, done: Done): void {
     .option("--model <name>", "the model that writes them (default: each agent's own)")
     .option("--out <file>", "the new file (default: examples.ts beside the team file)")
     .action(async (team: string | undefined, options) =>
-      done(await (await import("./commands/examples.ts")).runExamples(team, options)),
+      done(await (await import("./commands/project/examples.ts")).runExamples(team, options)),
     );
 }
 
@@ -641,7 +641,7 @@ function addProcessCommands(program: Command, done: Done): void {
     )
     .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
     .action(async (options) =>
-      done(await (await import("./commands/worker.ts")).runWorker(options)),
+      done(await (await import("./commands/cluster/worker.ts")).runWorker(options)),
     );
   program
     .command("coordinator")
@@ -682,21 +682,21 @@ function addProcessCommands(program: Command, done: Done): void {
     )
     .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
     .action(async (options) =>
-      done(await (await import("./commands/coordinator.ts")).runCoordinator(options)),
+      done(await (await import("./commands/cluster/coordinator.ts")).runCoordinator(options)),
     );
   program
     .command("supervise", { hidden: true })
     .option("--adopt", "take over the processes of a supervisor that has ended")
     .requiredOption("--data-dir <dir>", "the cluster's data directory")
     .action(async (options) =>
-      done(await (await import("./commands/supervise.ts")).runSupervise(options)),
+      done(await (await import("./commands/cluster/supervise.ts")).runSupervise(options)),
     );
   program
     .command("check-team", { hidden: true })
     .argument("<file>")
     .option("--worker-variables <names>", "the workers' environment variables, separated by commas")
     .action(async (file: string, options) =>
-      done(await (await import("./commands/check-team.ts")).runCheckTeam(file, options)),
+      done(await (await import("./commands/cluster/check-team.ts")).runCheckTeam(file, options)),
     );
   program
     .command("check-waiting-tasks", { hidden: true })
@@ -704,7 +704,7 @@ function addProcessCommands(program: Command, done: Done): void {
     .argument("<urls...>")
     .action(async (file: string, urls: readonly string[]) =>
       done(
-        await (await import("./commands/check-waiting-tasks.ts")).runCheckWaitingTasks(file, urls),
+        await (await import("./commands/cluster/check-waiting-tasks.ts")).runCheckWaitingTasks(file, urls),
       ),
     );
 }
@@ -713,7 +713,7 @@ function addMachineCommands(program: Command, done: Done): void {
   client(program.command("top").description("show the cluster live in the terminal"))
     .option("--interval <time>", "time between two updates, at least 1s (default: 1s)")
     .option("--once", "print the view once as text and exit; always so if stdout is not a terminal")
-    .action(async (options) => done(await (await import("./commands/top.ts")).runTop(options)));
+    .action(async (options) => done(await (await import("./commands/cluster/top.ts")).runTop(options)));
   program
     .command("doctor")
     .description(
@@ -731,7 +731,7 @@ function addMachineCommands(program: Command, done: Done): void {
     .option("--http <port>", "port of the first coordinator (default: 7070)")
     .option("--json", "print JSON")
     .action(async (options) =>
-      done(await (await import("./commands/doctor.ts")).runDoctor(options)),
+      done(await (await import("./commands/cluster/doctor.ts")).runDoctor(options)),
     );
   for (const [name, what] of [
     ["bench", "run a benchmark from the checkout; without a name, list the benchmarks"],

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { unheldLevel } from "../src/commands/dev.ts";
+import { unheldLevel } from "../src/commands/project/dev.ts";
 import { loadEnvFile, loadNamedEnvFiles, unreadEnvFile } from "../src/settings/env-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-env-"));

@@ -20,7 +20,7 @@ import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { testConversation } from "triad/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { runInit } from "../src/commands/init.ts";
+import { runInit } from "../src/commands/project/init.ts";
 import { packageManagerOf } from "../src/init/package-manager.ts";
 import { originOf } from "../src/init/packages-origin.ts";
 import { packageName, publishedPackage } from "../src/init/project-files.ts";

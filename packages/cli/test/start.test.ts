@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { runUp } from "../src/commands/up.ts";
+import { runUp } from "../src/commands/cluster/up.ts";
 import { type StartOptions, startTriad } from "../src/start.ts";
 import { cleanEnvironment } from "./run-triad.ts";
 

@@ -13,8 +13,8 @@ import type {
   ToolTable,
 } from "./instructed-agent.ts";
 import type { Handoff, PrepareStepFunction, StopCondition } from "./loop-controls.ts";
-import type { ModelFunction } from "./model-pick.ts";
-import type { Price } from "./price.ts";
+import type { ModelFunction } from "./models/model-pick.ts";
+import type { Price } from "./models/price.ts";
 import type { SdkOutput, SdkSettings, SystemMessage } from "./sdk-agent/sdk-types.ts";
 import type { AnswerSchema, StepResult, Tool, Turn } from "./turn.ts";
 import type { VariantConfig } from "./variant-fields.ts";

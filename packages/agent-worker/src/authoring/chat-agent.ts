@@ -4,7 +4,7 @@
 import { type DefaultsVersion, getDefaults, limits, TriadError } from "@triad/protocol";
 import type { CommonAgentOptions, StepAgentOptions } from "./agent-options.ts";
 import type { Guardrails } from "./guardrails.ts";
-import type { PickOptions } from "./model-pick.ts";
+import type { PickOptions } from "./models/model-pick.ts";
 import type { PageWriter } from "./show-options.ts";
 import type { StepResult, Turn } from "./turn.ts";
 

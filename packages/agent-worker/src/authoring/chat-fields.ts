@@ -3,7 +3,7 @@ import { type ChatSettings, durationMs, SCORING_AGENT, TITLE_TASK } from "@triad
 import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
 import type { ScoreDefinition } from "./definition.ts";
-import { type ModelFields, modelChange } from "./model-fields.ts";
+import { type ModelFields, modelChange } from "./models/model-fields.ts";
 import type { ScoreFunction } from "./scores/score-types.ts";
 
 export interface ChatsConfig {

@@ -2,8 +2,8 @@
 import type { AgentManifest, NegotiationManifest, TeamManifest } from "@triad/protocol";
 import type { Template } from "../core/index.ts";
 import type { DeclaredModel, InstructedDefinition } from "./instructed-fields.ts";
-import type { ModelChange } from "./model-fields.ts";
-import type { Price } from "./price.ts";
+import type { ModelChange } from "./models/model-fields.ts";
+import type { Price } from "./models/price.ts";
 import type { ScoreFunction } from "./scores/score-types.ts";
 import type { AnswerSchema, AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
 import type { WorkspaceDefinition } from "./workspace-fields.ts";

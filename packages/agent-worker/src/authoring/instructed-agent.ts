@@ -4,8 +4,8 @@
  */
 
 import type { Json, ModelLimits } from "@triad/protocol";
-import type { Situation } from "./model-pick.ts";
-import type { Price } from "./price.ts";
+import type { Situation } from "./models/model-pick.ts";
+import type { Price } from "./models/price.ts";
 import type { AnyModel, Tool, Turn } from "./turn.ts";
 
 export type { Situation };

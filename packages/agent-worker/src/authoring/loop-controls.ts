@@ -3,7 +3,7 @@
 import type { AgentName, SkillName } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ModelSettings, Situation, ToolChoice } from "./instructed-agent.ts";
-import type { PickOptions, RequestSituation } from "./model-pick.ts";
+import type { PickOptions, RequestSituation } from "./models/model-pick.ts";
 import type { AnswerSchema, AnyModel } from "./turn.ts";
 
 export interface StepCall {

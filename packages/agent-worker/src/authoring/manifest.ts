@@ -26,7 +26,7 @@ import {
   withoutLogins,
 } from "@triad/protocol";
 import type { AgentDefinition, TeamDefinition } from "./define.ts";
-import { choosePrototypes } from "./prototypes.ts";
+import { choosePrototypes } from "./routing/prototypes.ts";
 
 /**
  * Maximum size of a manifest. Half of what the cluster accepts in parts is reserved: parts are not

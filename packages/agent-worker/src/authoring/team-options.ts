@@ -14,10 +14,10 @@ import type {
   ModelSettings,
   Models,
 } from "./instructed-agent.ts";
-import type { ModelFunction } from "./model-pick.ts";
-import type { Price } from "./price.ts";
-import type { RoutingConfig } from "./routing-agent.ts";
-import type { ScoreConfig } from "./score-fields.ts";
+import type { ModelFunction } from "./models/model-pick.ts";
+import type { Price } from "./models/price.ts";
+import type { RoutingConfig } from "./routing/routing-agent.ts";
+import type { ScoreConfig } from "./scores/score-fields.ts";
 import type { AnyEmbeddingModel } from "./turn.ts";
 import type { VariantConfig, VariantLimits } from "./variant-fields.ts";
 

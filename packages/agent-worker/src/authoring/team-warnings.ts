@@ -2,7 +2,7 @@
 import { getDefaults } from "@triad/protocol";
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";
-import { FREE, isFree, type Price } from "./price.ts";
+import { FREE, isFree, type Price } from "./models/price.ts";
 import { formatNames, type JobAgent, listJobWarnings } from "./routing/job-warnings.ts";
 import type { SkilledTeam } from "./routing/skill-names.ts";
 

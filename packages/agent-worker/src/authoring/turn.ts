@@ -1,6 +1,6 @@
 /**
  * Types of the authoring API: what a step is given and what it may return. Types only, so that a
- * team file is cheap to type-check. steps/turn.ts implements them.
+ * team file is cheap to type-check. steps/turn/turn.ts implements them.
  */
 
 import type {
@@ -24,7 +24,7 @@ import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
 import type { McpServer } from "./mcp-server.ts";
-import type { AnyModel, PickOptions } from "./model-pick.ts";
+import type { AnyModel, PickOptions } from "./models/model-pick.ts";
 import type { RetryOptions } from "./retry-options.ts";
 import type { PageWriter, ShowOptions } from "./show-options.ts";
 

@@ -8,7 +8,7 @@ import type {
   LanguageModelV4ToolCall,
 } from "@ai-sdk/provider";
 import { messageOf } from "@triad/protocol";
-import type { TokenCounts } from "../authoring/price.ts";
+import type { TokenCounts } from "../authoring/models/price.ts";
 import { CollectedAnswer } from "../models/stream-answer.ts";
 
 type Part = LanguageModelV4StreamPart;

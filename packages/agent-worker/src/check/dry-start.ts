@@ -21,7 +21,7 @@ import type { EffectCommand, StepOutcome, TranscriptReader } from "../ports.ts";
 import { sealed, unsealed } from "../replay/seal.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
-import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
+import type { TurnSurroundings } from "../steps/turn/turn-surroundings.ts";
 import { type StartSurroundings, startStep } from "../testing/step-start.ts";
 import { StaffTryJournal } from "../tools/staff-try-journal.ts";
 import type { SampleAnswer } from "./sample-answers.ts";

@@ -11,7 +11,7 @@ import type {
   PrepareStepFunction,
   StepChanges,
 } from "../authoring/loop-controls.ts";
-import { getModelLabel } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
 import { TURN } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import type { ToolResult } from "../models/run-tools.ts";

@@ -12,7 +12,7 @@ import {
   isFree,
   type Price,
   type TokenCounts,
-} from "../authoring/price.ts";
+} from "../authoring/models/price.ts";
 import { classifyFailure } from "../core/failures/classify.ts";
 import type { OutageWaits } from "../effects/retry/outages.ts";
 import type { PausePorts } from "../effects/timeouts/pause-step.ts";

@@ -5,8 +5,8 @@
 import { messageOf, quantiseScaled } from "@triad/protocol";
 import { gistOf } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { getModelLabel } from "../authoring/model-label.ts";
-import { computeTokenCost } from "../authoring/price.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
+import { computeTokenCost } from "../authoring/models/price.ts";
 import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
 import { within } from "../effects/journal/within.ts";

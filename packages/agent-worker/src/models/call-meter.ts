@@ -3,7 +3,7 @@
  * sent and that have arrived.
  */
 
-import type { TokenCounts } from "../authoring/price.ts";
+import type { TokenCounts } from "../authoring/models/price.ts";
 import { countTokens } from "../core/index.ts";
 
 /** Fields that hold files, or nothing that a model reads. */

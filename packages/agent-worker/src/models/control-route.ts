@@ -3,7 +3,7 @@
  * tier, or even the key. So a control differs from its request only in its content.
  */
 import { hash } from "node:crypto";
-import type { TokenCounts } from "../authoring/price.ts";
+import type { TokenCounts } from "../authoring/models/price.ts";
 import { MODEL_KEYS } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { CallOptions, Model } from "../model.ts";
 import { OWN_PROVIDER } from "./compat/answering-model.ts";

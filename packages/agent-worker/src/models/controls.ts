@@ -10,7 +10,7 @@
  */
 
 import { BoundedMap } from "@triad/protocol";
-import type { TokenCounts } from "../authoring/price.ts";
+import type { TokenCounts } from "../authoring/models/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import type { ControlResult } from "../core/failures/fault.ts";
 import type { Model } from "../model.ts";

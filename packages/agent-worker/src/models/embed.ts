@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { getModelLabel } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyEmbeddingModel } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { Embed, Model } from "../model.ts";

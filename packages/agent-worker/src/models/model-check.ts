@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getDefaults, getPool, messageOf, servesPool, TriadError } from "@triad/protocol";
 import type { AgentDefinition, TeamDefinition } from "../authoring/definition.ts";
-import { getModelLabel } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { isTransientRejection, refusesNameOrKey } from "../core/failures/classify.ts";
 import type { Model } from "../model.ts";

@@ -5,8 +5,8 @@
 import { hash } from "node:crypto";
 import type { ModelLimits } from "@triad/protocol";
 import { nameKeyService } from "@triad/protocol/internal";
-import { getModelLabel } from "../authoring/model-label.ts";
-import type { PickedModel } from "../authoring/model-pick.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
+import type { PickedModel } from "../authoring/models/model-pick.ts";
 import type { Failure } from "../core/failures/classify.ts";
 
 /** A key that may not be the operator's. */

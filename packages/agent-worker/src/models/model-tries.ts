@@ -2,7 +2,7 @@
 
 import { type ModelLimits, messageOf, type TriadError } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
-import type { Price } from "../authoring/price.ts";
+import type { Price } from "../authoring/models/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import { needsSummary } from "../core/failures/fault.ts";
 import {

@@ -14,7 +14,7 @@ import type {
   LanguageModelV4GenerateResult,
   LanguageModelV4StreamPart,
 } from "@ai-sdk/provider";
-import type { TokenCounts } from "../authoring/price.ts";
+import type { TokenCounts } from "../authoring/models/price.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";

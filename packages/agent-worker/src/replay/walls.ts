@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { StepReply, StepRequest } from "@triad/protocol";
 import { PARSED_INPUT_NOTE } from "@triad/protocol/internal";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { getModelLabel } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { never } from "../effects/effect-call.ts";
 import {

@@ -11,7 +11,7 @@ import type { Logger } from "pino";
 import { StepAborted } from "../effects/step-aborted.ts";
 import type { Clock, EffectRecorder } from "../ports.ts";
 import { readTaskState } from "./task-end.ts";
-import type { TurnSurroundings } from "./turn-surroundings.ts";
+import type { TurnSurroundings } from "./turn/turn-surroundings.ts";
 
 /** Long enough for an election. The model keeps writing meanwhile. */
 const REPLY_TIMEOUT_MS = 5_000;

@@ -4,7 +4,7 @@
  */
 import { getHeapStatistics } from "node:v8";
 import { type DispatchHead, TriadError } from "@triad/protocol";
-import type { StepTurn } from "./turn.ts";
+import type { StepTurn } from "./turn/turn.ts";
 
 const STEPS_DEFAULT = 128;
 /** Nobody tells a thread that a waiting task has ended. After such a wait, a replay is cheap too. */

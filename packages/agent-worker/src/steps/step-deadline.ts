@@ -5,7 +5,7 @@
  */
 import { getDefaults } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import type { StepTurn } from "./turn.ts";
+import type { StepTurn } from "./turn/turn.ts";
 
 /** The least time in which a step can record that its tool was cut off, and go on. */
 const AFTER_CUT_MS_MIN = 1_000;

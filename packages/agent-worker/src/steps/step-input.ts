@@ -29,7 +29,7 @@ import type { InputNotes } from "../effects/journal/input-notes.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import { findIgnoredField, HANDOFF_ADVICE, needsHandoffInput } from "./handoff-output.ts";
 import { describeInputChange } from "./input-change.ts";
-import type { TurnInTeam } from "./turn-surroundings.ts";
+import type { TurnInTeam } from "./turn/turn-surroundings.ts";
 
 /** The value of a PARSED_INPUT_NOTE, as JSON. */
 interface InputRecord {

@@ -6,7 +6,7 @@ import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
 import type { KeptSteps } from "../steps/kept-steps.ts";
 import { StepRunner } from "../steps/step-runner.ts";
-import type { TurnSurroundings } from "../steps/turn-surroundings.ts";
+import type { TurnSurroundings } from "../steps/turn/turn-surroundings.ts";
 
 type Needed = "memory" | "effects" | "log" | "model" | "sdk";
 export type StartSurroundings = Pick<TurnSurroundings, Needed> & Partial<TurnSurroundings>;

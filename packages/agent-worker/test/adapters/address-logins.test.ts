@@ -10,7 +10,7 @@ import { defineTestTeam } from "../../../../test/test-team.ts";
 import { mcpLink } from "../../src/adapters/mcp/mcp-tools.ts";
 import { createModel } from "../../src/adapters/models/create-model.ts";
 import { manifestOf } from "../../src/authoring/manifest.ts";
-import { getModelLabel } from "../../src/authoring/model-label.ts";
+import { getModelLabel } from "../../src/authoring/models/model-label.ts";
 import { defineAgent, type Turn } from "../../src/index.ts";
 import { answerOf } from "../support/models.ts";
 

@@ -6,7 +6,7 @@ import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
-import { filesBesideResults } from "../../src/adapters/models/files-beside-results.ts";
+import { filesBesideResults } from "../../src/adapters/models/files/files-beside-results.ts";
 import { defineAgent, defineTool, type GenerateOptions, type Turn } from "../../src/index.ts";
 import type { ModelRequest } from "../../src/model.ts";
 import { runStep } from "../../src/testing.ts";

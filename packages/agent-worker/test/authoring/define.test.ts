@@ -5,7 +5,7 @@
 import { embedText, limits, ROUTING_DIM, TriadError } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { partsOf } from "../../src/authoring/manifest-parts.ts";
-import { choosePrototypes } from "../../src/authoring/prototypes.ts";
+import { choosePrototypes } from "../../src/authoring/routing/prototypes.ts";
 import {
   type AgentConfig,
   defineAgent,

@@ -1,7 +1,7 @@
 /** How many controls are sent, and what serves in their place. */
 import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
-import { FREE } from "../../src/authoring/price.ts";
+import { FREE } from "../../src/authoring/models/price.ts";
 import type { Model } from "../../src/model.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
 import { Controls } from "../../src/models/controls.ts";

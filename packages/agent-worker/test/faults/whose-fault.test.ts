@@ -8,7 +8,7 @@ import { z } from "zod";
 import { inlineEarlierAnswers } from "../../src/adapters/models/stored-items.ts";
 import { type AnyTeamConfig, defineAgent, defineTeam, defineTool } from "../../src/index.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
-import { TurnModels } from "../../src/steps/turn-models.ts";
+import { TurnModels } from "../../src/steps/turn/turn-models.ts";
 import { testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 import { anyFault } from "./any-fault.ts";

@@ -1,4 +1,4 @@
-import { FREE } from "../../src/authoring/price.ts";
+import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";

@@ -7,7 +7,7 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { DefaultsVersion } from "@triad/protocol";
 import { isErrorCode, TriadError } from "@triad/protocol/words";
-import { TEAM_WARNING } from "../commands/check-team.ts";
+import { TEAM_WARNING } from "../commands/cluster/check-team.ts";
 import { ENTRY_FILE } from "../compile-cache.ts";
 import { note } from "../terminal/output.ts";
 import type { KeptVersion } from "./kept-versions.ts";

@@ -8,7 +8,7 @@ import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { hint } from "../terminal/hints.ts";
 import { data, json, note, styled, table } from "../terminal/output.ts";
-import { showScores } from "./versions.ts";
+import { showScores } from "./cluster/versions.ts";
 
 interface Flags extends ClusterFlags {
   readonly agent?: string;

@@ -92,12 +92,12 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     .description("export or delete what the cluster has about a user or a conversation");
   whose(personal.command("export").description("print it as lines of JSON, with all texts")).action(
     async (options) =>
-      done(await (await import("../commands/personal-data.ts")).runDataExport(options)),
+      done(await (await import("../commands/data/personal-data.ts")).runDataExport(options)),
   );
   whose(personal.command("delete").description("remove it now; tasks must have ended"))
     .option("--cancel", "first cancel the tasks that have not ended, and wait for their undo")
     .action(async (options) =>
-      done(await (await import("../commands/personal-data.ts")).runDataDelete(options)),
+      done(await (await import("../commands/data/personal-data.ts")).runDataDelete(options)),
     );
   addChatCommands(program, client, done);
   const files = program.command("files").description("read the files of tasks");
@@ -109,7 +109,7 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
   )
     .requiredOption("--out <file>", "where to save it")
     .action(async (id: string, options) =>
-      done(await (await import("../commands/files.ts")).runFilesGet(id, options)),
+      done(await (await import("../commands/tasks/files.ts")).runFilesGet(id, options)),
     );
 }
 
@@ -128,7 +128,7 @@ function addChatCommands(program: Command, client: ClientFlags, done: Done): voi
       "only chats that have changed since the export that gave this cursor",
     )
     .action(async (options) =>
-      done(await (await import("../commands/chats.ts")).runChatsExport(options)),
+      done(await (await import("../commands/data/chats.ts")).runChatsExport(options)),
     );
   addCommand("remove", "count old chats, ask, and remove them for good; those with open tasks stay")
     .requiredOption(
@@ -138,6 +138,6 @@ function addChatCommands(program: Command, client: ClientFlags, done: Done): voi
     .option("--dry-run", "only count them")
     .option("--yes", "do not ask")
     .action(async (options) =>
-      done(await (await import("../commands/chats.ts")).runChatsRemove(options)),
+      done(await (await import("../commands/data/chats.ts")).runChatsRemove(options)),
     );
 }

@@ -92,7 +92,7 @@ function addReplayCommand(
     .option("--concurrency <n>", "tasks at the same time (default: 4)")
     .option("--show <n>", "how many of the tasks that differ are shown (default: 3)")
     .action(async (team: string | undefined, options) =>
-      done(await (await import("../commands/replay.ts")).runReplay(team, options)),
+      done(await (await import("../commands/project/replay.ts")).runReplay(team, options)),
     );
 }
 

@@ -6,7 +6,7 @@ export function addSignalCommands(
   client: (command: Command) => Command,
   done: (code: number) => void,
 ): void {
-  const load = () => import("../commands/signals.ts");
+  const load = () => import("../commands/tasks/signals.ts");
   const signals = program
     .command("signals")
     .description("send, show and delete the signals for which tasks wait");

@@ -6,7 +6,7 @@ export function addStopCommands(
   client: (command: Command) => Command,
   done: (code: number) => void,
 ): void {
-  const load = () => import("../commands/stops.ts");
+  const load = () => import("../commands/tasks/stops.ts");
   const stops = program
     .command("stops")
     .description("show and answer the tasks that have stopped at a code change");

@@ -65,7 +65,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--variant <name>", "only tasks in which an agent had this variant")
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) =>
-      done(await (await import("../commands/tasks-list.ts")).runTasksList(options)),
+      done(await (await import("../commands/tasks/list.ts")).runTasksList(options)),
     );
   client(
     tasks
@@ -73,7 +73,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
       .description("show a task: what its steps did, and what it waits for")
       .argument("<id>", "task id"),
   ).action(async (id: string, options) =>
-    done(await (await import("../commands/tasks-show.ts")).runTasksShow(id, options)),
+    done(await (await import("../commands/tasks/show.ts")).runTasksShow(id, options)),
   );
   client(
     tasks
@@ -83,7 +83,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
   )
     .option("--all", "do not fold long lists of calls")
     .action(async (id: string, options) =>
-      done(await (await import("../commands/tasks-tree.ts")).runTasksTree(id, options)),
+      done(await (await import("../commands/tasks/tree.ts")).runTasksTree(id, options)),
     );
   addChanges(tasks, client, done);
   const conversations = program.command("conversations").description("list and show conversations");
@@ -106,7 +106,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     )
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) =>
-      done(await (await import("../commands/tasks-list.ts")).runConversationsList(options)),
+      done(await (await import("../commands/tasks/list.ts")).runConversationsList(options)),
     );
   client(
     conversations
@@ -118,7 +118,7 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--verify", "check the hash chain; exit with code 1 if it is broken")
     .action(async (id: string, options) =>
       done(
-        await (await import("../commands/conversations-show.ts")).runConversationsShow(id, options),
+        await (await import("../commands/data/conversations-show.ts")).runConversationsShow(id, options),
       ),
     );
 }
@@ -157,14 +157,14 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
     )
     .option("--replace", "take the place of the schedule with this id")
     .action(async (cron: string, text: string, options) =>
-      done(await (await import("../commands/schedule.ts")).runScheduleAdd(cron, text, options)),
+      done(await (await import("../commands/tasks/schedule.ts")).runScheduleAdd(cron, text, options)),
     );
   client(
     schedule
       .command("list")
       .description("list the schedules with their next time and the times they missed"),
   ).action(async (options) =>
-    done(await (await import("../commands/schedule.ts")).runScheduleList(options)),
+    done(await (await import("../commands/tasks/schedule.ts")).runScheduleList(options)),
   );
   client(
     schedule
@@ -172,7 +172,7 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
       .description("remove a schedule; tasks that it opened continue")
       .argument("<id>", "schedule id"),
   ).action(async (id: string, options) =>
-    done(await (await import("../commands/schedule.ts")).runScheduleRemove(id, options)),
+    done(await (await import("../commands/tasks/schedule.ts")).runScheduleRemove(id, options)),
   );
 }
 
@@ -202,7 +202,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     )
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>
-      done(await (await import("../commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
+      done(await (await import("../commands/tasks/change.ts")).runTasksAnswer(id, answer, options)),
     );
   for (const [change, description] of [
     ["cancel", "cancel tasks that have not ended"],
@@ -221,7 +221,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
       ),
     ).action(async (ids: readonly string[], options) =>
       done(
-        await (await import("../commands/tasks-change.ts")).runTasksChange(change, ids, options),
+        await (await import("../commands/tasks/change.ts")).runTasksChange(change, ids, options),
       ),
     );
   }
@@ -232,7 +232,7 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
       .argument("<id>", "task id")
       .argument("[key]", "the key to free; without it, the held keys are listed with a warning"),
   ).action(async (id: string, key: string | undefined, options) =>
-    done(await (await import("../commands/tasks-free-key.ts")).runTasksFreeKey(id, key, options)),
+    done(await (await import("../commands/tasks/free-key.ts")).runTasksFreeKey(id, key, options)),
   );
   client(
     tasks
@@ -262,6 +262,6 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
     .option("--member <m>", "the number of the ensemble's member, if several wait")
     .option("--by <name>", "who decides; stored with the decision")
     .action(async (id: string | undefined, n: string | undefined, options) =>
-      done(await (await import("../commands/tasks-resolve.ts")).runTasksResolve(id, n, options)),
+      done(await (await import("../commands/tasks/resolve.ts")).runTasksResolve(id, n, options)),
     );
 }

@@ -10,7 +10,7 @@ import {
   parsedJson,
   TriadError,
 } from "@triad/protocol/words";
-import { filterOf, type ListFlags } from "../commands/tasks-list.ts";
+import { filterOf, type ListFlags } from "../commands/tasks/list.ts";
 import { utf8Of } from "../run/text-bytes.ts";
 import { parsePath, parseWhole } from "../settings/values.ts";
 

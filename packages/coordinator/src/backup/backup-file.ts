@@ -5,7 +5,7 @@
 import { closeSync, existsSync, openSync, readSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { TriadError } from "@triad/protocol";
-import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { type BackupContents, PARTS } from "./backup-format.ts";
 import { readBackup } from "./backup-reader.ts";
 import { withFile } from "./with-file.ts";

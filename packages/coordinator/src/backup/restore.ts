@@ -12,7 +12,7 @@ import type { Identity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
 import { stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint, readRecord, StateStore } from "../log/disk/state-store.ts";
-import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import type { ConfState } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
 import { countOverdueChats } from "../rules/state/retention/overdue.ts";

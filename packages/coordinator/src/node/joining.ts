@@ -22,7 +22,7 @@ import {
 } from "@triad/protocol";
 import type { CoordinatorPeer } from "../config.ts";
 import { toAttempt } from "../leader/members/members-client.ts";
-import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { askMembers } from "../nats/ask-members.ts";
 import { type NatsLink, openLink } from "../nats/nats-link.ts";
 import { NodeClock } from "./node-clock.ts";

@@ -8,7 +8,7 @@ import type { CoordinatorOptions } from "../config.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 import { ChunkStore } from "../log/disk/chunk-store.ts";
 import type { StateStore } from "../log/disk/state-store.ts";
-import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { BodyStore } from "../log/large-outputs/body-store.ts";
 import type { NatsMessenger } from "../nats/messenger.ts";
 import { sha256 } from "../sha256.ts";

@@ -8,7 +8,7 @@ import { readIdentity } from "../log/disk/identity.ts";
 import { checkState } from "../log/disk/state-check.ts";
 import { nextStateFolder, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint } from "../log/disk/state-store.ts";
-import { NodeDisk } from "../log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
 import { heldTooLow } from "../rules/released/older-levels.ts";
 import { endJoining } from "./joining.ts";
 import type { NodeClock } from "./node-clock.ts";

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { EffectApi } from "../../src/api/requests/effect-api.ts";
-import { taskView } from "../../src/api/views/task-view.ts";
+import { taskView } from "../../src/api/views/tasks/task-view.ts";
 import { openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 

@@ -13,7 +13,7 @@ import { contextAfter, evidenceOf } from "@triad/protocol/negotiation";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
-import { stepsOf } from "../../src/api/views/task-view.ts";
+import { stepsOf } from "../../src/api/views/tasks/task-view.ts";
 import { buildContextFields } from "../../src/leader/dispatch/dispatched-context.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {

@@ -6,11 +6,11 @@ import type { AnswerRules, EffectIntended, Json } from "@triad/protocol";
 import { stringify } from "devalue";
 import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
-import { openStepView } from "../../src/api/views/open-step-view.ts";
+import { openStepView } from "../../src/api/views/tasks/open-step-view.ts";
 import { shownValue } from "../../src/api/views/shown-value.ts";
-import { streamEvent } from "../../src/api/views/task-event-view.ts";
-import { taskRow } from "../../src/api/views/task-row.ts";
-import { taskView } from "../../src/api/views/task-view.ts";
+import { streamEvent } from "../../src/api/views/tasks/task-event-view.ts";
+import { taskRow } from "../../src/api/views/tasks/task-row.ts";
+import { taskView } from "../../src/api/views/tasks/task-view.ts";
 import { stepDetailView, timelineView } from "../../src/api/views/timeline.ts";
 import {
   checkAnswer,

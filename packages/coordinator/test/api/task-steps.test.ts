@@ -1,7 +1,7 @@
 /** The view of a long loop reads each round once. */
 import { expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
-import { TaskSteps } from "../../src/api/views/task-steps.ts";
+import { TaskSteps } from "../../src/api/views/tasks/task-steps.ts";
 import type { StepRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
 import type { StateReader } from "../../src/rules/state/store/state-reader.ts";
 

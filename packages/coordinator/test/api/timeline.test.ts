@@ -1,7 +1,7 @@
 /** A long conversation is read in slices that yield to the event loop. */
 import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
-import { stepsOf } from "../../src/api/views/task-view.ts";
+import { stepsOf } from "../../src/api/views/tasks/task-view.ts";
 import { stepDetailView, timelineView } from "../../src/api/views/timeline.ts";
 import { finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { ObservedState, turnsOf } from "./observed-state.ts";

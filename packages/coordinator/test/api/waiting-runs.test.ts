@@ -2,8 +2,8 @@
 import type { EffectIntended, TaskStatus } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { TaskList } from "../../src/api/reads/task-list.ts";
-import { askedView } from "../../src/api/views/question-view.ts";
-import { showStopChange } from "../../src/api/views/stop-change.ts";
+import { askedView } from "../../src/api/views/tasks/question-view.ts";
+import { showStopChange } from "../../src/api/views/tasks/stop-change.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import type { EffectRecord, TaskEventRecord } from "../../src/rules/state/records/records.ts";
 import { fenceOf, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";

@@ -8,7 +8,7 @@ import {
   VirtualProcess,
 } from "@triad/testkit";
 import { describe, expect, it, vi } from "vitest";
-import { WriteAheadLog } from "../../src/log/disk/wal.ts";
+import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import { COMMIT_NEWS_MS } from "../../src/log/driver/commit-news.ts";
 import type { ReadIndexError, SoftStateReport } from "../../src/log/driver/ports.ts";
 import { RaftDriver } from "../../src/log/driver/raft-driver.ts";

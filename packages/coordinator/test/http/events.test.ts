@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { expect, test } from "vitest";
 import { formatEvent } from "../../src/api/http/event-stream.ts";
-import type { TaskStreamEvent } from "../../src/api/views/task-event-view.ts";
+import type { TaskStreamEvent } from "../../src/api/views/tasks/task-event-view.ts";
 import { expectError, type Harness, harness } from "./harness.ts";
 
 const accepted: TaskStreamEvent = { id: 1, event: "accepted", data: { task: "t-1" } };

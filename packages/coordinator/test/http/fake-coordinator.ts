@@ -41,7 +41,7 @@ import type {
   SubmitRequest,
 } from "../../src/api/requests/api.ts";
 import type { CommandApi } from "../../src/api/requests/commands.ts";
-import type { TaskStreamEvent } from "../../src/api/views/task-event-view.ts";
+import type { TaskStreamEvent } from "../../src/api/views/tasks/task-event-view.ts";
 import { NO_SUMS } from "../../src/rules/state/accounts/usage-sums.ts";
 
 const PARTS = { time: -0.1, cost: 0, affinity: 0.2, quality: 0.8, incumbent: 0 };

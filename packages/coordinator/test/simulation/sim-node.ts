@@ -12,7 +12,7 @@ import {
   type VirtualNetwork,
   VirtualProcess,
 } from "@triad/testkit";
-import { WriteAheadLog } from "../../src/log/disk/wal.ts";
+import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import { clusterHash, decodeFrame } from "../../src/log/driver/frame.ts";
 import type { DurableLog, LogBatch, RaftBus } from "../../src/log/driver/ports.ts";
 import { RaftDriver, type RaftDriverLimits } from "../../src/log/driver/raft-driver.ts";

@@ -14,7 +14,7 @@ import {
   VirtualProcess,
 } from "@triad/testkit";
 import { parseConfState } from "../../src/log/disk/identity.ts";
-import { WriteAheadLog } from "../../src/log/disk/wal.ts";
+import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import { clusterHash } from "../../src/log/driver/frame.ts";
 import { RaftDriver } from "../../src/log/driver/raft-driver.ts";
 import { LogKeeper, type LogRetention } from "../../src/log/snapshot/log-keeper.ts";

@@ -3,7 +3,7 @@
  * moment.
  */
 import { describe, expect, it } from "vitest";
-import { readLog } from "../../src/log/disk/wal-reader.ts";
+import { readLog } from "../../src/log/disk/wal/wal-reader.ts";
 import type { Snapshot } from "../../src/raft/types.ts";
 import {
   append,

@@ -5,7 +5,7 @@
 import type { Assignment, CallOrder, EffectIntended, StepFailed } from "@triad/protocol";
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { awaitedTasks } from "../../src/api/views/called-tasks.ts";
+import { awaitedTasks } from "../../src/api/views/tasks/called-tasks.ts";
 import { readKnownEffects } from "../../src/rules/state/store/journal.ts";
 import {
   fenceOf,

@@ -1,7 +1,7 @@
 /** A caller's view says why the task that it has called waits. */
 import { describeWait, type EffectIntended, findMainWait } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { showWaits } from "../../src/api/views/task-waits.ts";
+import { showWaits } from "../../src/api/views/tasks/task-waits.ts";
 import {
   fenceOf,
   MemoryState,

@@ -7,8 +7,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type DataDir, openDataDir } from "../../src/log/disk/data-dir.ts";
 import { lockDataDir } from "../../src/log/disk/data-dir-lock.ts";
 import type { Identity } from "../../src/log/disk/identity.ts";
-import { NodeDisk } from "../../src/log/disk/wal-disk-node.ts";
-import { readLog } from "../../src/log/disk/wal-reader.ts";
+import { NodeDisk } from "../../src/log/disk/wal/wal-disk-node.ts";
+import { readLog } from "../../src/log/disk/wal/wal-reader.ts";
 import { CONF_STATE, entry } from "./wal-fixture.ts";
 
 let folder: string;

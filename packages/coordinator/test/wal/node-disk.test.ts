@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { NodeDisk } from "../../src/log/disk/wal-disk-node.ts";
+import { NodeDisk } from "../../src/log/disk/wal/wal-disk-node.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();

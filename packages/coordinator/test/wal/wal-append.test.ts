@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readLog } from "../../src/log/disk/wal-reader.ts";
+import { readLog } from "../../src/log/disk/wal/wal-reader.ts";
 import { append, bench, entry, everything, FOLDER, filled, settle } from "./wal-fixture.ts";
 
 describe("the write-ahead log", () => {

@@ -6,7 +6,7 @@ import {
   VirtualDisk,
   VirtualProcess,
 } from "@triad/testkit";
-import { WriteAheadLog } from "../../src/log/disk/wal.ts";
+import { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import type { ConfState, Entry, HardState } from "../../src/raft/types.ts";
 
 export const FOLDER = "/node/log";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { recordBytes } from "../../src/log/disk/wal-record.ts";
+import { recordBytes } from "../../src/log/disk/wal/wal-record.ts";
 import {
   append,
   bench,

@@ -1,6 +1,6 @@
 /** One random history of the log alone, from a seed: appends, crashes at any moment, restarts. */
 import { SeededRandom } from "@triad/testkit";
-import type { WriteAheadLog } from "../../src/log/disk/wal.ts";
+import type { WriteAheadLog } from "../../src/log/disk/wal/wal.ts";
 import type { Entry, HardState } from "../../src/raft/types.ts";
 import { type Bench, bench, entry, everything } from "./wal-fixture.ts";
 

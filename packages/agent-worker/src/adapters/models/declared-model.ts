@@ -5,8 +5,8 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findLlamaPackage, installAdvice } from "./llama-package.ts";
-import { onnxLacks } from "./onnx-model.ts";
+import { findLlamaPackage, installAdvice } from "./local/llama-package.ts";
+import { onnxLacks } from "./local/onnx-model.ts";
 
 export interface ModelSurroundings {
   /** Relative paths start at the team file. */

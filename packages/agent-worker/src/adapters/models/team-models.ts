@@ -1,7 +1,7 @@
 /** The models of a thread. Each is loaded on first use and kept. */
 import { BoundedMap, getDefaults, TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
-import { getModelLabel } from "../../authoring/model-label.ts";
+import { getModelLabel } from "../../authoring/models/model-label.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../../authoring/turn.ts";
 import type { Model } from "../../model.ts";
 import { createModel } from "./create-model.ts";

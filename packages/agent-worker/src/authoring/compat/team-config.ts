@@ -21,9 +21,9 @@ import type {
   Models,
 } from "../instructed-agent.ts";
 import type { Handoff, PrepareStep, StopCondition } from "../loop-controls.ts";
-import type { Price } from "../price.ts";
-import type { RoutingConfig } from "../routing-agent.ts";
-import type { ScoreConfig } from "../score-fields.ts";
+import type { Price } from "../models/price.ts";
+import type { RoutingConfig } from "../routing/routing-agent.ts";
+import type { ScoreConfig } from "../scores/score-fields.ts";
 import type { EmbeddingOptions } from "../team-options.ts";
 import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "../turn.ts";
 import type { VariantConfig, VariantLimits } from "../variant-fields.ts";

@@ -4,7 +4,7 @@
  */
 import { type TaskView, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
-import { hideServices } from "../views/outage-view.ts";
+import { hideServices } from "../views/tasks/outage-view.ts";
 import type { Caller } from "./guard.ts";
 
 /** A field that is not listed is refused. */

@@ -12,8 +12,8 @@ import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { listInboxQuestions } from "../../rules/state/tasks/lifecycle/resting.ts";
 import { Pace } from "../views/pace.ts";
-import { beginning } from "../views/task-row.ts";
-import { inputOf } from "../views/task-summary.ts";
+import { beginning } from "../views/tasks/task-row.ts";
+import { inputOf } from "../views/tasks/task-summary.ts";
 import type { QuestionQuery } from "./api.ts";
 
 /** Enough of a task's input to decide about it. */

@@ -10,8 +10,8 @@ import type { AppliedNotice } from "../../leader/replica.ts";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import type { TaskStreamEvent } from "../views/task-event-view.ts";
-import { streamEvent } from "../views/task-event-view.ts";
+import type { TaskStreamEvent } from "../views/tasks/task-event-view.ts";
+import { streamEvent } from "../views/tasks/task-event-view.ts";
 import { type EarlyEvents, isForStream } from "./early-events.ts";
 import { tasksOf } from "./tasks-of-entry.ts";
 

@@ -11,7 +11,7 @@
  * H3: An existing file is flushed again before success is reported, because the process that wrote
  * it may have died before flushing.
  */
-import type { Disk, DiskFile } from "./wal-disk.ts";
+import type { Disk, DiskFile } from "./wal/wal-disk.ts";
 
 export interface ChunkStoreOptions {
   readonly disk: Disk;

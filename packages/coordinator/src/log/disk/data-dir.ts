@@ -18,9 +18,9 @@ import {
   replaceIdentity,
   writeIdentity,
 } from "./identity.ts";
-import { type WalOptions, WriteAheadLog } from "./wal.ts";
-import type { Disk } from "./wal-disk.ts";
-import { segmentNumbers } from "./wal-segment.ts";
+import { type WalOptions, WriteAheadLog } from "./wal/wal.ts";
+import type { Disk } from "./wal/wal-disk.ts";
+import { segmentNumbers } from "./wal/wal-segment.ts";
 
 const LOG_FOLDER = "log";
 

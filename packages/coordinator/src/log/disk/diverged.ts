@@ -3,7 +3,7 @@
  * Otherwise the coordinator would vote and answer from the wrong state until the next comparison.
  */
 import { TriadError } from "@triad/protocol";
-import { NodeDisk } from "./wal-disk-node.ts";
+import { NodeDisk } from "./wal/wal-disk-node.ts";
 
 const NAME = "diverged.json";
 const disk = new NodeDisk();

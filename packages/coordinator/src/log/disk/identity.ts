@@ -5,7 +5,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { ConfState } from "../../raft/types.ts";
-import type { Disk } from "./wal-disk.ts";
+import type { Disk } from "./wal/wal-disk.ts";
 
 const IDENTITY_NAME = "identity.json";
 const TEMPORARY_NAME = "identity.tmp";

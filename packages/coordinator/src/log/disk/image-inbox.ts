@@ -10,7 +10,7 @@ import type { ImageInbox, IncomingImage } from "../snapshot/ports.ts";
 import { digestOf } from "./snapshot-images.ts";
 import { stageState } from "./state-folder.ts";
 import { readCheckpoint } from "./state-store.ts";
-import { NodeDisk } from "./wal-disk-node.ts";
+import { NodeDisk } from "./wal/wal-disk-node.ts";
 
 const FOLDER = "snapshot.in";
 

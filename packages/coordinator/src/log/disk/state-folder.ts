@@ -15,7 +15,7 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
 import { acceptCopy, settleSyncs } from "./lmdb-sync-marks.ts";
 import { type AppliedMark, readCheckpoint } from "./state-store.ts";
-import { NodeDisk } from "./wal-disk-node.ts";
+import { NodeDisk } from "./wal/wal-disk-node.ts";
 
 const disk = new NodeDisk();
 

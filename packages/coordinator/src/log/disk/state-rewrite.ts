@@ -11,7 +11,7 @@ import { open, rm } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 import { appendSlice, RecordCursor } from "./record-copy.ts";
 import { type Database, openDatabase } from "./state-file.ts";
-import { NodeDisk } from "./wal-disk-node.ts";
+import { NodeDisk } from "./wal/wal-disk-node.ts";
 
 /** A flush of gigabytes at once would delay the flushes of the log. */
 const FLUSH_BYTES = 32 * 1024 * 1024;

@@ -10,7 +10,7 @@
  * - F3: If the task has completed, the chat must show a beginning of its text. Any other text is an
  *   edit, which takes the answer back.
  */
-import { lastAgent } from "../../api/views/last-agent.ts";
+import { lastAgent } from "../../api/views/tasks/last-agent.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";

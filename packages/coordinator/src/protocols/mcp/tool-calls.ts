@@ -6,7 +6,7 @@
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { quoted } from "../../api/http/problems.ts";
-import { endingOf } from "../../api/views/task-summary.ts";
+import { endingOf } from "../../api/views/tasks/task-summary.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";

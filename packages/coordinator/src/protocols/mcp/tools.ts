@@ -1,6 +1,6 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
-import { endingOf } from "../../api/views/task-summary.ts";
+import { endingOf } from "../../api/views/tasks/task-summary.ts";
 import { formatQuestion, isApproval, type Question, waitsForStaff } from "../parts/questions.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Session, ShownAgent, Standing } from "../session/session.ts";

@@ -1,8 +1,8 @@
 /** Tells the reader of a running task when it begins and ends to wait for a service or a signal. */
 
 import type { AnyPart, Json } from "@triad/protocol";
-import { hideServices } from "../../api/views/outage-view.ts";
-import { listWaits, pickOutageAndSignals } from "../../api/views/task-waits.ts";
+import { hideServices } from "../../api/views/tasks/outage-view.ts";
+import { listWaits, pickOutageAndSignals } from "../../api/views/tasks/task-waits.ts";
 import type { AppliedNotice } from "../../leader/replica.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateEvent } from "../../rules/state/store/application.ts";

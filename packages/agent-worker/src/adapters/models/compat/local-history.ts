@@ -3,7 +3,7 @@ import type { Json } from "@triad/protocol";
 import type { ToolRound } from "../../../compat/tool-round.ts";
 import type { ModelRequest } from "../../../model.ts";
 import { type Output, readOutputContent } from "../../../models/output-size.ts";
-import type { LlamaFunctions, LlamaHistoryCall, LlamaHistoryItem } from "../llama-package.ts";
+import type { LlamaFunctions, LlamaHistoryCall, LlamaHistoryItem } from "../local/llama-package.ts";
 
 /** A message of the AI SDK. Files are left out. */
 interface Message {

@@ -20,8 +20,8 @@ import {
   type StepState,
 } from "../../../rules/state/tasks/call-history/call-states.ts";
 import { shownValue } from "../shown-value.ts";
-import { answerNotes, usageOf } from "../step-work.ts";
-import { beginning } from "../task-row.ts";
+import { answerNotes, usageOf } from "../tasks/step-work.ts";
+import { beginning } from "../tasks/task-row.ts";
 import { joinNotes, type TreeNode } from "./nodes.ts";
 import type { StepPart } from "./step-parts.ts";
 

@@ -2,7 +2,7 @@
  * A chat agent asks for an approval in its answer, and its task then ends. The user's reply begins
  * another task. Without a row for the question, the tree would show a call that was never made.
  */
-import { beginning } from "../task-row.ts";
+import { beginning } from "../tasks/task-row.ts";
 import type { TreeNode } from "./nodes.ts";
 import type { StepPart } from "./step-parts.ts";
 

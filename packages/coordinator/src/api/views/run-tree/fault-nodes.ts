@@ -6,7 +6,7 @@ import type {
   FailureRecord,
   TaskRecord,
 } from "../../../rules/state/records/records.ts";
-import { beginning } from "../task-row.ts";
+import { beginning } from "../tasks/task-row.ts";
 import type { TreeNode } from "./nodes.ts";
 import type { StepPart } from "./step-parts.ts";
 

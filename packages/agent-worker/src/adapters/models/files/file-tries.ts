@@ -1,0 +1,54 @@
+/**
+ * Chooses what to leave out after a provider has refused a request with files. The first try that
+ * works counts, so the smallest loss comes first. Pure.
+ */
+import { limits } from "@triad/protocol";
+import type { Lowered } from "../../../models/reductions.ts";
+import type { Sent } from "./file-forms.ts";
+
+/** Above this number, there are too many pairs. */
+const PAIRED_MAX = 5;
+
+const sortBySize = (files: readonly Sent[]): readonly Sent[] =>
+  files.toSorted((a, b) => b.bytes - a.bytes);
+/** A PDF still has its text. */
+const without = (files: readonly Sent[]): Lowered =>
+  new Map(files.map(({ file, form }) => [file.id, form === "pdf" ? "less" : "none"]));
+
+/**
+ * @param suspects the files that may be the only cause. A file that the model has taken before is
+ *   none
+ */
+export function listTries(sent: readonly Sent[], suspects: readonly Sent[]): readonly Lowered[] {
+  const isText = ({ form }: Sent): boolean => form === "text";
+  const binary = sortBySize(sent.filter((one) => !isText(one)));
+  const likely = binary.filter((one) => suspects.includes(one)).slice(0, limits.FILES_MAX);
+  const pairs =
+    likely.length > PAIRED_MAX
+      ? []
+      : likely.flatMap((one, i) => likely.slice(i + 1).map((other) => [one, other]));
+  const newest = Math.max(...binary.map(({ message }) => message));
+  const groups = [
+    ...likely.map((one) => [one]),
+    binary.filter(({ form }) => form === "pdf"),
+    ...pairs,
+    ...[1, 2, 4, 8]
+      .map((count) => binary.slice(0, count))
+      .filter(({ length }) => length < binary.length - 1),
+    binary.filter(({ message }) => message === newest).slice(0, binary.length - 1),
+    binary.filter(({ message }) => message !== newest),
+    binary.filter(({ form }) => form === "picture"),
+    binary,
+    ...sortBySize(suspects.filter(isText)).map((one) => [one]),
+  ];
+  const nothing: Lowered = new Map(sent.map(({ file }) => [file.id, "none"]));
+  const describe = (lowered: Lowered): string => [...lowered].sort().join();
+  const distinct = new Map(groups.map(without).map((one) => [describe(one), one]));
+  distinct.delete(describe(nothing));
+  return [...distinct.values(), nothing].filter(({ size }) => size > 0);
+}
+
+/** For a request with too many tokens: the text of each PDF, and the beginning of each text. */
+export function shortenDocuments(sent: readonly Sent[]): Lowered {
+  return new Map(sent.flatMap(({ file, form }) => (form === "picture" ? [] : [[file.id, "less"]])));
+}

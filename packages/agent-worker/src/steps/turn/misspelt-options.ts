@@ -1,0 +1,65 @@
+/**
+ * Finds misspelt option names. They can't be refused: a step may pass any object that has the right
+ * fields, such as the answer of another agent. TypeScript finds them too, but `triad dev` runs
+ * files without checking types.
+ */
+
+import type {
+  AskOptions,
+  EffectOptions,
+  HandoffOptions,
+  ResultOptions,
+  WaitForOptions,
+} from "../../authoring/turn.ts";
+import { isTypo } from "../../core/index.ts";
+
+type Names<T> = Readonly<Record<keyof Required<T>, true>>;
+const RESULT: Names<ResultOptions> = { output: true, facts: true, quality: true };
+const HANDOFF: Names<HandoffOptions> = { ...RESULT, to: true, requires: true, input: true };
+const ASK: Names<AskOptions> = {
+  schema: true,
+  choices: true,
+  deadline: true,
+  otherwise: true,
+  inChat: true,
+  answeredBy: true,
+  id: true,
+};
+const WAIT_FOR: Names<WaitForOptions> = { schema: true, deadline: true, otherwise: true };
+const EFFECT: Names<EffectOptions> = {
+  onDoubt: true,
+  id: true,
+  certain: true,
+  retry: true,
+  retryForMs: true,
+  undo: true,
+  limits: true,
+  readOnly: true,
+  timeoutMs: true,
+};
+
+type Method = "effect" | "finish" | "handoff" | "ask" | "waitFor";
+const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
+  effect: EFFECT,
+  finish: RESULT,
+  handoff: HANDOFF,
+  ask: ASK,
+  waitFor: WAIT_FOR,
+};
+
+export function findMisspeltOptions(method: Method, options: unknown): readonly string[] {
+  if (typeof options !== "object" || options === null) return [];
+  const known = Object.keys(KNOWN[method]);
+  return Object.keys(options).flatMap((name) => {
+    const meant = known.includes(name)
+      ? undefined
+      : known.find(
+          (one) =>
+            !Object.hasOwn(options, one) &&
+            (name.toLowerCase() === one.toLowerCase() || isTypo(name, one)),
+        );
+    return meant === undefined
+      ? []
+      : [`turn.${method} has no option \`${name}\`; did you mean \`${meant}\`?`];
+  });
+}

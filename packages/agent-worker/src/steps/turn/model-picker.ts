@@ -1,0 +1,97 @@
+/** Finds the models for a request: the agent's list, or those that its author's code has picked. */
+import { BoundedMap, type Dispatch, spaceOf } from "@triad/protocol";
+import type { Logger } from "pino";
+import { type AgentDefinition, declaredModels } from "../../authoring/definition.ts";
+import type { DeclaredModel } from "../../authoring/instructed-fields.ts";
+import { parseModelPick } from "../../authoring/models/model-fields.ts";
+import { getModelLabel } from "../../authoring/models/model-label.ts";
+import type { PickedModel } from "../../authoring/models/model-pick.ts";
+import { FREE, isFree, type Price } from "../../authoring/models/price.ts";
+import type { AnyModel, Turn } from "../../authoring/turn.ts";
+import type { Model } from "../../model.ts";
+import { identifyKey } from "../../models/model-keys.ts";
+import type { ListedModel } from "../../models/model-tries.ts";
+
+interface PickerPorts {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly team: ReadonlyMap<string, AgentDefinition>;
+  readonly stepTurn: Turn;
+  model(agent: AgentDefinition, other?: AnyModel): Promise<Model>;
+  log(): Logger;
+}
+
+/** The models of whose missing price this thread has warned. */
+const unpriced = new BoundedMap<true>(1_024);
+
+export class ModelPicker {
+  private readonly ports: PickerPorts;
+
+  constructor(ports: PickerPorts) {
+    this.ports = ports;
+  }
+
+  /**
+   * Returns the models in the order in which they are asked. Default: the agent's.
+   * @throws TriadError TRIAD_STEP_INVALID, and what the agent's function throws
+   */
+  async listModels(picked?: object): Promise<readonly ListedModel[]> {
+    const { definition, stepTurn } = this.ports;
+    const { name, pickModel } = definition;
+    if (picked === undefined && pickModel === undefined) return this.listDeclared();
+    const { facts, user } = stepTurn;
+    const pick =
+      picked ?? (await pickModel?.({ facts, user, runtimeContext: stepTurn.runtimeContext }));
+    return parseModelPick(pick, name).map((one) => this.describePicked(one));
+  }
+
+  private listDeclared(): readonly ListedModel[] {
+    const { definition, model: load } = this.ports;
+    const { modelObject: _, ...agent } = definition;
+    return [definition, ...(definition.fallbacks ?? [])].map((one) => ({
+      declared: one.model && getModelLabel(one.model),
+      price: one.price,
+      withinMs: one.withinMs,
+      load: () => load(one === definition ? definition : { ...agent, ...one }),
+    }));
+  }
+
+  private describePicked(picked: PickedModel): ListedModel {
+    const { definition, dispatch, team, stepTurn, model: load } = this.ports;
+    const label = getModelLabel(picked.model);
+    const namesakes = declaredModels({ agents: [definition, ...team.values()] }).filter(
+      ({ model }) => model !== undefined && getModelLabel(model) === label,
+    );
+    const listed = namesakes.find(
+      (one) => one.modelObject === picked.model || one.model === picked.model,
+    );
+    // The price and the limits of an agent that lists no model are for those that it picks.
+    const listsNone = definition.model === undefined || definition.pickModel !== undefined;
+    const sources = [...(listed ? [listed] : []), ...namesakes, ...(listsNone ? [definition] : [])];
+    const limits = picked.limits ?? sources.find((one) => one.limits !== undefined)?.limits;
+    const party = [spaceOf(dispatch.task), stepTurn.user ?? dispatch.conversation] as const;
+    const isOperators = listed !== undefined && picked.keyOwner === undefined;
+    return {
+      declared: label,
+      price: picked.price ?? this.findPrice(label, sources),
+      isPicked: true,
+      limits,
+      key: isOperators ? undefined : identifyKey(picked, limits, party),
+      withinMs: picked.withinMs ?? listed?.withinMs,
+      load: () => load(definition, listed?.modelObject ?? picked.model),
+    };
+  }
+
+  private findPrice(label: string, sources: readonly Partial<DeclaredModel>[]): Price {
+    const { dispatch, log } = this.ports;
+    const price = sources.find((one) => one.price !== undefined && !isFree(one.price))?.price;
+    if (price !== undefined) return price;
+    if (dispatch.budgetLeftUsd !== undefined && unpriced.get(label) === undefined) {
+      unpriced.set(label, true, 1);
+      log().warn(
+        `the picked model ${label} has no price, so the budget does not limit it; return \`price\` beside \`model\``,
+      );
+    }
+    return FREE;
+  }
+}

@@ -1,0 +1,13 @@
+import type { Json } from "@triad/protocol";
+import { deepFreeze } from "../../core/index.ts";
+import { watchUserFacts } from "../../effects/journal/call-marks.ts";
+
+/** The facts as a step's code gets them. */
+export function freezeFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
+  // No prototype: a fact that was not set must be undefined, even if its name is that of an Object
+  // method.
+  const facts = Object.create(null) as Record<string, Json>;
+  // Sorted by name, so that they serialize the same however many dispatches brought them.
+  for (const name of Object.keys(given).sort()) facts[name] = deepFreeze(given[name] as Json);
+  return Object.freeze(watchUserFacts(facts));
+}

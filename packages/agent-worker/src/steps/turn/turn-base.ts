@@ -1,0 +1,432 @@
+import type { Outage } from "@triad/protocol";
+import {
+  type Dispatch,
+  encodeCanonical,
+  type FactsDelta,
+  getDefaults,
+  type Json,
+  limits,
+  type Requirements,
+  spoken,
+  type TranscriptEvent,
+  TriadError,
+} from "@triad/protocol";
+import { omitHiddenEvents } from "@triad/protocol/internal";
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../../authoring/define.ts";
+import { findRetryProblem } from "../../authoring/retry-options.ts";
+import { BAD_TIME_LIMIT, isTimeLimit } from "../../authoring/tool-fields.ts";
+import type { AnswerSchema, AskOptions, EffectOptions, WaitForOptions } from "../../authoring/turn.ts";
+import type { AgentTriple } from "../../core/index.ts";
+import { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
+import { markKeyRead } from "../../effects/journal/call-marks.ts";
+import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
+import type { EffectCall, JournalPorts } from "../../effects/effect-call.ts";
+import { EffectJournal } from "../../effects/journal/effect-journal.ts";
+import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
+import { drawnSoFar } from "../../effects/guesses/randomness.ts";
+import type { StepBegin } from "../../effects/guesses/transient-values.ts";
+import { hashJson, serializeInput } from "../../effects/replay/input-digest.ts";
+import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
+import { sha256 } from "../../sha256.ts";
+import { invalid } from "../../tools/arguments.ts";
+import { askPerson } from "../../tools/ask-person.ts";
+import { createCallLimiter, type LinePorts } from "../../tools/call-limits.ts";
+import { sleep } from "../../tools/sleep.ts";
+import { StaffTryJournal } from "../../tools/staff-try-journal.ts";
+import { waitForSignal } from "../../tools/wait-for-signal.ts";
+import { orderEventFields } from "../event-order.ts";
+import { findMisspeltOptions } from "./misspelt-options.ts";
+import { freezeFacts } from "./plain-facts.ts";
+import { hasAcceptedInput, StepInput } from "../step-input.ts";
+import { StepTraps } from "../step-traps.ts";
+import { getContextVector } from "./turn-context.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+
+export abstract class TurnBase {
+  readonly task: string;
+  readonly step: number;
+  readonly agent: string;
+  readonly conversation: string;
+  readonly user: string | undefined;
+  /** Undefined before the step's first call. */
+  callClocksSoFar: CallClocks | undefined;
+  protected readonly dispatch: Dispatch;
+  protected readonly definition: AgentDefinition;
+  protected readonly triple: AgentTriple;
+  protected readonly surroundings: TurnInTeam;
+  private controller: AbortController | undefined;
+  protected abortReason: unknown;
+  private plainFacts: Readonly<Record<string, Json>> | undefined;
+  /**
+   * What the earlier rounds of an ensemble's member have changed. The agents that it calls get
+   * these too.
+   */
+  protected memberFacts: FactsDelta = {};
+  private wanted: Requirements | undefined;
+  private events: readonly TranscriptEvent[] | undefined;
+  private contextVector: Float32Array | undefined;
+  private hasReadAttempt = false;
+  private key: string | undefined;
+  private logger: Logger | undefined;
+  private journal: EffectJournal | undefined;
+  private derived: DerivedRandomness | undefined;
+  private firstBegan: number | undefined;
+  protected readonly prompts: Map<string, string> = new Map();
+  private readonly begin: StepBegin;
+  private readonly halt: JournalPorts["halt"];
+  protected readonly traps: StepTraps = new StepTraps();
+
+  constructor(
+    dispatch: Dispatch,
+    definition: AgentDefinition,
+    triple: AgentTriple,
+    surroundings: TurnInTeam,
+    halt: JournalPorts["halt"],
+  ) {
+    this.halt = halt;
+    this.task = dispatch.task;
+    this.step = dispatch.step;
+    this.agent = dispatch.agent;
+    this.conversation = dispatch.conversation;
+    this.user = dispatch.user;
+    this.dispatch = dispatch;
+    this.definition = definition;
+    this.triple = triple;
+    this.surroundings = surroundings;
+    this.begin = {
+      atMs: Date.now(),
+      drawn: drawnSoFar(),
+      prompts: this.prompts,
+      version: surroundings.version,
+    };
+  }
+
+  get attempt(): number {
+    this.hasReadAttempt = true;
+    return this.dispatch.attempt;
+  }
+
+  get input(): string {
+    this.traps.read("message");
+    return this.dispatch.input;
+  }
+
+  openInput(schema: AnswerSchema<unknown>): StepInput {
+    const { dispatch, surroundings } = this;
+    const warn = (message: string): void => this.log.warn(message);
+    this.traps.read("message");
+    return new StepInput({ dispatch, schema, surroundings, warn, notes: this.effects.inputNotes });
+  }
+
+  get isCalled(): boolean {
+    return this.dispatch.called === true;
+  }
+
+  get isJudge(): boolean {
+    return this.dispatch.joins?.aggregate === "judge";
+  }
+
+  get facts(): Readonly<Record<string, Json>> {
+    this.plainFacts ??= freezeFacts(this.dispatch.facts);
+    return this.plainFacts;
+  }
+
+  protected applyFacts(changes: FactsDelta): void {
+    const ofConversation = Object.entries(changes).filter(
+      ([name]) => !name.startsWith(limits.USER_FACT_PREFIX),
+    );
+    this.memberFacts = Object.fromEntries(ofConversation);
+    const facts = Object.entries({ ...this.dispatch.facts, ...changes });
+    this.plainFacts = freezeFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
+  }
+
+  async latestFacts(): Promise<Readonly<Record<string, Json>>> {
+    const call = {
+      kind: "note",
+      name: "turn.latestFacts",
+      input: null,
+      onDoubt: "sameKey",
+    } as const;
+    const facts = await this.callEffects("latestFacts").run(call, () =>
+      this.surroundings.memory.latestFacts(this.dispatch),
+    );
+    return freezeFacts(facts as Readonly<Record<string, Json>>);
+  }
+
+  /** Sorted by name, like the facts. */
+  get requires(): Requirements {
+    this.wanted ??= Object.fromEntries(
+      Object.entries(this.dispatch.requires).sort(([a], [b]) => (a < b ? -1 : 1)),
+    );
+    return this.wanted;
+  }
+
+  get transcript(): readonly TranscriptEvent[] {
+    this.traps.read("both");
+    this.events ??= spoken(omitHiddenEvents(this.dispatch.events, this.dispatch.task)).map(
+      orderEventFields,
+    );
+    const { answered } = this;
+    return answered.length === 0
+      ? this.events
+      : [...this.events, ...answered.map(orderEventFields)];
+  }
+
+  /**
+   * The step's questions in the chat, and their answers, as far as its code has waited for them.
+   */
+  protected get answered(): readonly TranscriptEvent[] {
+    const waitedAt = this.journal?.delivered.waitedAt ?? 0;
+    return this.dispatch.newer?.answered.filter(({ at }) => at <= waitedAt) ?? [];
+  }
+
+  get context(): Float32Array {
+    this.contextVector ??= getContextVector(this.dispatch, this.triple.context);
+    return this.contextVector;
+  }
+
+  /** Inside a call, it also fires at that call's time limit. */
+  get signal(): AbortSignal {
+    return this.callClocksSoFar?.findSignal() ?? this.stepSignal;
+  }
+
+  protected get stepSignal(): AbortSignal {
+    if (this.controller === undefined) {
+      this.controller = new AbortController();
+      if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
+    }
+    return this.controller.signal;
+  }
+
+  get idempotencyKey(): string {
+    this.key ??= sha256(
+      encodeCanonical({ task: this.task, step: this.step, member: this.dispatch.member }),
+    );
+    return this.key;
+  }
+
+  get log(): Logger {
+    this.logger ??= this.surroundings.log.child({
+      agent: this.agent,
+      task: this.task,
+      step: this.step,
+      attempt: this.dispatch.attempt,
+    });
+    return this.logger;
+  }
+
+  /** Fires the signal now, or as soon as the step asks for it. */
+  abort(reason: unknown): void {
+    this.abortReason ??= reason;
+    this.controller?.abort(reason);
+    this.journal?.abort(reason);
+  }
+
+  /** How long the step's clock has stood still, as for a rate limit. */
+  abstract get pausedMs(): number;
+
+  protected get callClocks(): CallClocks {
+    const { definition, surroundings } = this;
+    this.callClocksSoFar ??= new CallClocks({
+      agentTimeoutMs: definition.timeoutMs,
+      timesEachCall: getDefaults(definition).timesEachCall,
+      overdue: surroundings.overdueCalls,
+      deadlines: surroundings.deadlines,
+      ownMs: () => surroundings.nowMs() - this.pausedMs,
+    });
+    return this.callClocksSoFar;
+  }
+
+  /** The journal of effects. Undefined if the step has not called any. */
+  get effectsSoFar(): EffectJournal | undefined {
+    return this.journal;
+  }
+
+  /** The same, also before the first call of a step whose code may no longer fit its past. */
+  get effectsOfPast(): EffectJournal | undefined {
+    if (this.journal !== undefined || this.stopRule === undefined) return this.journal;
+    return hasAcceptedInput(this.dispatch) ? this.effects : undefined;
+  }
+
+  get effects(): EffectJournal {
+    if (this.journal === undefined) {
+      this.journal = this.newJournal();
+      if (this.abortReason !== undefined) this.journal.abort(this.abortReason);
+    }
+    return this.journal;
+  }
+
+  protected get outages(): OutageWaits {
+    const { dispatch, definition, surroundings } = this;
+    const { outageWaitMs = getDefaults(definition).outageWaitMs } = definition;
+    // Without its model, the routing agent still has a choice.
+    const mayWait = definition.routing === undefined && surroundings.waitsForServices !== false;
+    return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
+  }
+
+  /** Set if this worker lacks the key of the task's `runtimeContext`. Another one may have it. */
+  findKeyOutage(): Outage | undefined {
+    const { runtimeContext: sealed } = this.dispatch;
+    if (sealed === undefined || !getDefaults(this.definition).waitsForContextKey) return undefined;
+    try {
+      this.surroundings.openContext?.(sealed);
+      return undefined;
+    } catch (error) {
+      // Released clients know three kinds of services. The key is usually a file.
+      const services = ["context key"];
+      return this.outages.findOutage(
+        markOutage(error as Error, { kind: "files", services, reached: services }),
+      );
+    }
+  }
+
+  /** Only a hand-written step stops at a code change. Triad's own loops know their calls. */
+  private get stopRule(): JournalPorts["stops"] {
+    const { instructed, routing, scores, isChat } = this.definition;
+    const isHandWritten = !instructed && !routing && !scores && !isChat && !this.dispatch.check;
+    if (!isHandWritten) return undefined;
+
+    return getDefaults(this.definition).stopsAtReplacedCalls ? "strict" : "afterEdits";
+  }
+
+  private newJournal(): EffectJournal {
+    const { dispatch, surroundings, halt, begin } = this;
+    const Journal = dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
+    const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = surroundings;
+    const defaults = getDefaults(this.definition);
+    return journalOf({
+      recorder: surroundings.effects,
+      begin,
+      halt,
+      outages: this.outages,
+      stops: this.stopRule,
+      stopsAtNewWrites: defaults.stopsAtNewWrites,
+      hasReadAttempt: () => this.hasReadAttempt,
+      modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
+      onResult: () => this.callClocks.noteProgress(),
+      throwsRecordedErrors: defaults.throwsRecordedErrors,
+      allowsLargeValues: defaults.allowsLargeValues,
+      keepsRejectedAnswer: defaults.keepsRejectedAnswer,
+      overtakesWaitingCalls: defaults.overtakesWaitingCalls,
+      handlesUnknownErrors: defaults.handlesUnknownErrors,
+      defaultRetry: defaults.retriesInPlace ? (this.definition.retryAsked ?? {}) : undefined,
+      pauses: {
+        signal: () => this.stepSignal,
+        pause: () => this.linePorts.pause(),
+        sleep: surroundings.sleep,
+      },
+      nowMs: () => surroundings.nowMs(),
+      readBody: (body) => surroundings.memory.readBody(body),
+      warn: (message) => this.log.warn(message),
+    });
+  }
+
+  protected get randomness(): DerivedRandomness {
+    this.derived ??= new DerivedRandomness(this.idempotencyKey, (source) =>
+      this.effects.recallDraw(source),
+    );
+    return this.derived;
+  }
+
+  protected checkNames(method: Parameters<typeof findMisspeltOptions>[0], options: unknown): void {
+    for (const problem of findMisspeltOptions(method, options)) this.log.warn(problem);
+  }
+
+  async sleep(time: number | string | Date): Promise<void> {
+    await sleep(time, this.callEffects("sleep"));
+  }
+
+  async waitFor(name: string, options: WaitForOptions = {}): Promise<never> {
+    this.checkNames("waitFor", options);
+    // The type follows from the schema, which has been checked.
+    return (await waitForSignal(name, options, this.callEffects("waitFor"))) as never;
+  }
+
+  protected callEffects(what: string): EffectJournal {
+    this.randomness.beginBranch(what);
+    return this.effects;
+  }
+
+  async ask(question: string, options: AskOptions = {}): Promise<never> {
+    this.checkNames("ask", options);
+    this.randomness.beginBranch("ask");
+    // The type follows from the schema, which has been checked.
+    return (await askPerson(question, options, this.effects)) as never;
+  }
+
+  protected abstract get linePorts(): LinePorts;
+
+  async effect<T>(
+    name: string,
+    input: unknown,
+    run: (key: string) => T | Promise<T>,
+    options: EffectOptions = {},
+  ): Promise<T> {
+    this.checkNames("effect", options);
+    this.randomness.beginBranch(name);
+    const { onDoubt = "sameKey", id, certain, undo, limits, readOnly, timeoutMs, retry } = options;
+    const problem = isTimeLimit(timeoutMs) ? findRetryProblem(options) : BAD_TIME_LIMIT;
+    if (problem !== undefined)
+      throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${problem}`);
+    const place =
+      limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
+    const call: EffectCall = {
+      kind: "effect",
+      name,
+      input,
+      onDoubt,
+      certain,
+      undo,
+      place,
+      readOnly,
+      timeoutMs,
+      retry,
+      retryForMs: options.retryForMs,
+      // A model reads the error of its tool at once.
+      defaultTries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
+      ...(id === undefined ? {} : { id }),
+    };
+    const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
+    const runTimed = (key: string): Promise<unknown> => {
+      const listIdentities = (): string[] => [
+        key,
+        `${this.task} ${name} ${id ?? hashJson(serializeInput(name, input).value)}`,
+      ];
+      if (run.length > 0) markKeyRead();
+      const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
+      return this.callClocks.run({ kind: "effect", ...timed }, () => run(key));
+    };
+    return (await this.effects.run(inTool ?? call, runTimed)) as T;
+  }
+
+  now(): number {
+    this.effects.delivered.timeReads++;
+    return this.stepTime();
+  }
+
+  private stepTime(): number {
+    const { movedTo } = this.effects.delivered;
+    if (movedTo !== undefined) return Math.max(movedTo, this.firstBegan ?? 0);
+    this.firstBegan ??= this.effects.note("turn.now", () => this.begin.atMs);
+    return this.firstBegan;
+  }
+
+  lastResultAt(): number {
+    return this.effects.delivered.latestAt ?? this.stepTime();
+  }
+
+  patched(name: string): boolean {
+    if (typeof name !== "string" || name === "" || name.length > limits.NAME_LENGTH_MAX)
+      throw invalid("turn.patched", `the name must have 1 to ${limits.NAME_LENGTH_MAX} characters`);
+    return this.effects.patched(name);
+  }
+
+  random(): number {
+    return this.randomness.random();
+  }
+
+  uuid(): string {
+    return this.randomness.uuid();
+  }
+}

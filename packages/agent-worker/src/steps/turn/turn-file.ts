@@ -1,0 +1,83 @@
+/**
+ * `turn.file`: stores a file, and marks it for the answer. It becomes a part of the answer when the
+ * step is committed.
+ */
+import { createHash } from "node:crypto";
+import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protocol";
+import type { FileContent } from "../../authoring/file-types.ts";
+import { addOrReplaceFile, callMarks } from "../../effects/journal/call-marks.ts";
+import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
+import { within } from "../../effects/journal/within.ts";
+import { orderFileFields } from "../event-order.ts";
+import type { StepFiles } from "../step-files.ts";
+
+const NAME = "turn.file";
+
+interface FilePorts {
+  readonly dispatch: Dispatch;
+  readonly files: StepFiles;
+  readonly effects: EffectJournal;
+}
+
+export async function makeFile(
+  content: FileContent,
+  name: string,
+  attach: boolean,
+  ports: FilePorts,
+): Promise<FileView> {
+  const { dispatch, effects } = ports;
+  const write = (): Promise<FileView> => storeFile(content, name, attach, ports);
+  // Within a tool, the tool's own result is recorded.
+  if (within.getStore() === effects) return write();
+  const note = { kind: "note", onDoubt: "sameKey" } as const;
+  const file = (await effects.run({ ...note, name: NAME, input: { name } }, write)) as FileView;
+  if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashContent(content)))
+    return file;
+  // Within one attempt, the recorded file counts although a new one would differ, for example by a
+  // time in it.
+  return (await effects.run(
+    { ...note, name: `${NAME} anew`, input: { name, attempt: dispatch.attempt }, readOnly: true },
+    write,
+  )) as FileView;
+}
+
+async function storeFile(
+  content: FileContent,
+  name: string,
+  attach: boolean,
+  { dispatch, files, effects }: FilePorts,
+): Promise<FileView> {
+  const marks = attach ? callMarks.getStore() : undefined;
+  if (marks === undefined)
+    return orderFileFields(await files.write(dispatch, content, name, { attach }));
+  const check = (): unknown =>
+    effects.files.listWithinLimit([
+      ...marks.files.map((file) => file.name),
+      fileNameOf(String(name)),
+    ]);
+  check();
+  const file = orderFileFields(
+    await files.write(dispatch, content, name, { attach, atCommit: true }),
+  );
+  // The call may have made other files meanwhile.
+  check();
+  marks.files = addOrReplaceFile(marks.files, file);
+  return file;
+}
+
+function isOfFailedAttempt({ effects = [], attempt }: Dispatch, { id }: FileView): boolean {
+  return effects.some(
+    (one) =>
+      one.name === NAME &&
+      one.attempt < attempt &&
+      one.outcome.kind === "returned" &&
+      one.outcome.value.includes(id),
+  );
+}
+
+async function hashContent(content: FileContent): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const piece of content instanceof Blob ? content.stream() : [content])
+    hash.update(piece);
+  return hash.digest("hex");
+}

@@ -1,0 +1,167 @@
+/**
+ * The part of a turn that an agent with instructions needs: its system message, its history, and
+ * its rounds.
+ */
+import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import { z } from "zod";
+import type { AgentDefinition } from "../../authoring/define.ts";
+import { getModelLabel } from "../../authoring/models/model-label.ts";
+import type { GenerateOptions, StepResult, Turn } from "../../authoring/turn.ts";
+import { countTokens } from "../../core/index.ts";
+import { runAgentStep } from "../../loop/agent-step.ts";
+import { buildStepMessages, createReader } from "../../loop/compat/released-messages.ts";
+import { selectNewestMessages } from "../../loop/fit.ts";
+import { createEntry, type History } from "../../loop/history.ts";
+import { type MemberPorts, runMemberStep } from "../../loop/member-step.ts";
+import { createOmittedCallsLoader } from "../../loop/omitted-calls.ts";
+import type { RoundContext } from "../../loop/round-context.ts";
+import type { GenerationPorts } from "../../models/call-model.ts";
+import { withWorkspaceWords } from "../../workspace/workspace-tools.ts";
+import { createChoiceSchema } from "../judge-choice.ts";
+import type { TurnInTeam } from "./turn-surroundings.ts";
+import { checkMessageFits, getContextTokens } from "./turn-view.ts";
+
+export interface TurnLoopPorts {
+  readonly turn: Turn;
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly surroundings: TurnInTeam;
+  generation(): GenerationPorts;
+  readonly servers: RoundContext["getServers"];
+  member(): MemberPorts;
+  /** The step's own questions in the chat, and their answers. */
+  answered(): readonly TranscriptEvent[];
+}
+
+/** How much of a conversation without a summary the loop reads, and then sums up. */
+const UNSUMMED_TOKENS_MAX = 400_000;
+const CHOICE = z.object({ answer: z.string(), why: z.string() });
+
+export class TurnLoop {
+  private readonly ports: TurnLoopPorts;
+  /**
+   * For a step with its own code. The loop reads both only when it asks the model, so never in a
+   * replay.
+   */
+  private gathered: { readonly instructions: string; readonly history: History } | undefined;
+
+  constructor(ports: TurnLoopPorts) {
+    this.ports = ports;
+  }
+
+  get instructions(): string {
+    return this.gathered?.instructions ?? "";
+  }
+
+  /** Returns undefined if nothing has to be loaded. */
+  gather(): Promise<void> | undefined {
+    const { definition, dispatch, surroundings } = this.ports;
+    if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
+    const loading = Promise.all([
+      this.readInstructions(),
+      surroundings.memory.histories.load(dispatch, getContextTokens(definition)),
+    ]);
+    return loading.then(([instructions, history]) => {
+      this.gathered = { instructions, history };
+    });
+  }
+
+  /** Undefined in a step of the loop. @param tools those that the model will be given */
+  messages(
+    tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {},
+  ): ModelMessage[] | undefined {
+    const { dispatch, definition, answered } = this.ports;
+    if (this.gathered === undefined) return undefined;
+    checkMessageFits(dispatch, definition);
+    const { instructions, history } = this.gathered;
+    const entries = [
+      ...history.entries,
+      ...answered().map((event) => createEntry(event, event.text)),
+    ];
+    // The rest is for the tools, and for their results in this step.
+    const room = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
+    // With a list, nobody knows yet which model will read them.
+    const model =
+      definition.fallbacks === undefined && definition.model !== undefined
+        ? getModelLabel(definition.model)
+        : undefined;
+    // A member of an ensemble in 0.5.0 gets every round as that of another model. A start that an
+    // earlier release has recorded must send what it sent then.
+    const isMember =
+      definition.instructed === "rounds" &&
+      [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(
+        ({ kind }) => kind !== undefined,
+      );
+    if (isMember)
+      return selectNewestMessages(
+        { ...history, entries },
+        dispatch,
+        undefined,
+        Math.max(room, 1),
+      ) as ModelMessage[];
+    return buildStepMessages(
+      { ...history, entries },
+      createReader(dispatch, model, tools, Math.max(room, 1)),
+    );
+  }
+
+  /** The options of `turn.generate`, with the instructions and the history where they name none. */
+  withDefaults(options: GenerateOptions): GenerateOptions {
+    if (this.gathered === undefined) return options;
+    const hasOwn = options.prompt !== undefined || options.messages !== undefined;
+    return {
+      system: this.instructions,
+      ...(hasOwn ? {} : { messages: this.messages(options.tools) ?? [] }),
+      ...options,
+    };
+  }
+
+  async round(): Promise<StepResult> {
+    const { turn, dispatch, definition, surroundings, generation } = this.ports;
+    const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * getContextTokens(definition));
+    let history: Promise<History> | undefined;
+    const context: RoundContext = {
+      turn,
+      dispatch,
+      agent: definition,
+      team: surroundings.team,
+      generation: generation(),
+      getServers: this.ports.servers,
+      loadInstructions: () => this.readInstructions(),
+      loadOmittedCalls: createOmittedCallsLoader(dispatch, surroundings.memory.reader),
+      async loadHistory() {
+        if (history === undefined) checkMessageFits(dispatch, definition);
+        history ??= surroundings.memory.histories.load(dispatch, tokensMax);
+        return history;
+      },
+    };
+    const { gathered } = this;
+    if (!dispatch.ensemble || gathered === undefined) return runAgentStep(context);
+
+    const { joins } = dispatch;
+    const output =
+      joins?.aggregate === "judge"
+        ? createChoiceSchema(CHOICE, joins.agents, () => turn.answers())
+        : undefined;
+    const agent = output === undefined ? definition : { ...definition, output };
+    return runMemberStep(
+      { ...context, agent, loadHistory: async () => gathered.history },
+      this.ports.member(),
+    );
+  }
+
+  private async readInstructions(): Promise<string> {
+    const { turn, definition, dispatch } = this.ports;
+    const instructions = dispatch.staffTry?.instructions ?? definition.instructions;
+    const text =
+      typeof instructions === "function"
+        ? await instructions({ facts: turn.facts, user: turn.user })
+        : instructions;
+    if (typeof text === "string") return withWorkspaceWords(text, definition.workspace);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `\`instructions\` of agent "${definition.name}" returned no text`,
+    );
+  }
+}

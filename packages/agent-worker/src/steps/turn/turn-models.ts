@@ -1,0 +1,407 @@
+/**
+ * The part of a turn that asks models. It also tracks their cost and the time that the step spent
+ * waiting for them.
+ */
+
+import { hash } from "node:crypto";
+import { crc32 } from "node:zlib";
+import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
+import { type Dispatch, getDefaults, spaceOf, TriadError } from "@triad/protocol";
+import type { Logger } from "pino";
+import type { AgentDefinition } from "../../authoring/define.ts";
+import { getModelLabel } from "../../authoring/models/model-label.ts";
+import type { PickOptions } from "../../authoring/models/model-pick.ts";
+import type { ByVectors } from "../../authoring/routing/vector-types.ts";
+import type {
+  AnyEmbeddingModel,
+  AnyModel,
+  Generated,
+  GenerateOptions,
+  Tool,
+  ToolCallOptions,
+  ToolGroup,
+  Turn,
+} from "../../authoring/turn.ts";
+import type { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
+import type { StepJournal } from "../../effects/effect-call.ts";
+import type { OutageWaits } from "../../effects/retry/outages.ts";
+import { recordPaid } from "../../effects/journal/paid-call.ts";
+import { isCancelled } from "../../effects/step-failure.ts";
+import { isPinned } from "../../effects/replay/step-rules.ts";
+import { prefixError } from "../../effects/outcome/thrown-error.ts";
+import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
+import { findLastUserText } from "../../loop/last-user-text.ts";
+import type { Model, ModelRequest } from "../../model.ts";
+import type { ModelPorts, Spent } from "../../models/ask-model.ts";
+import { createVectorComparer } from "../../models/by-vectors.ts";
+import type { GenerationPorts } from "../../models/call-model.ts";
+import { describeCutShort, explainEarlyEnd } from "../../models/early-end.ts";
+import { embed } from "../../models/embed.ts";
+import { serializeMessages } from "../../models/given-messages.ts";
+import { ModelClock } from "../../models/model-clock.ts";
+import { createRecordedModel } from "../../models/recorded-model.ts";
+import { SdkPrompts } from "../../models/sdk-prompt.ts";
+import type { ReadableFiles, ShownFiles } from "../../models/shown-files.ts";
+import type {
+  CallParty,
+  EffectRecorder,
+  ModelCall,
+  SdkPorts,
+  Sleep,
+  ToolRun,
+  TranscriptReader,
+  TurnAtModel,
+} from "../../ports.ts";
+import { EqualCalls } from "../../tools/equal-calls.ts";
+import { isExecuted } from "../../tools/executed-tool.ts";
+import { readToolName, wrapForeignTool } from "../../tools/foreign-tools.ts";
+import { asJson } from "../../tools/json-value.ts";
+import { ModelOutput } from "../../tools/model-output.ts";
+import { createCallObserver, reportInvalidCalls } from "../../tools/observe-call.ts";
+import type { ResultFilePorts } from "../../tools/result-files.ts";
+import {
+  addNote,
+  type CallChanges,
+  collectChanges,
+  describeChanges,
+} from "../../tools/result-notes.ts";
+import { callTool } from "../../tools/tool-call.ts";
+import { ToolFacts } from "../../tools/tool-facts.ts";
+import { parseToolInput } from "../../tools/tool-input.ts";
+import { shortenToolName } from "../../tools/tool-names.ts";
+import { isForModel, type ToolUse } from "../../tools/tool-use.ts";
+import { UnrecordedTools } from "../../tools/unrecorded-tools.ts";
+import { holdsText, type LiveOutput } from "../live-output.ts";
+import { ModelPicker } from "./model-picker.ts";
+import { getContextTokens } from "./turn-view.ts";
+
+/** What TurnModels needs from the turn and its thread. */
+export interface TurnModelsPorts {
+  readonly dispatch: Dispatch;
+  readonly definition: AgentDefinition;
+  readonly team: ReadonlyMap<string, AgentDefinition>;
+  readonly stepTurn: Turn;
+  readonly outages: OutageWaits;
+  readonly callClocks: CallClocks;
+  readonly recorder: EffectRecorder;
+  readonly reader: TranscriptReader;
+  readonly wholeFile: ShownFiles["whole"];
+  readonly files: ReadableFiles;
+  readonly storeResultFile: ResultFilePorts["storeResultFile"];
+  effects(): StepJournal;
+  signal(): AbortSignal;
+  log(): Logger;
+  readonly live: LiveOutput;
+  nowMs(): number;
+  /** @param other a model to use instead of the agent's own */
+  model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
+  readonly sdk: SdkPorts;
+  modelCalled(call: ModelCall): void;
+  readonly toolCalled?: ((run: ToolRun) => void) | undefined;
+  readonly turnAtModel?: TurnAtModel | undefined;
+  readonly sleep?: Sleep | undefined;
+}
+
+export class TurnModels {
+  readonly clock: ModelClock;
+  readonly toolFacts: ToolFacts;
+  private readonly equalCalls: EqualCalls;
+  /** Whether the step has asked a model for an answer. */
+  hasAsked = false;
+  private readonly ports: TurnModelsPorts;
+  private readonly picker: ModelPicker;
+  private spent: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  private readonly unrecorded = new UnrecordedTools();
+  private readonly prompts = new SdkPrompts();
+  /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
+  private ended: { readonly error: unknown } | undefined;
+  /** The last answer that the AI SDK got. */
+  private last:
+    | { readonly model: string; readonly answer: LanguageModelV4GenerateResult }
+    | undefined;
+
+  constructor(ports: TurnModelsPorts) {
+    this.ports = ports;
+    this.picker = new ModelPicker(ports);
+    this.clock = new ModelClock(() => ports.nowMs());
+    this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
+    this.toolFacts = new ToolFacts({
+      readFacts: () => ports.stepTurn.facts,
+      mergesFacts: getDefaults(ports.definition).mergesFacts,
+      ordersCalls: getDefaults(ports.definition).ordersCalls,
+      overtakesWaitingCalls: getDefaults(ports.definition).overtakesWaitingCalls,
+      warn: (message) => ports.log().warn(message),
+    });
+  }
+
+  get usage(): Spent {
+    return this.spent;
+  }
+
+  /** @param prompt renders the agent's prompt, used if the options have none */
+  async generate(options: GenerateOptions, prompt: () => string): Promise<Generated> {
+    const { ports } = this;
+    this.hasAsked = true;
+    const generated = await generate(buildRequest(options, prompt), options, this.generationPorts);
+    const { cutShort, roundsSpent } = generated;
+    if (cutShort !== undefined) ports.log().warn({ cutShort }, describeCutShort(cutShort));
+    if (roundsSpent === true)
+      ports
+        .log()
+        .warn(
+          `the model used all its rounds and had to answer without further tool calls; to allow more, ${MORE_ROUNDS}`,
+        );
+    return generated;
+  }
+
+  get generationPorts(): GenerationPorts {
+    const { definition, dispatch, live } = this.ports;
+    return {
+      ...this.modelPorts,
+      listModels: (picked) => this.picker.listModels(picked),
+      declared: definition.model && getModelLabel(definition.model),
+      settings: definition.settings,
+      contextTokens: getContextTokens(definition),
+      holdsText: holdsText(definition, dispatch),
+      showsThoughts: definition.show?.reasoning === true && definition.instructed !== "rounds",
+      attempt: dispatch.attempt,
+      ask: this.ports.sdk.ask,
+      emit: (text, event) => live.emit(text, event),
+    };
+  }
+
+  embed(text: string): Promise<Float32Array> {
+    const { definition, model } = this.ports;
+    return embed(text, definition.embedding, (of) => model(definition, of), this.modelPorts);
+  }
+
+  byVectors(embedding: NonNullable<AgentDefinition["embedding"]>): ByVectors {
+    const { definition, model, log } = this.ports;
+    return createVectorComparer(
+      embedding,
+      () => model(definition, embedding.model),
+      this.modelPorts,
+      (message) => log().warn(message),
+    );
+  }
+
+  /** @throws the error of a tool that must end the step, even if the AI SDK caught it */
+  checkTools(): void {
+    if (this.ended !== undefined) throw this.ended.error;
+  }
+
+  /** What really ended the step, if the AI SDK's error does not say it. */
+  reasonFor(thrown: unknown): unknown {
+    return (
+      (this.last === undefined
+        ? undefined
+        : explainEarlyEnd(thrown, this.last.model, this.last.answer)) ?? thrown
+    );
+  }
+
+  /** For the end of the step. */
+  warnOfSkippedCalls(): void {
+    for (const warning of this.unrecorded.warnOfSkipped(this.last?.answer))
+      this.ports.log().warn(warning);
+  }
+
+  /** A model for the AI SDK whose calls are recorded as effects. */
+  recorded(other?: AnyModel, options?: PickOptions): LanguageModelV4 {
+    const { ports } = this;
+    const chosen = other ?? ports.definition.modelObject ?? ports.definition.model;
+    if (chosen === undefined)
+      throw new TriadError(
+        "TRIAD_MODEL_UNKNOWN",
+        `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`,
+      );
+    const isNamed = typeof chosen === "string";
+    if (other === undefined && options !== undefined)
+      throw new TriadError("TRIAD_STEP_INVALID", "turn.model takes options only with a model");
+    const { definition } = ports;
+    const price = getDefaults(definition).asksPickedModel ? undefined : definition.price;
+    const picked = other === undefined ? undefined : { model: other, price, ...options };
+    const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
+    return createRecordedModel(
+      { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
+      {
+        ...this.modelPorts,
+        label: getModelLabel(chosen),
+        promptTokens: getContextTokens(ports.definition),
+        prompts: this.prompts,
+        listModels: () => this.picker.listModels(picked),
+        answered: (answer) => {
+          this.hasAsked = true;
+          for (const warning of this.unrecorded.warnings(this.last?.answer))
+            ports.log().warn(warning);
+          this.last = { model: getModelLabel(chosen), answer };
+        },
+        checkTools: () => this.checkTools(),
+      },
+    );
+  }
+
+  /**
+   * The same tools, with their calls recorded as effects. Tools that the provider runs itself are
+   * left as they are.
+   */
+  tools<T extends ToolGroup>(tools: T): T {
+    if (Array.isArray(tools))
+      return tools.map((tool) => this.tool(readToolName(tool), tool)) as unknown as T;
+    return Object.fromEntries(
+      Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)]),
+    ) as T;
+  }
+
+  private tool(name: string, tool: Tool): object {
+    this.unrecorded.exempt(name);
+    if (tool?.readOnly === true) this.prompts.readOnlyTools.add(name);
+    const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
+    if (foreign === undefined && !isExecuted(name, tool)) return tool;
+    if (foreign !== undefined) return foreign;
+    this.unrecorded.executable.add(name);
+    const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
+    /** By the id of the call. */
+    const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
+    const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
+      const { toolCallId } = options;
+      this.unrecorded.noteRun(toolCallId);
+      const call: CallChanges & { modelOutput?: ModelOutput } =
+        tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
+      calls.set(toolCallId, call); // Some models use an id again.
+      const use = { name, tool, input, toolCallId, options, ...collectChanges(call), ...call };
+      return this.use(use).catch((error: unknown) => {
+        const note = describeChanges(call, "threw");
+        throw note === undefined ? error : prefixError(`${note} `, error);
+      });
+    };
+    const toModelOutput = (end: unknown): unknown => {
+      // Mastra passes the result itself.
+      if (!isEndOfCall(end))
+        return (tool.toModelOutput ?? ((output) => toDefaultModelOutput({ output } as never)))(
+          end as never,
+        );
+      const call = calls.get(end.toolCallId) ?? {};
+      const { changedInput: changed, modelOutput } = call;
+      const note = describeChanges(call);
+      const readOutput = (input: unknown): unknown =>
+        modelOutput?.read(input, end.output) ?? convert({ ...end, input } as never);
+      if (note === undefined) return readOutput(end.input);
+      const usedInput =
+        changed === undefined
+          ? Promise.resolve(end.input)
+          : parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool);
+      return usedInput.then(async (input) => addNote(await readOutput(input), note));
+    };
+    return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };
+  }
+
+  private async use(use: ToolUse): Promise<unknown> {
+    const ports = this.modelPorts;
+    try {
+      return await callTool({ ...use, name: shortenToolName(use.name) }, ports);
+    } catch (error) {
+      if (!isForModel(error, use.tool, ports)) this.ended ??= { error };
+      throw error;
+    }
+  }
+
+  get modelPorts(): ModelPorts {
+    const { ports, clock } = this;
+    const { dispatch, definition, turnAtModel } = ports;
+    return {
+      effects: ports.effects(),
+      callClocks: ports.callClocks,
+      toolFacts: this.toolFacts,
+      equalCalls: this.equalCalls,
+      observeCall: createCallObserver(ports),
+      reportInvalidCalls: (tools) => reportInvalidCalls(tools, ports),
+      storeResultFile: this.ports.storeResultFile,
+      storesToolPictures: getDefaults(definition).storesToolPictures,
+      retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
+      repeatsApprovedCall: getDefaults(definition).repeatsApprovedCall,
+      isStaffTry: dispatch.staffTry !== undefined,
+      stepTurn: ports.stepTurn,
+      wholeFile: ports.wholeFile,
+      files: ports.files,
+      progress: (toolCall, output) =>
+        ports.live.part({ type: "progress", toolCall, output: asJson(output) }),
+      warn: (message) => ports.log().warn(message),
+      price: definition.price,
+      identifiesByParts: isPinned(dispatch),
+      budgetLeftUsd: () =>
+        dispatch.budgetLeftUsd === undefined
+          ? undefined
+          : dispatch.budgetLeftUsd - this.spent.costUsd,
+      signal: () => ports.signal(),
+      nowMs: () => ports.nowMs(),
+      random: Math.random,
+      log: (message) => ports.log().info(message),
+      modelCalled: (call) =>
+        ports.modelCalled(
+          !call.ok && isCancelled(ports.signal()) ? { ...call, isCancelled: true } : call,
+        ),
+      spend: (spent) => this.spend(spent),
+      clock,
+      outages: ports.outages,
+      waitsForAccess: getDefaults(definition).waitsForAccess,
+      asksPickedModel: getDefaults(definition).asksPickedModel,
+      limitsPausesInText: getDefaults(definition).limitsPausesInText,
+      pause: () => clock.pause(),
+      turn:
+        turnAtModel &&
+        ((line, signal, wish) =>
+          turnAtModel(line, signal, { ...wish, party: hashParty(dispatch, ports.stepTurn) })),
+      paidApart: (model, usage, kind) =>
+        recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
+      sleep: ports.sleep,
+    };
+  }
+
+  private spend({ tokensIn, tokensOut, costUsd }: Spent): void {
+    const { spent } = this;
+    this.spent = {
+      tokensIn: spent.tokensIn + tokensIn,
+      tokensOut: spent.tokensOut + tokensOut,
+      costUsd: spent.costUsd + costUsd,
+    };
+  }
+}
+
+const hashParty = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [
+  crc32(spaceOf(task)),
+  crc32(user),
+];
+
+function isEndOfCall(
+  end: unknown,
+): end is { readonly toolCallId: string; readonly input: unknown; readonly output: unknown } {
+  return (
+    typeof end === "object" &&
+    end !== null &&
+    "toolCallId" in end &&
+    "input" in end &&
+    "output" in end
+  );
+}
+
+/** The SDK's own output for the model, but also for maps, sets and big integers. */
+const toDefaultModelOutput = (({ output }: { readonly output: unknown }) =>
+  typeof output === "string"
+    ? { type: "text", value: output }
+    : { type: "json", value: asJson(output) }) as NonNullable<Tool["toModelOutput"]>;
+
+function buildRequest(options: GenerateOptions, renderPrompt: () => string): ModelRequest {
+  const { messages } = options;
+  const serialized = messages === undefined ? undefined : serializeMessages(messages);
+  const prompt =
+    options.prompt ?? (messages === undefined ? renderPrompt() : findLastUserText(messages));
+  const asked = serialized === undefined ? prompt : JSON.stringify(serialized);
+  return {
+    prompt,
+    key: options.key ?? hash("sha256", asked, "hex"),
+    ...(serialized === undefined ? {} : { messages: serialized }),
+    ...(options.system === undefined ? {} : { system: options.system }),
+    ...(options.temperature === undefined ? {} : { temperature: options.temperature }),
+    ...(options.outputTokensMax === undefined ? {} : { outputTokensMax: options.outputTokensMax }),
+  };
+}

@@ -1,0 +1,82 @@
+/** `turn.recall`: checks its options, and searches the conversation or the user's other ones. */
+import { type Dispatch, TriadError } from "@triad/protocol";
+import type { Recalled, RecallOptions } from "../../authoring/file-types.ts";
+import type { ByVectors } from "../../authoring/routing/vector-types.ts";
+import { markPrivate } from "../../effects/journal/call-marks.ts";
+import type { StepJournal } from "../../effects/effect-call.ts";
+import { isPinned } from "../../effects/replay/step-rules.ts";
+import { within } from "../../effects/journal/within.ts";
+import type { ConversationMemory } from "../conversation-memory.ts";
+import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
+import { type CosinesOf, findPlaces, needsMemory, type Place, readPlaces } from "../user-recall.ts";
+
+const RECALL_DEFAULT = 5;
+const RECALL_MAX = 100;
+
+export interface RecallPorts {
+  readonly dispatch: Dispatch;
+  readonly memory: ConversationMemory;
+  readonly byVectors: ByVectors;
+  effects(): StepJournal;
+}
+
+export async function recall(
+  query: string,
+  options: number | RecallOptions,
+  ports: RecallPorts,
+): Promise<readonly Recalled[]> {
+  const { dispatch, memory, byVectors } = ports;
+  const { k: wanted = RECALL_DEFAULT, of = "conversation" } =
+    typeof options === "number" ? { k: options } : (options ?? {});
+  const k = Math.max(1, Math.min(wanted, RECALL_MAX));
+  const isEmpty = query.trim() === "";
+  const builtIn: CosinesOf = async (messages) =>
+    isEmpty ? [] : scoreByBuiltInVectors(query, textsOf(messages)).cosines;
+  if (of === "user") return recallOfUser(query, k, builtIn, ports);
+  if (of !== "conversation")
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      'turn.recall: `of` must be "conversation" or "user"',
+    );
+  if (!isPinned(dispatch))
+    return memory.recallAsBefore(
+      dispatch,
+      query,
+      k,
+      isEmpty ? undefined : (texts) => scoreByEmbedding(query, texts, byVectors),
+    );
+  // An embedding model finds more if it knows who speaks.
+  const cosinesOf: CosinesOf = async (messages) => {
+    const named = messages.map(({ by, text }) => `${by}: ${text}`);
+    return isEmpty
+      ? []
+      : (await scoreByEmbedding(query, textsOf(messages), byVectors, named)).cosines;
+  };
+  return memory.recall(dispatch, { query, k, cosinesOf });
+}
+
+const textsOf = (messages: readonly { readonly text: string }[]): readonly string[] =>
+  messages.map(({ text }) => text || "-");
+
+async function recallOfUser(
+  query: string,
+  k: number,
+  cosinesOf: CosinesOf,
+  ports: RecallPorts,
+): Promise<readonly Recalled[]> {
+  const { dispatch, memory } = ports;
+  needsMemory(dispatch, 'turn.recall with `of: "user"`');
+  markPrivate();
+  const search = (): Promise<readonly Place[]> =>
+    findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
+  const effects = ports.effects();
+  // Within a tool, the tool's own result is recorded.
+  const places =
+    within.getStore() === effects
+      ? search()
+      : effects.run(
+          { kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" },
+          search,
+        );
+  return readPlaces(memory.reader, dispatch, (await places) as readonly Place[]);
+}

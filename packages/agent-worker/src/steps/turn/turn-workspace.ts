@@ -1,0 +1,39 @@
+/** Gives the workspace of a step what it needs of its thread. */
+import { type Dispatch, getDefaults, type TranscriptEvent } from "@triad/protocol";
+import type { AgentDefinition } from "../../authoring/define.ts";
+import { sentIn } from "../../workspace/sent-files.ts";
+import { StepWorkspace, type StepWorkspacePorts } from "../../workspace/step-workspace.ts";
+import type { StepFiles } from "../step-files.ts";
+import type { TurnSurroundings } from "./turn-surroundings.ts";
+
+interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects"> {
+  readonly files: StepFiles;
+  /** The step's own questions in the chat, and their answers. */
+  answered(): readonly TranscriptEvent[];
+}
+
+export function createStepWorkspace(
+  dispatch: Dispatch,
+  definition: AgentDefinition,
+  { memory, sdk }: TurnSurroundings,
+  { files, ...own }: OfTurn,
+): StepWorkspace {
+  const { workspace } = definition;
+  const cache = memory.files.workspaceContents;
+  return new StepWorkspace({
+    ...own,
+    dispatch,
+    commands: workspace?.commands,
+    skills: workspace?.skills,
+    simulatedShell: sdk.shell,
+    uploads: async () => [...(await memory.sentFiles.of(dispatch)), ...sentIn(own.answered())],
+    storesLayers: getDefaults(definition).storesWorkspaceChanges,
+    read: (id) => cache.read(dispatch.conversation, id, () => files.all(dispatch, id)),
+    async store(content, name) {
+      const file = await files.write(dispatch, content, name, { attach: false });
+      cache.keep(dispatch.conversation, file.id, content);
+      return file;
+    },
+    warn: (message) => own.turn.log.warn(message),
+  });
+}

@@ -1,0 +1,603 @@
+/**
+ * The `turn` object of a step. Expensive parts (facts as a plain object, context vector, abort
+ * signal, logger, view) are created on first use. Most steps need few of them, and a step must cost
+ * the same after 2 hand-offs as after 1,000.
+ */
+
+import type { LanguageModelV4 } from "@ai-sdk/provider";
+import type { Dispatch } from "@triad/protocol";
+import {
+  type FactsDelta,
+  type FileView,
+  getDefaults,
+  type Json,
+  type RuntimeContext,
+  type StoredBody,
+  type TranscriptEvent,
+  TriadError,
+  type ViewReport,
+} from "@triad/protocol";
+import { SHOW_CALLS_NOTE } from "@triad/protocol/internal";
+import type { ModelMessage } from "ai";
+import { isSchema } from "../../authoring/answer-schema.ts";
+import type { ChatAgentOptions } from "../../authoring/chat-agent.ts";
+import type { FileContent, FileOptions, RecallOptions } from "../../authoring/file-types.ts";
+import { checkTypedText } from "../../authoring/guardrails.ts";
+import type { LoopTurn, MemoryTurn, Message } from "../../authoring/loop-turn.ts";
+import type { PickOptions } from "../../authoring/models/model-pick.ts";
+import {
+  createFinishResult,
+  createHandoffResult,
+  HANDOFF_INPUT_LEVEL,
+} from "../../authoring/results/step-result.ts";
+import type { RoutingTurn } from "../../authoring/routing/routing-step.ts";
+import type { ScoringTurn } from "../../authoring/scores/scoring-step.ts";
+import type { ShowOptions } from "../../authoring/show-options.ts";
+import type {
+  Answer,
+  AnyModel,
+  Callee,
+  CallOptions,
+  FanOutCall,
+  FanOutOptions,
+  FinishResult,
+  GenerateOptions,
+  HandoffOptions,
+  HandoffResult,
+  McpServer,
+  PromptOptions,
+  Recalled,
+  ResultOptions,
+  ServerTools,
+  StepResult,
+  ToolGroup,
+  Turn,
+  Typed,
+} from "../../authoring/turn.ts";
+import { runChat } from "../../chat/run-chat.ts";
+import { isPinned } from "../../effects/replay/step-rules.ts";
+import type { ReadableFiles } from "../../models/shown-files.ts";
+import { callAgent, fanOut } from "../../tools/agent-calls.ts";
+import type { LinePorts } from "../../tools/call-limits.ts";
+import type { CallPorts } from "../../tools/remote-call.ts";
+import type { StepWorkspace } from "../../workspace/step-workspace.ts";
+import { factsOfHead, recordedHead } from "../../workspace/workspace-head.ts";
+import { withWorkspaceTools } from "../../workspace/workspace-tools.ts";
+import { EmittedParts } from "../emitted-text.ts";
+import { orderFileFields } from "../event-order.ts";
+import { fetchLessons } from "../fetch-lessons.ts";
+import { loadMemberAnswers } from "../joined-answers.ts";
+import { createChoiceSchema } from "../judge-choice.ts";
+import { holdsText, LiveOutput } from "../live-output.ts";
+import { loadRequest } from "../load-request.ts";
+import { createPageWriter } from "./page-writer.ts";
+import { StepFiles } from "../step-files.ts";
+import { waitForStore } from "../store-wait.ts";
+import { TurnBase } from "./turn-base.ts";
+import { makeFile } from "./turn-file.ts";
+import { TurnLoop } from "./turn-loop.ts";
+import { TurnModels } from "./turn-models.ts";
+import { recall } from "./turn-recall.ts";
+import { TurnServers } from "./turn-servers.ts";
+import { getContextTokens, TurnView } from "./turn-view.ts";
+import { createStepWorkspace } from "./turn-workspace.ts";
+import { needsToRemember } from "../user-recall.ts";
+
+/** The code may have read these, so another value needs a replay. */
+const UNCHANGED_IN_KEPT_STEP = [
+  "attempt",
+  "undoes",
+  "variant",
+  "root",
+  "runtimeContext",
+  "hasOthersAnswer",
+] as const;
+
+export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
+  private callCount: CallPorts["callCount"] | undefined;
+  /** Calls of agents that have not ended, each with the number of waits that had ended before. */
+  private readonly openCalls = new Map<Promise<unknown>, number>();
+  private modelsMade: TurnModels | undefined;
+  private viewMade: TurnView | undefined;
+  private workspaceMade: StepWorkspace | undefined;
+  private serversMade: TurnServers | undefined;
+  private writerMade: Turn["writer"] | undefined;
+  private liveMade: LiveOutput | undefined;
+  private readonly loop: TurnLoop | undefined;
+
+  constructor(...given: ConstructorParameters<typeof TurnBase>) {
+    super(...given);
+    const { dispatch, definition, surroundings } = this;
+    if (definition.instructed === undefined) return;
+    const generation = () => this.models.generationPorts;
+    this.loop = new TurnLoop({
+      turn: this,
+      dispatch,
+      definition,
+      surroundings,
+      generation,
+      servers: () => this.servers.used,
+      member: () => ({ journal: this.effects, applyFacts: (changes) => this.applyFacts(changes) }),
+      answered: () => this.answered,
+    });
+  }
+
+  get instructions(): string {
+    return this.loop?.instructions ?? "";
+  }
+
+  get admission(): LoopTurn["admission"] {
+    return this.dispatch;
+  }
+
+  forGuardrails(message?: Message): Turn {
+    const generate = (options: GenerateOptions = {}): Promise<never> =>
+      this.generateWith(options, () => (message ?? this.dispatch).input);
+    const changed: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
+    const own = (name: keyof StepTurn): unknown =>
+      typeof this[name] === "function" ? this[name].bind(this) : this[name];
+    return new Proxy(this, {
+      get: (_turn, name: keyof StepTurn) =>
+        Object.hasOwn(changed, name) ? changed[name] : own(name),
+    });
+  }
+
+  get defaults(): LoopTurn["defaults"] {
+    return getDefaults(this.definition);
+  }
+
+  checkTyped(text: string): Promise<string> {
+    const { teamGuardrails = [], guardrails = [] } = this.definition;
+    return checkTypedText(this, [...teamGuardrails, ...guardrails], text);
+  }
+
+  /** Decrypted at each use, so that a logged turn does not have it. */
+  get runtimeContext(): RuntimeContext {
+    const { runtimeContext: sealed } = this.dispatch;
+    return sealed === undefined ? {} : (this.surroundings.openContext ?? JSON.parse)(sealed);
+  }
+
+  round(): Promise<StepResult> {
+    return (this.loop as TurnLoop).round();
+  }
+
+  runChat(chat: ChatAgentOptions["chat"]): Promise<StepResult> {
+    const { dispatch, definition, surroundings } = this;
+    const calls = this.models.generationPorts;
+    const transient = new EmittedParts();
+    return runChat(chat, {
+      turn: this,
+      dispatch,
+      journal: this.effects,
+      recorder: surroundings.effects,
+      calls,
+      defaults: this.defaults,
+      listModels: calls.listModels,
+      findStandIn: async (model) =>
+        surroundings.hasModelScript ? (await surroundings.model(definition, model)).sdk : undefined,
+      runInBranch: (name, code) => this.randomness.runInBranch(name, code),
+      async readOpenCalls(openCalls) {
+        const request = { kind: "readMemory", task: dispatch.task, before: 0, most: 0 } as const;
+        const reply = await surroundings.memory.reader.ask({ ...request, openCalls });
+        return (reply.kind === "memory" && reply.openCalls) || [];
+      },
+      readBody: (body) => this.readBody(body),
+      sendLine: (line, mayJoin) => surroundings.emit(dispatch.fence, line, "chunks", mayJoin),
+      paceParts: surroundings.paceParts,
+      hasRoomFor: (line) => transient.take(line, () => this.log) !== "",
+    });
+  }
+
+  get viewReport(): ViewReport | undefined {
+    return this.viewMade?.report;
+  }
+
+  /**
+   * Loads the parts of the conversation that a step with a model needs. Returns undefined if
+   * nothing has to be loaded.
+   */
+  gather(): Promise<void> | undefined {
+    const { agent, inputFromStep, step } = this.dispatch;
+    if (this.definition.isChat) return undefined;
+    if (this.definition.instructed === "rounds" && inputFromStep === step - 1) {
+      throw new TriadError(
+        "TRIAD_STEP_INVALID",
+        `agent "${agent}" has no \`step\`, so it reads the conversation, and not the \`input\` of a hand-off; pass that as \`output\``,
+      );
+    }
+    const loading = loadRequest(this.dispatch, this.surroundings.memory);
+    return loading === undefined ? this.gatherHistory() : loading.then(() => this.gatherHistory());
+  }
+
+  private gatherHistory(): Promise<void> | undefined {
+    if (this.loop !== undefined) return this.loop.gather();
+    return this.definition.model === undefined ? undefined : this.view.gather();
+  }
+
+  private get view(): TurnView {
+    const { dispatch, definition, surroundings } = this;
+    this.viewMade ??= new TurnView({
+      dispatch,
+      definition,
+      template: this.triple.prompt,
+      memory: surroundings.memory,
+      answered: () => this.answered,
+      isAgent: (name) => surroundings.team.has(name),
+      warn: (message) => this.log.warn(message),
+    });
+    return this.viewMade;
+  }
+
+  /** Undefined if the step has not used a model yet. */
+  get pausedMs(): number {
+    return this.modelsMade?.clock.pausedMs ?? 0;
+  }
+
+  get modelsSoFar(): TurnModels | undefined {
+    return this.modelsMade;
+  }
+
+  protected get linePorts(): LinePorts {
+    return this.models.modelPorts;
+  }
+
+  /** The files as the author's code reads and writes them. */
+  private get storedFiles(): StepFiles {
+    const { memory } = this.surroundings;
+    const { waitMs } = this.outages;
+    if (waitMs === 0) return memory.files;
+    return new StepFiles(memory.reader, (access) =>
+      waitForStore(access, waitMs, this.models.modelPorts),
+    );
+  }
+
+  private get readableFiles(): ReadableFiles {
+    const { dispatch, definition, surroundings } = this;
+    const ports = {
+      convert: surroundings.sdk.convert,
+      warn: (message: string) => this.log.warn(message),
+    };
+    return surroundings.memory.files.readable(dispatch, getContextTokens(definition), ports);
+  }
+
+  private get models(): TurnModels {
+    const { dispatch, definition, surroundings } = this;
+    this.modelsMade ??= new TurnModels({
+      ...surroundings,
+      dispatch,
+      definition,
+      stepTurn: this,
+      outages: this.outages,
+      reader: surroundings.memory.reader,
+      callClocks: this.callClocks,
+      recorder: surroundings.effects,
+      wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
+      files: this.readableFiles,
+      storeResultFile: (content, name) => this.storeResultFile(content, name),
+      effects: () => this.effects,
+      signal: () => this.stepSignal,
+      log: () => this.log,
+      live: this.live,
+    });
+    return this.modelsMade;
+  }
+
+  private async storeResultFile(content: Uint8Array, name: string): Promise<FileView> {
+    const file = await this.file(content, name, { attach: false });
+    return this.definition.workspace === undefined ? file : this.workspace.add(file);
+  }
+
+  private get servers(): TurnServers {
+    const { dispatch, definition, surroundings } = this;
+    this.serversMade ??= new TurnServers({
+      dispatch,
+      definition,
+      surroundings,
+      effects: () => this.effects,
+      lines: () => this.linePorts,
+      // An idle session keeps this function, which therefore must not refer to the turn.
+      warn: this.log.warn.bind(this.log),
+    });
+    return this.serversMade;
+  }
+
+  /** A waiting step holds no connection to an MCP server, and no thread of its own. */
+  get canBeKept(): boolean {
+    // Its readers need all chunks of each start.
+    if (this.definition.isChat) return false;
+    const { alone } = this.dispatch;
+    const holdsNothing = !alone && (this.serversMade?.used.length ?? 0) === 0;
+    return holdsNothing && this.effectsSoFar?.canBeKept === true;
+  }
+
+  /** The kept step goes on as the next start. Returns false if it must be replayed instead. */
+  resume(next: Dispatch): boolean {
+    const { dispatch } = this;
+    const isNext =
+      next.start === dispatch.start + 1 &&
+      UNCHANGED_IN_KEPT_STEP.every((field) => next[field] === dispatch[field]);
+    if (!isNext || !this.effects.resume(next)) return false;
+    // All parts of the turn share this object. Its facts and events are pinned by the first effect.
+    const { fence, start, budgetLeftUsd, pastWaits, newer, sessions } = next;
+    Object.assign(dispatch, { fence, start, budgetLeftUsd, pastWaits, newer, sessions });
+    return true;
+  }
+
+  repeatText(): void {
+    this.liveMade?.repeatText();
+  }
+
+  /** Called when the step is over. */
+  endServers(): void {
+    this.serversMade?.end();
+  }
+
+  private get live(): LiveOutput {
+    const { dispatch, definition, surroundings } = this;
+    this.liveMade ??= new LiveOutput({
+      dispatch,
+      definition,
+      isOver: () => this.abortReason !== undefined,
+      effects: () => this.effects,
+      log: () => this.log,
+      send: (...piece) => {
+        const emit = (): void => surroundings.emit(dispatch.fence, ...piece);
+        const journal = this.effectsOfPast;
+        if (journal === undefined) emit();
+        else journal.whenFitting(emit);
+      },
+    });
+    return this.liveMade;
+  }
+
+  prompt(
+    values: Readonly<Record<string, Json | undefined>> = {},
+    options: PromptOptions = {},
+  ): string {
+    this.traps.rendered(this.triple.prompt);
+    const prompt = this.view.prompt(values, options);
+    if (prompt !== "") this.prompts.set(prompt, JSON.stringify(values));
+    return prompt;
+  }
+
+  messages(
+    values: Readonly<Record<string, Json | undefined>> = {},
+    options: PromptOptions = {},
+  ): ModelMessage[] {
+    const history = this.loop?.messages();
+    if (history !== undefined) return history;
+    this.traps.rendered(this.triple.prompt);
+    this.traps.read("history");
+    // Other steps see the newest events, so each call notes how many there were.
+    const upTo = isPinned(this.dispatch)
+      ? Number.POSITIVE_INFINITY
+      : this.effects.note("turn.messages", () => this.dispatch.eventsTotal);
+    return this.view.messages(values, options, upTo);
+  }
+
+  async recall(query: string, options: number | RecallOptions = {}): Promise<readonly Recalled[]> {
+    const { dispatch, surroundings } = this;
+    this.traps.read("history");
+    const byVectors: RoutingTurn["byVectors"] = (...given) => this.byVectors(...given);
+    return recall(query, options, {
+      dispatch,
+      memory: surroundings.memory,
+      byVectors,
+      effects: () => this.callEffects("recall"),
+    });
+  }
+
+  needsToRemember(): void {
+    needsToRemember(this.dispatch);
+  }
+
+  get files(): readonly FileView[] {
+    return (this.dispatch.files ?? []).map(orderFileFields);
+  }
+
+  async file(
+    content: FileContent,
+    name: string,
+    { attach = true }: FileOptions = {},
+  ): Promise<FileView> {
+    return makeFile(content, name, attach, {
+      dispatch: this.dispatch,
+      files: this.storedFiles,
+      effects: this.callEffects("file"),
+    });
+  }
+
+  get workspace(): StepWorkspace {
+    const own = {
+      turn: this,
+      effects: () => this.callEffects("workspace"),
+      answered: () => this.answered,
+    };
+    this.workspaceMade ??= createStepWorkspace(this.dispatch, this.definition, this.surroundings, {
+      ...own,
+      readable: this.readableFiles,
+      files: this.storedFiles,
+    });
+    return this.workspaceMade;
+  }
+
+  /**
+   * The facts that name the workspace, if this start of the step or an earlier one has changed it.
+   */
+  get workspaceFacts(): FactsDelta | undefined {
+    return this.workspaceMade?.facts ?? factsOfHead(this.dispatch, recordedHead(this.dispatch));
+  }
+
+  get choice(): RoutingTurn["choice"] {
+    return this.dispatch.choice;
+  }
+
+  get byVectors(): RoutingTurn["byVectors"] {
+    const { embedding } = this.definition;
+    return embedding?.compares === true ? this.models.byVectors(embedding) : async () => undefined;
+  }
+
+  get findLessons(): RoutingTurn["findLessons"] {
+    const { dispatch, surroundings } = this;
+    return (query) => fetchLessons(surroundings.memory.reader, dispatch, query);
+  }
+
+  get scoring(): ScoringTurn["scoring"] {
+    return this.dispatch;
+  }
+
+  latestEvents(count: number): Promise<readonly TranscriptEvent[]> {
+    return this.surroundings.memory.load(this.dispatch, count);
+  }
+
+  readBody(body: StoredBody): Promise<string> {
+    return this.surroundings.memory.readBody(body);
+  }
+
+  async answers(): Promise<readonly Answer[]> {
+    return loadMemberAnswers(this.dispatch, this.surroundings.memory);
+  }
+
+  async read(what: TranscriptEvent | FileView | string): Promise<never> {
+    const { memory } = this.surroundings;
+    // The type follows from the argument.
+    if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
+    return (await this.storedFiles.stream(
+      this.dispatch,
+      typeof what === "string" ? what : what.id,
+    )) as never;
+  }
+
+  async generate(given: GenerateOptions = {}): Promise<never> {
+    const { tools: own, workspace } = this.definition;
+    const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, this.definition);
+    const options = tools === undefined ? given : { tools, ...given };
+    return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () =>
+      this.prompt(options.values, options),
+    );
+  }
+
+  private async generateWith(options: GenerateOptions, prompt: () => string): Promise<never> {
+    this.randomness.beginBranch("generate");
+    // The type follows from the schema, which has been checked.
+    return (await this.models.generate(options, prompt)) as never;
+  }
+
+  async embed(text: string): Promise<Float32Array> {
+    this.callEffects("embed");
+    return this.models.embed(text);
+  }
+
+  private forJudge(options: GenerateOptions): GenerateOptions {
+    const { joins } = this.dispatch;
+    const { schema } = options;
+    if (joins?.aggregate !== "judge" || schema === undefined || !isSchema(schema)) return options;
+    return { ...options, schema: createChoiceSchema(schema, joins.agents, () => this.answers()) };
+  }
+
+  model(model?: AnyModel, options?: PickOptions): LanguageModelV4 {
+    return this.models.recorded(model, options);
+  }
+
+  tools<T extends ToolGroup>(tools: T): T {
+    return this.models.tools(tools);
+  }
+
+  async mcp(server: McpServer): Promise<ServerTools> {
+    this.randomness.beginBranch("mcp");
+    return (await this.servers.tools(server)) as ServerTools;
+  }
+
+  emit(delta: string): void {
+    this.live.emitOwnText(delta);
+  }
+
+  show(name: string, data: unknown, options: ShowOptions = {}): void {
+    this.live.show(name, data, options);
+  }
+
+  get writer(): Turn["writer"] {
+    this.writerMade ??= createPageWriter(this);
+    return this.writerMade;
+  }
+
+  /** @param handsOff what the step has returned */
+  warnOfTraps(handsOff: boolean): void {
+    this.modelsMade?.warnOfSkippedCalls();
+    const { warned } = this.surroundings;
+    const askedModel =
+      this.modelsMade?.hasAsked === true &&
+      this.loop === undefined &&
+      this.dispatch.scored === undefined;
+    for (const warning of this.traps.warnings(this.dispatch, { askedModel, handsOff })) {
+      const key = `${this.agent} ${warning}`;
+      if (!warned.has(key)) this.log.warn(warning);
+      warned.add(key);
+    }
+  }
+
+  handoff(options: HandoffOptions): HandoffResult {
+    this.traps.madeHandoff();
+    this.checkNames("handoff", options);
+    if (options?.input !== undefined && (this.dispatch.level ?? 0) < HANDOFF_INPUT_LEVEL) {
+      throw new TriadError(
+        "TRIAD_NOT_AVAILABLE",
+        "A hand-off can pass an `input` once every coordinator of the cluster runs this version (see `triad level`).",
+      );
+    }
+    return createHandoffResult(options);
+  }
+
+  finish(options: ResultOptions = {}): FinishResult {
+    this.checkNames("finish", options);
+    return createFinishResult(options);
+  }
+
+  async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {
+    // The type follows from the schema, which has been checked.
+    return (await this.trackCall(callAgent(callee, options, this.callPorts("call")))) as never;
+  }
+
+  async fanOut(
+    calls: readonly FanOutCall[],
+    options: FanOutOptions & Typed<unknown> = {},
+  ): Promise<never> {
+    // The type follows from the options.
+    return (await this.trackCall(fanOut(calls, options, this.callPorts("fanOut")))) as never;
+  }
+
+  private trackCall<T>(call: Promise<T>): Promise<T> {
+    const forget = (): void => void this.openCalls.delete(call);
+    this.openCalls.set(call, this.effects.delivered.waits);
+    // The caller gets the same promise, and with it the error.
+    call.then(forget, forget);
+    return call;
+  }
+
+  /** If the step has got the result of another wait since, the call may have lost a race. */
+  warnOfUnawaitedCalls(): void {
+    if (![...this.openCalls.values()].includes(this.effectsSoFar?.delivered.waits ?? 0)) return;
+    this.log.warn(
+      "the step has ended without awaiting a `turn.call` or `turn.fanOut`, so that subagent is cancelled. For work in the background, submit a task of its own (docs/agents/workflows.md#run-a-job-in-the-background)",
+    );
+  }
+
+  private callPorts(what: string): CallPorts {
+    const { definition, dispatch } = this;
+    // A round records this with its model's answer.
+    const showsCalls = definition.show?.calls && definition.instructed !== "rounds";
+    if (showsCalls && this.callCount === undefined && !holdsText(definition, dispatch))
+      this.effects.note(SHOW_CALLS_NOTE, () => true);
+    this.callCount ??= { planned: 0 };
+    return {
+      callCount: this.callCount,
+      defaults: this.defaults,
+      countOtherEffects: () => this.effects.otherEffects,
+      journal: this.callEffects(what),
+      facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
+      remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.stepSignal),
+      signal: () => this.stepSignal,
+      pauseClock: () => this.models.clock.pause(),
+    };
+  }
+}

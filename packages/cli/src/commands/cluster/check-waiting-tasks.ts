@@ -1,0 +1,76 @@
+/**
+ * The process that `triad deploy --check` starts (deploy-check/check-process.ts). It loads the new
+ * code, replays the waiting steps page by page, and sends the report to its parent.
+ */
+import { pathToFileURL } from "node:url";
+import { loadForCheck } from "@triad/agent-worker/replay";
+import { TriadClient } from "@triad/client";
+import type { WaitingStepPage } from "@triad/protocol/internal";
+import { messageOf, plural, TriadError, whole } from "@triad/protocol/words";
+import type { CheckMessage } from "../../deploy-check/check-process.ts";
+import { type CheckReport, CheckReportBuilder } from "../../deploy-check/check-report.ts";
+import { apiToken } from "../../settings/configuration.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import type { Say } from "../../terminal/progress.ts";
+import { resolveTriadFromHere } from "./check-team.ts";
+
+const PROGRESS_MS = 1_000;
+
+export async function runCheckWaitingTasks(team: string, urls: readonly string[]): Promise<number> {
+  if (process.send === undefined)
+    throw new TriadError("TRIAD_USAGE", "this command is internal; run `triad deploy --check`");
+  const send = (message: CheckMessage): Promise<unknown> =>
+    new Promise((resolve) => process.send?.(message, resolve));
+  process.once("disconnect", () => process.exit(EXIT.failed));
+  // As in a worker, an error that a step leaves behind must not end the other steps.
+  for (const event of ["uncaughtException", "unhandledRejection"])
+    process.on(event, (error) => console.error(error));
+
+  let line = "loading the team";
+  const progress = setInterval(() => void send({ kind: "progress", line }), PROGRESS_MS);
+  try {
+    const report = await check(team, urls, (next) => {
+      line = next;
+    });
+    await send({ kind: "done", report });
+    return EXIT.done;
+  } catch (error) {
+    const code = error instanceof TriadError ? error.code : "TRIAD_INTERNAL";
+    await send({ kind: "failed", error: { code, message: messageOf(error) } });
+    return EXIT.failed;
+  } finally {
+    clearInterval(progress);
+  }
+}
+
+async function check(team: string, urls: readonly string[], say: Say): Promise<CheckReport> {
+  const token = apiToken();
+  const client = await TriadClient.connect({ urls, ...(token !== undefined && { token }) });
+  resolveTriadFromHere();
+  const code = await loadForCheck(pathToFileURL(team).href, (request) =>
+    client.readForWaitingStep(request),
+  );
+
+  const report = new CheckReportBuilder();
+  let covered = 0;
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const page = await readPage(client, after);
+    for (const forecast of await code.check(page.steps)) report.add(forecast);
+    covered += page.covered;
+    after = page.next;
+    say(`${whole(covered)} of ${plural(Math.max(covered, page.total), "open task")}`);
+  }
+  return report.build(code.version);
+}
+
+async function readPage(client: TriadClient, after: string): Promise<WaitingStepPage> {
+  try {
+    return (await client.waitingSteps(after)) as WaitingStepPage;
+  } catch (error) {
+    if (!(error instanceof TriadError) || error.code !== "TRIAD_ROUTE_NOT_FOUND") throw error;
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      "the check needs a coordinator of Triad 1.0.0 or later; upgrade the cluster first",
+    );
+  }
+}

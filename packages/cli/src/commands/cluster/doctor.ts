@@ -1,0 +1,191 @@
+/**
+ * `triad doctor`: checks this machine and its cluster, and says for each problem what to do. Exits
+ * with 1 if a check fails. Changes nothing.
+ */
+import { messageOf } from "@triad/protocol/words";
+import { ClusterFiles } from "../../cluster/cluster-files.ts";
+import { withLogs } from "../../cluster/known-logs.ts";
+import { natsUrlFor, readPlan } from "../../cluster/plan.ts";
+import { runningProcesses } from "../../cluster/stop-cluster.ts";
+import { checkBinary, checkServers } from "../../doctor/bus.ts";
+import { judgeCluster, lookAt } from "../../doctor/cluster.ts";
+import { checkDisk } from "../../doctor/disk.ts";
+import { type Finding, fail, ok } from "../../doctor/finding.ts";
+import {
+  checkClock,
+  checkMemory,
+  checkOpenFiles,
+  checkPorts,
+  checkProcessors,
+} from "../../doctor/machine.ts";
+import { checkRuntime } from "../../doctor/runtime.ts";
+import { withOwnCredentials } from "../../nats/own-credentials.ts";
+import { isLockHeld } from "../../processes/process-lock.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import { coordinators, dataDir, host, http, nats, portOf, url } from "../../settings/settings.ts";
+import { readState } from "../../supervisor/state-file.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json, type Style, styled } from "../../terminal/output.ts";
+
+export interface DoctorFlags {
+  readonly nats?: string;
+  readonly dataDir?: string;
+  readonly url?: string;
+  readonly http?: string;
+  readonly json?: boolean;
+}
+
+export async function runDoctor(flags: DoctorFlags): Promise<number> {
+  const { json: asJson, ...given } = flags;
+  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const settings = resolveSettings({ nats, dataDir, url, http, host, coordinators }, layers);
+  const files = new ClusterFiles(settings.dataDir);
+  const seen = lookAround(files, settings.url);
+  const [servers, clock, cluster, ports] = await Promise.all([
+    settings.nats !== undefined
+      ? checkServers(
+          await withOwnCredentials(settings.nats, "client", settings.dataDir),
+          "from your settings",
+        )
+      : seen.natsUrl !== undefined
+        ? checkServers(seen.natsUrl, "the cluster's own")
+        : [checkBinary()],
+    checkClock(),
+    checkCluster(seen, files),
+    seen.running || isLockHeld(files.lockFile)
+      ? ok("ports", "the running cluster uses its ports")
+      : checkPorts(settings.host, portsOf(settings, seen)),
+  ]);
+  // The disk check runs after the network checks: its syncs block this process, which would look
+  // like a slow network.
+  const findings = [
+    checkRuntime(),
+    ...servers,
+    ...checkDisk(settings.dataDir),
+    clock,
+    checkOpenFiles(),
+    checkMemory(),
+    checkProcessors(),
+    ports,
+    ...cluster,
+  ];
+  return report(
+    findings.filter((finding) => finding !== undefined),
+    asJson === true,
+  );
+}
+
+/** Where a cluster may be. Nothing has been asked over the network yet. */
+interface Seen {
+  readonly urls: readonly string[];
+  /** The user gave the address, so a coordinator should answer there. */
+  readonly named: boolean;
+  /** Processes of the data directory's cluster run on this machine. */
+  readonly running: boolean;
+  /**
+   * No process runs, but the state file is still there, which `down` would have removed: the
+   * cluster crashed.
+   */
+  readonly died: boolean;
+  readonly natsUrl?: string;
+  readonly problem?: string;
+}
+
+function lookAround(files: ClusterFiles, named: string | undefined): Seen {
+  try {
+    const running = runningProcesses(files).length > 0;
+    const urls =
+      named !== undefined
+        ? [named]
+        : (files.readIdentity()?.coordinators.map((one) => one.http) ?? []);
+    const died = !running && readState(files.stateFile) !== undefined;
+    return {
+      urls,
+      named: named !== undefined,
+      running,
+      died,
+      ...(running ? { natsUrl: natsUrlFor(readPlan(files), "client") } : {}),
+    };
+  } catch (error) {
+    return {
+      urls: named === undefined ? [] : [named],
+      named: named !== undefined,
+      running: false,
+      died: false,
+      problem: messageOf(error),
+    };
+  }
+}
+
+const HTTP_DEFAULT = 7_070;
+const COORDINATORS_DEFAULT = 3;
+
+function portsOf(
+  settings: { readonly http: number | undefined; readonly coordinators: number | undefined },
+  { urls, named }: Seen,
+): number[] {
+  if (settings.http === undefined && !named && urls.length > 0) return urls.map(portOf);
+  return Array.from(
+    { length: settings.coordinators ?? COORDINATORS_DEFAULT },
+    (_, index) => (settings.http ?? HTTP_DEFAULT) + index,
+  );
+}
+
+const DOWN = "the cluster is stopped; `triad up` starts it";
+const DIED =
+  "the cluster's processes ended without `triad down`, for example because the machine stopped or ran out of memory";
+
+async function checkCluster(
+  { urls, named, running, died, problem }: Seen,
+  files: ClusterFiles,
+): Promise<Finding[]> {
+  if (problem !== undefined) return [fail("cluster", problem, "choose another --data-dir")];
+  if (urls.length === 0)
+    return [ok("cluster", "no cluster was started here yet; `triad up` starts one")];
+  const token = apiToken();
+  let looks = await Promise.all(urls.map((one) => lookAt(one, token)));
+  // If the user named only one coordinator, it knows the addresses of the others.
+  const [known] = looks;
+  if (looks.length === 1 && known?.view !== undefined && known.view.coordinators.length > 1)
+    looks = await Promise.all(known.view.coordinators.map((one) => lookAt(one.http, token)));
+  if (!running && looks.every(({ problem: silent }) => silent !== undefined) && !named)
+    return [
+      died
+        ? fail(
+            "cluster",
+            DIED,
+            "run `triad up` to start it again; everything it had accepted is kept",
+          )
+        : ok("cluster", DOWN),
+    ];
+  return judgeCluster(
+    looks.map((look) =>
+      look.view === undefined ? look : { ...look, view: withLogs(look.view, files) },
+    ),
+  );
+}
+
+const STYLES: Readonly<Record<Finding["status"], Style>> = {
+  ok: "green",
+  warn: "yellow",
+  fail: "red",
+};
+
+function report(findings: readonly Finding[], asJson: boolean): number {
+  const count = (status: Finding["status"]): number =>
+    findings.filter((finding) => finding.status === status).length;
+  const failed = count("fail");
+  if (asJson)
+    json({ ok: failed === 0, warnings: count("warn"), failures: failed, checks: findings });
+  else {
+    const width = Math.max(...findings.map(({ check }) => check.length));
+    for (const { status, check, found, advice } of findings) {
+      data(`${styled(STYLES[status], status.padEnd(4))}  ${check.padEnd(width)}  ${found}`);
+      if (advice !== undefined) data(`${" ".repeat(width + 8)}→ ${advice}`);
+    }
+    data(
+      `\n${findings.length} checks: ${count("ok")} ok, ${count("warn")} to look at, ${failed} failed`,
+    );
+  }
+  return failed === 0 ? EXIT.done : EXIT.failed;
+}

@@ -1,0 +1,190 @@
+/**
+ * `triad restart`: restarts the cluster's processes one by one and waits for each replacement,
+ * while work continues. With `--from-here`, they run this installation afterwards. That is how you
+ * upgrade.
+ */
+import { resolve } from "node:path";
+import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
+import { ClusterFiles } from "../../cluster/cluster-files.ts";
+import { type Draining, drainWorkers, noteCut } from "../../cluster/drain.ts";
+import { type ClusterPlan, readPlan } from "../../cluster/plan.ts";
+import { clusterView, coordinatorReady, isSendingSnapshot } from "../../cluster/readiness.ts";
+import { replaceSupervisor } from "../../cluster/replace-supervisor.ts";
+import { isAlive, type ProcessIdentity, signal } from "../../processes/process-identity.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import { dataDir, drain, team } from "../../settings/settings.ts";
+import { type ChildState, readState } from "../../supervisor/state-file.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json } from "../../terminal/output.ts";
+import { withProgress } from "../../terminal/progress.ts";
+
+/** Without the time of a drain. A start with a large state takes long. */
+const REPLACE_MS_MAX = 120_000;
+const POLL_MS = 100;
+
+interface Restarted {
+  readonly name: string;
+  readonly pid: number;
+  /** The steps that the process before it had to cut. */
+  readonly cut: number;
+}
+
+export async function runRestart(
+  names: readonly string[],
+  flags: {
+    readonly dataDir?: string;
+    readonly drain?: string;
+    readonly json?: boolean;
+    readonly fromHere?: boolean;
+    readonly team?: string;
+  },
+): Promise<number> {
+  const { json: asJson, fromHere, ...given } = flags;
+  if (flags.team !== undefined && fromHere !== true)
+    throw new TriadError("TRIAD_USAGE", "--team goes only with --from-here");
+  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const settings = resolveSettings({ dataDir, drain }, layers);
+  const files = new ClusterFiles(settings.dataDir);
+  const children = childrenOf(files);
+  const unknown = names.filter((name) => !children.some((child) => child.name === name));
+  if (unknown.length > 0) {
+    const known = children.map(({ name }) => name).join(", ");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `this cluster has no process named ${unknown.join(", ")}; its processes are ${known}`,
+    );
+  }
+  const chosen =
+    names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
+  const plan = readPlan(files);
+  await assertServed(plan);
+  if (fromHere === true)
+    await replaceSupervisor(files, resolveSettings({ team }, layers).team ?? resolve("team.ts"));
+  const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
+  const restarted = await withProgress(
+    `restarting ${chosen.length} processes, one at a time`,
+    async (say) => {
+      const done: Restarted[] = [];
+      for (const child of await inOrder(chosen, plan))
+        done.push(await replace(child, plan, { files, drainMs, say }));
+      return done;
+    },
+  );
+  const cut = restarted.reduce((sum, one) => sum + one.cut, 0);
+  noteCut(cut, drainMs);
+  if (asJson === true) json({ restarted: restarted.map(({ name, pid }) => ({ name, pid })), cut });
+  else data(`restarted ${restarted.map(({ name, pid }) => `${name} (${pid})`).join(", ")}`);
+  return EXIT.done;
+}
+
+/**
+ * Coordinators and workers only: nats-server has its own version, so an upgrade of Triad does not
+ * restart it.
+ */
+function childrenOf(files: ClusterFiles): readonly ChildState[] {
+  const state = readState(files.stateFile);
+  if (state === undefined || !isAlive(state.supervisor)) {
+    throw new TriadError(
+      "TRIAD_CLUSTER_UNREACHABLE",
+      `no cluster started by \`triad up\` is running in ${files.dataDir}`,
+    );
+  }
+  return state.children.filter(
+    ({ kind, stopping, surplus }) => kind !== "nats" && !stopping && surplus !== true,
+  );
+}
+
+/** A process of this version would not work with the others, so none is stopped. */
+async function assertServed(plan: ClusterPlan): Promise<void> {
+  const views = await Promise.all(
+    plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())),
+  );
+  const levels = views.flatMap((view) =>
+    view === undefined || view.leader === null ? [] : [view.level ?? 0],
+  );
+  const level = Math.max(...levels);
+  if (levels.length === 0 || level >= SERVED_LEVEL_MIN) return;
+  const message = `the cluster is at feature level ${level}, and this version can join it only from level ${SERVED_LEVEL_MIN} on; nothing was restarted. Stop it once with \`triad down\`, then run \`triad up\`. To upgrade without a pause, go one release at a time`;
+  throw new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN });
+}
+
+/**
+ * Coordinators first, because workers of the previous version can talk to them. The leader last of
+ * these, so that leadership moves only once.
+ */
+async function inOrder(
+  children: readonly ChildState[],
+  plan: ClusterPlan,
+): Promise<readonly ChildState[]> {
+  let leader: string | null = null;
+  for (const { http } of plan.identity.coordinators)
+    leader ??= (await clusterView(http, apiToken()))?.leader ?? null;
+  const rank = ({ kind, name }: ChildState): number =>
+    kind === "worker" ? 2 : name === leader ? 1 : 0;
+  return children.toSorted((a, b) => rank(a) - rank(b));
+}
+
+async function replace(
+  child: ChildState,
+  plan: ClusterPlan,
+  draining: Draining,
+): Promise<Restarted> {
+  const { files, say } = draining;
+  const workers = new Set(
+    childrenOf(files).flatMap(({ kind, process }) =>
+      kind === "worker" && process !== undefined ? [process.pid] : [],
+    ),
+  );
+  say(`stopping ${child.name}`);
+  let cut = 0;
+  if (child.process !== undefined && child.kind === "worker")
+    cut = await drainWorkers([child.process], draining);
+  else if (child.process !== undefined) signal(child.process, "SIGTERM");
+  const until = performance.now() + REPLACE_MS_MAX;
+  for (;;) {
+    const started = successorOf(child, childrenOf(files), workers);
+    if (started?.process !== undefined && (await isReady(child, started.process, plan)))
+      return { name: started.name, pid: started.process.pid, cut };
+    if (performance.now() > until && !isSendingSnapshot(files, plan.identity.coordinators)) {
+      const message = `${child.name} was not replaced within ${REPLACE_MS_MAX / 1_000} s; the remaining processes were not restarted (log: ${child.logFile})`;
+      throw new TriadError("TRIAD_UP_FAILED", message);
+    }
+    say(started === undefined ? `stopping ${child.name}` : `starting ${started.name}`);
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}
+
+/**
+ * A coordinator comes back under its own name. A drained worker is replaced by one with a new name.
+ */
+function successorOf(
+  child: ChildState,
+  now: readonly ChildState[],
+  workersBefore: ReadonlySet<number>,
+): ChildState | undefined {
+  if (child.kind === "worker")
+    return now.find(
+      ({ kind, process }) =>
+        kind === "worker" && process !== undefined && !workersBefore.has(process.pid),
+    );
+  return now.find(
+    ({ name, process }) =>
+      name === child.name && process !== undefined && process.pid !== child.process?.pid,
+  );
+}
+
+async function isReady(
+  child: ChildState,
+  { pid }: ProcessIdentity,
+  plan: ClusterPlan,
+): Promise<boolean> {
+  const token = apiToken();
+  const own = plan.identity.coordinators.find(({ id }) => id === child.name);
+  if (own !== undefined) return coordinatorReady(own.http, token);
+  for (const { http } of plan.identity.coordinators) {
+    const view = await clusterView(http, token);
+    if (view !== undefined)
+      return view.workers.some((worker) => worker.pid === pid && worker.state === "up");
+  }
+  return false;
+}

@@ -1,0 +1,272 @@
+/**
+ * `triad up`: checks, starts and watches a cluster, in the background with --detach or in the
+ * foreground until Ctrl-C.
+ */
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { DRAIN_MS, TriadError } from "@triad/protocol/words";
+import { addCoordinators } from "../../cluster/add-coordinators.ts";
+import { ClusterFiles } from "../../cluster/cluster-files.ts";
+import { noteCut } from "../../cluster/drain.ts";
+import { keepCode, noteWanted } from "../../cluster/kept-versions.ts";
+import { type Launched, launch } from "../../cluster/launch.ts";
+import { type ClusterPlan, countWorkers, natsUrlFor } from "../../cluster/plan.ts";
+import {
+  COORDINATORS_DEFAULT,
+  HTTP_DEFAULT,
+  preflight,
+  refuseRunning,
+  type UpSettings,
+} from "../../cluster/preflight.ts";
+import { stopCluster } from "../../cluster/stop-cluster.ts";
+import { takeUpLock } from "../../cluster/up-lock.ts";
+import { shownNatsUrl } from "../../nats/nats-probe.ts";
+import { apiToken, readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import { unreadEnvFile } from "../../settings/env-file.ts";
+import * as settings from "../../settings/settings.ts";
+import { readState, type SupervisorState } from "../../supervisor/state-file.ts";
+import { EXIT, errorLine, exitCodeOf } from "../../terminal/exit-code.ts";
+import { data, json, note } from "../../terminal/output.ts";
+import { withProgress } from "../../terminal/progress.ts";
+import { outliveReaders } from "../../terminal/readers.ts";
+
+export interface UpFlags {
+  readonly envFile?: readonly string[];
+  readonly team?: string;
+  readonly host?: string;
+  readonly coordinators?: string;
+  readonly workers?: string;
+  readonly pools?: string;
+  readonly threads?: string;
+  readonly http?: string;
+  readonly dataDir?: string;
+  readonly from?: string;
+  readonly nats?: string;
+  readonly retention?: string;
+  readonly keyTtl?: string;
+  readonly holdLevel?: boolean;
+  readonly queueWait?: string;
+  readonly drain?: string;
+  readonly detach?: boolean;
+  readonly json?: boolean;
+}
+
+/** The shell's exit code for a program that Ctrl-C ended. */
+const EXIT_INTERRUPTED = 130;
+/**
+ * From this number on, the kernel picks ports for outgoing connections and for a `startTriad`
+ * without a port.
+ */
+const KERNEL_PORTS = 32_768;
+
+/** Refuses data whose level can't be held, before anything in its folder is changed. */
+async function assertHoldable(files: ClusterFiles): Promise<void> {
+  const { assertServed } = await import("@triad/coordinator/main");
+  for (const { id } of files.readIdentity()?.coordinators ?? [])
+    assertServed({ dataDir: files.storeFolder(id), holdLevel: true });
+}
+
+export async function runUp(flags: UpFlags): Promise<number> {
+  const { files, token, grown, ...wanted } = await settingsOf(flags);
+  if (flags.envFile === undefined) for (const line of unreadEnvFile(".env")) note(line);
+  if (wanted.holdLevel) await assertHoldable(files);
+  const { kept, ...checked } = await preflight({ ...wanted, token }, files);
+  let { plan } = checked;
+  using interrupted = interruptions();
+  let launched: Launched;
+  {
+    using _lock = takeUpLock(files.lockFile);
+    // Must come before the `try`: its error handling stops the cluster, which may be another
+    // command's.
+    refuseRunning(files);
+    try {
+      keepCode(files, kept);
+      noteWanted(files, kept.version);
+      launched = await withProgress(
+        `starting ${counted(plan.identity.coordinators.length, "coordinator")} and ${counted(countWorkers(plan), "worker")}`,
+        (say) => launch(plan, files, { token, signal: interrupted.signal, say }),
+      );
+      if (plan.identity.coordinators.length < grown) {
+        plan = await withProgress(`adding coordinators until there are ${grown}`, (say) =>
+          addCoordinators(grown, plan, files, { token, signal: interrupted.signal, say }),
+        );
+        launched = { ...launched, state: readState(files.stateFile) ?? launched.state };
+      }
+    } catch (error) {
+      await stopCluster(files, note);
+      if (interrupted.signal.aborted) return EXIT_INTERRUPTED;
+      throw error instanceof TriadError
+        ? error
+        : new TriadError(
+            "TRIAD_UP_FAILED",
+            `${String(error)} (log: ${files.logFile("supervisor")})`,
+            undefined,
+            { cause: error },
+          );
+    }
+  }
+  // The supervisor runs on its own. If a closed stdout ended this process, nobody would stop the
+  // cluster.
+  if (flags.detach !== true) outliveReaders();
+  if (lostToken(files, token))
+    note(
+      "warning: this cluster required a token before, and now every user of this machine can use its API; set TRIAD_API_TOKEN to require one",
+    );
+  for (const why of launched.absent)
+    note(`warning: the cluster runs without one of its coordinators: ${why}`);
+  if (launched.absent.length > 0)
+    note("`triad coordinators replace ID` replaces it with a new one");
+  if (flags.json === true) json(report(plan, files, launched.state));
+  else
+    data(
+      `cluster ${plan.identity.cluster} is up: ${plan.identity.coordinators.map(({ http }) => http).join(" ")}`,
+    );
+  if (flags.detach === true) return EXIT.done;
+  const { followCluster } = await import("../../cluster/follow-cluster.ts");
+  note("press Ctrl-C to stop it");
+  const how = await followCluster(plan, files, { token, signal: interrupted.signal });
+  if (how === "interrupted") {
+    let cut = 0;
+    await withProgress("stopping", (say) => stopCluster(files, say, (steps) => (cut = steps)));
+    noteCut(cut, DRAIN_MS);
+    return EXIT.done;
+  }
+  if (how === "down") return EXIT.done;
+  const lost = new TriadError(
+    "TRIAD_UP_FAILED",
+    `the supervisor died; \`triad down --data-dir "${files.dataDir}"\` stops the remaining processes (log: ${files.logFile("supervisor")})`,
+  );
+  note(errorLine(lost));
+  return exitCodeOf(lost);
+}
+
+/**
+ * Remembers whether this start requires a token. Returns true if the last one did, and this one
+ * does not.
+ */
+function lostToken(files: ClusterFiles, token: string | undefined): boolean {
+  const had = existsSync(files.securedFile);
+  if (token === undefined) rmSync(files.securedFile, { force: true });
+  else writeFileSync(files.securedFile, "");
+  return had && token === undefined;
+}
+
+interface Settings extends UpSettings {
+  readonly files: ClusterFiles;
+  /** With --from: the number of coordinators to reach. */
+  readonly grown: number;
+}
+
+async function settingsOf(flags: UpFlags): Promise<Settings> {
+  const { detach: _detach, json: _json, from, ...given } = flags;
+  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const {
+    team,
+    host,
+    coordinators,
+    workers,
+    threads,
+    http,
+    dataDir,
+    nats,
+    retention,
+    keyTtl,
+    holdLevel,
+    queueWait,
+    drain,
+  } = settings;
+  const values = resolveSettings(
+    {
+      team,
+      host,
+      coordinators,
+      workers,
+      pools: settings.pools,
+      threads,
+      http,
+      dataDir,
+      nats,
+      retention,
+      keyTtl,
+      holdLevel,
+      queueWait,
+      drain,
+    },
+    layers,
+  );
+  const file = values.team ?? settings.defaultTeamFile();
+  if (file === undefined)
+    throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
+  const settled = { ...values, team: file, token: apiToken(), grown: 0 };
+  if (from === undefined) return { ...settled, files: new ClusterFiles(values.dataDir) };
+  if (flags.dataDir !== undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--from can't be combined with --data-dir: the cluster keeps its data in the folder given with --from",
+    );
+  return { ...settled, ...settingsFrom(from, values) };
+}
+
+/** With --from, the cluster starts with the folder's own coordinators; others are added later. */
+function settingsFrom(
+  from: string,
+  { coordinators, http }: Pick<UpSettings, "coordinators" | "http">,
+): Pick<Settings, "files" | "grown" | "coordinators" | "http"> {
+  const folder = settings.dataDir.parse(from);
+  if (!folder.ok) throw new TriadError("TRIAD_USAGE", `--from ${folder.problem}`);
+  const files = new ClusterFiles(folder.value);
+  const known = files.readIdentity();
+  if (known === undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--from ${from} contains no data of \`triad dev\` or \`startTriad\``,
+    );
+  // Reports a process that uses the folder, before its port is reported as taken.
+  takeUpLock(files.lockFile)[Symbol.dispose]();
+  const port = settings.portOf(known.coordinators[0]?.http ?? "");
+  return {
+    files,
+    grown: coordinators ?? COORDINATORS_DEFAULT,
+    coordinators: undefined,
+    http: http ?? (port < KERNEL_PORTS ? undefined : HTTP_DEFAULT),
+  };
+}
+
+const counted = (count: number, what: string): string =>
+  `${count} ${what}${count === 1 ? "" : "s"}`;
+
+/** The output of `--json`; its fields are a public contract. */
+function report(plan: ClusterPlan, files: ClusterFiles, state: SupervisorState): object {
+  const pids = (kind: string): number[] =>
+    state.children.flatMap((child) =>
+      child.kind === kind && child.process !== undefined ? [child.process.pid] : [],
+    );
+  return {
+    cluster: plan.identity.cluster,
+    // The URL includes the credentials, so that programs can connect with it.
+    nats: plan.natsServer === undefined ? shownNatsUrl(plan.natsUrl) : natsUrlFor(plan, "owner"),
+    http: plan.identity.coordinators.map(({ http }) => http),
+    dataDir: files.dataDir,
+    pids: {
+      supervisor: state.supervisor.pid,
+      nats: pids("nats")[0] ?? null,
+      coordinators: pids("coordinator"),
+      workers: pids("worker"),
+    },
+  };
+}
+
+/**
+ * The first signal requests a clean end. Further signals are caught and ignored while that goes on.
+ */
+function interruptions(): Disposable & { readonly signal: AbortSignal } {
+  const controller = new AbortController();
+  const names = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+  const hear = (): void => controller.abort();
+  for (const name of names) process.on(name, hear);
+  return {
+    signal: controller.signal,
+    [Symbol.dispose]: () => {
+      for (const name of names) process.off(name, hear);
+    },
+  };
+}

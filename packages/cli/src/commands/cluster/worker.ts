@@ -1,0 +1,103 @@
+/**
+ * `triad worker`: runs one worker in the foreground. This file reads the flags; @triad/agent-worker
+ * does the work.
+ */
+import { randomBytes } from "node:crypto";
+import { isToken, TriadError } from "@triad/protocol/words";
+import { CODE_FILE, isSupervised } from "../../cluster/cluster-children.ts";
+import { readKept } from "../../cluster/kept-versions.ts";
+import { withOwnCredentials } from "../../nats/own-credentials.ts";
+import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import {
+  defaultTeamFile,
+  drain,
+  logLevel,
+  nats,
+  skipModelCheck,
+  team,
+  threads,
+} from "../../settings/settings.ts";
+import { parsePart } from "../../settings/values.ts";
+import { workerHost, workerPools, workerPort } from "../../settings/worker-settings.ts";
+import { supervisedExitCodeOf, withFinalExit } from "../../terminal/exit-code.ts";
+
+export interface WorkerFlags {
+  readonly nats?: string;
+  readonly team?: string;
+  readonly id?: string;
+  readonly cluster?: string;
+  readonly threads?: string;
+  readonly httpHost?: string;
+  readonly httpPort?: string;
+  readonly logLevel?: string;
+  readonly share?: string;
+  readonly pool?: string;
+  readonly skipModelCheck?: boolean;
+  readonly drain?: string;
+}
+
+export function runWorker(flags: WorkerFlags): Promise<number> {
+  return withFinalExit(isSupervised("worker"), () => work(flags));
+}
+
+async function work(flags: WorkerFlags): Promise<number> {
+  const layers = {
+    flags: { ...flags },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
+  const settings = resolveSettings(
+    {
+      nats,
+      team,
+      threads,
+      httpHost: workerHost,
+      httpPort: workerPort,
+      pool: workerPools,
+      drain,
+      skipModelCheck,
+      logLevel,
+    },
+    layers,
+  );
+  if (settings.nats === undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--nats is required: the nats-server of the cluster to join (or TRIAD_NATS_URL)",
+    );
+  const teamFile = settings.team ?? defaultTeamFile();
+  if (teamFile === undefined)
+    throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
+  const id = flags.id ?? `w-${randomBytes(4).toString("hex")}`;
+  for (const [flag, word] of [
+    ["--id", id],
+    ["--cluster", flags.cluster],
+  ] as const) {
+    if (word !== undefined && !isToken(word))
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `${flag} must consist of at most 64 letters, digits, - and _, not "${word}"`,
+      );
+  }
+  const share = flags.share === undefined ? undefined : parsePart(flags.share);
+  if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
+  const kept = isSupervised("worker") ? readKept(process.env[CODE_FILE] ?? "") : undefined;
+  const { runWorkerProcess } = await import("@triad/agent-worker/main");
+  const options = {
+    nats: await withOwnCredentials(settings.nats, "worker"),
+    team: teamFile,
+    id,
+    log: settings.logLevel,
+    skipModelCheck: settings.skipModelCheck,
+    http: { host: settings.httpHost, port: settings.httpPort },
+    ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
+    ...(settings.threads === undefined ? {} : { threads: settings.threads }),
+    ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
+    ...(settings.pool && { pools: settings.pool }),
+    ...(share === undefined ? {} : { share: share.value }),
+    ...(kept === undefined ? {} : { code: kept.code }),
+  };
+  return isSupervised("worker")
+    ? runWorkerProcess(options, supervisedExitCodeOf)
+    : runWorkerProcess(options);
+}

@@ -1,0 +1,260 @@
+/**
+ * `triad backup FILE`: writes everything that a cluster has accepted to one file. The source is the
+ * running cluster, or the folders of a stopped one.
+ */
+import { existsSync, mkdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import type {
+  BackupContents,
+  BackupProgress,
+  CopiedFiles,
+  FileFault,
+} from "@triad/coordinator/backup";
+import { messageOf, plural, TriadError } from "@triad/protocol/words";
+import { downloadBackup, filesOfCluster, pauseRetention } from "../../backups/cluster-source.ts";
+import { findKey, writeKeyFile } from "../../backups/context-key-copy.ts";
+import { ClusterFiles } from "../../cluster/cluster-files.ts";
+import { refuseRunning } from "../../cluster/preflight.ts";
+import { clusterUrls } from "../../connection/connect.ts";
+import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import { dataDir } from "../../settings/settings.ts";
+import { parsePath } from "../../settings/values.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json, note } from "../../terminal/output.ts";
+import { throttleProgress, withProgress } from "../../terminal/progress.ts";
+
+export interface BackupFlags {
+  readonly url?: string;
+  readonly dataDir?: string;
+  readonly from?: string;
+  readonly files?: string;
+  readonly contextKey?: string;
+  readonly json?: boolean;
+}
+
+interface CheckedFiles extends CopiedFiles {
+  readonly faults: readonly FileFault[];
+}
+
+/** A running cluster, or the folder of a stopped one. */
+type Origin = { readonly urls: readonly string[] } | { readonly from: string };
+
+export async function runBackup(word: string, flags: BackupFlags): Promise<number> {
+  const file = pathOf("FILE", word);
+  const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
+  const keyFile =
+    flags.contextKey === undefined ? undefined : pathOf("--context-key", flags.contextKey);
+  const origin = await originOf(flags);
+  using _pause =
+    folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
+  const contents = await withProgress(`writing ${file}`, (say) =>
+    "urls" in origin
+      ? fromCluster(file, origin.urls, progressOf(say))
+      : fromFolder(file, origin.from, progressOf(say)),
+  );
+  const copied =
+    folder === undefined
+      ? undefined
+      : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
+  if (keyFile !== undefined) await copyKey(file, keyFile, flags);
+  else if (flags.json !== true) note(WITHOUT_KEY);
+  if (copied === undefined && flags.json !== true) note(WITHOUT_FILES);
+  reportBackup(file, contents, copied, flags.json === true);
+
+  const { faults = [], files = 0 } = copied ?? {};
+  const gone = faults.filter(({ problem }) => problem === "missing").length;
+  if (gone > 0) {
+    note(
+      `warning: ${gone} of ${files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
+    );
+  }
+  if (faults.length > gone) {
+    throw new TriadError(
+      "TRIAD_BACKUP_FAILED",
+      `${file} is written, but ${plural(faults.length - gone, "file")} could not be copied whole; run the command again, and if that does not help, upload them again`,
+    );
+  }
+  return EXIT.done;
+}
+
+const WITHOUT_KEY =
+  "a backup lacks context.key; if open tasks have a `runtimeContext`, keep that key too, or add --context-key FILE";
+
+/** No route gives the key away, so it must be on this machine. */
+async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Promise<void> {
+  const { countLockedInBackup } = await import("@triad/coordinator/backup");
+  const layers = {
+    flags: { dataDir: flags.dataDir },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
+  const key = findKey(
+    flags.from === undefined
+      ? [resolveSettings({ dataDir }, layers).dataDir]
+      : [flags.from, dirname(resolve(flags.from))],
+  );
+  if (key === undefined)
+    throw new TriadError(
+      "TRIAD_CONTEXT_KEY",
+      `${backup} is written, but no context.key was found; name the cluster's --data-dir, or set TRIAD_CONTEXT_KEY_FILE`,
+    );
+  writeKeyFile(keyFile, key);
+  const locked = await countLockedInBackup(backup, key);
+  note(
+    locked === 0
+      ? `${keyFile} has the cluster's context.key; keep it apart from the backup`
+      : `warning: the key in ${keyFile} does not open the \`runtimeContext\` of all open tasks (${locked} stay locked); is it this cluster's context.key?`,
+  );
+}
+
+async function originOf(flags: BackupFlags): Promise<Origin> {
+  if (flags.from === undefined) return { urls: await clusterUrls(flags) };
+  if (flags.url !== undefined || flags.dataDir !== undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--from reads the folder of a stopped cluster; it can't be combined with --url or --data-dir, which name a running one",
+    );
+  return { from: pathOf("--from", flags.from) };
+}
+
+async function takeFiles(file: string, origin: Origin, folder: string): Promise<CheckedFiles> {
+  const { backUpFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
+    "@triad/coordinator/backup"
+  );
+  try {
+    const source =
+      "urls" in origin
+        ? filesOfCluster(origin.urls)
+        : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    const named = await filesOfBackup(file);
+    const faults = await backUpFiles(named, source, folderStore(folder));
+    return { files: named.length, missingFiles: faults.length, faults };
+  } catch (cause) {
+    const message = `${file} is written, but ${folder} lacks some of its files: ${messageOf(cause)}`;
+    throw new TriadError("TRIAD_BACKUP_FAILED", message, { file, folder }, { cause });
+  }
+}
+
+/** @param from a data directory, or the folder of a coordinator in one */
+function filesFolderOf(from: string): string {
+  const own = new ClusterFiles(from).filesFolder;
+  return existsSync(own) || existsSync(join(from, "cluster.json"))
+    ? own
+    : new ClusterFiles(dirname(from)).filesFolder;
+}
+
+/** The folder of an existing backup's files. */
+export function findFilesFolder(word: string | undefined): string | undefined {
+  const folder = word === undefined ? undefined : pathOf("--files", word);
+  if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, {
+      file: folder,
+    });
+  }
+  return folder;
+}
+
+export function pathOf(name: string, word: string): string {
+  const parsed = parsePath(word);
+  if (!parsed.ok) throw new TriadError("TRIAD_USAGE", `${name} ${parsed.problem}`);
+  return resolve(parsed.value);
+}
+
+/** In a pipe, each update is a line, so there are few. */
+export function progressOf(say: (line: string) => void): Required<BackupProgress> {
+  const shown = process.stderr.isTTY ? say : throttleProgress(say);
+  return {
+    written: (bytes) => shown(`${megabytes(bytes)} written`),
+    checked: (bytes, size) => shown(`${megabytes(bytes)} of ${megabytes(size)} checked`),
+  };
+}
+
+export function megabytes(bytes: number): string {
+  return `${(bytes / 1e6).toFixed(1)} MB`;
+}
+
+async function fromCluster(
+  file: string,
+  urls: readonly string[],
+  progress: BackupProgress,
+): Promise<BackupContents> {
+  const { writeBackup } = await import("@triad/coordinator/backup");
+  return writeBackup(file, () => downloadBackup(urls), progress);
+}
+
+/**
+ * `from` is one coordinator's folder, or a whole cluster's. In that case the coordinator with the
+ * latest end of the log is used.
+ */
+async function fromFolder(
+  file: string,
+  from: string,
+  progress: BackupProgress,
+): Promise<BackupContents> {
+  const { backupFolder } = await import("@triad/coordinator/backup");
+  const [folder = from, ...others] = existsSync(join(from, "cluster.json"))
+    ? await foldersIn(new ClusterFiles(from))
+    : [from];
+  return backupFolder({ folder, others, file, http: addressesFor(folder), progress });
+}
+
+/** The readable folders, the one with the latest end of the log first. */
+async function foldersIn(files: ClusterFiles): Promise<readonly string[]> {
+  const { logEnd } = await import("@triad/coordinator/backup");
+  refuseRunning(files);
+  const coordinators = files.readIdentity()?.coordinators ?? [];
+  const found: { readonly folder: string; readonly term: number; readonly index: number }[] = [];
+  for (const { id } of coordinators) {
+    const folder = files.storeFolder(id);
+    try {
+      if (existsSync(join(folder, "identity.json"))) found.push({ folder, ...logEnd(folder) });
+      else note(`warning: ${id} is skipped: ${folder} holds no data`);
+    } catch (error) {
+      note(`warning: ${id} is skipped: ${messageOf(error)}`);
+    }
+  }
+  if (found.length === 0)
+    throw new TriadError(
+      "TRIAD_STORE_EMPTY",
+      `no coordinator's folder in ${files.dataDir} can be read`,
+    );
+  if (found.length * 2 <= coordinators.length)
+    note(
+      "warning: less than a majority of the coordinators can be read; the backup may lack the latest changes",
+    );
+  return found.sort((a, b) => b.term - a.term || b.index - a.index).map(({ folder }) => folder);
+}
+
+/** The addresses from the cluster.json beside the folder, if there is one. */
+function addressesFor(folder: string): readonly string[] {
+  const beside = new ClusterFiles(dirname(folder));
+  if (!existsSync(beside.clusterFile)) return [];
+  return beside.readIdentity()?.coordinators.map(({ http }) => http) ?? [];
+}
+
+const WITHOUT_FILES = "a backup has no uploaded files; if tasks have any, add --files DIR";
+
+export function reportBackup(
+  file: string,
+  contents: BackupContents,
+  copied: CheckedFiles | undefined,
+  asJson: boolean,
+): void {
+  const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
+  const bytes = state.bytes + chunks.bytes;
+  if (missingChunks > 0)
+    note(
+      `warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`,
+    );
+  for (const { id, object, problem, reason } of copied?.faults ?? []) {
+    note(`the file ${id} (stored as ${object}) is ${problem}${reason ? `: ${reason}` : ""}`);
+  }
+  const files = copied === undefined ? "" : `, and ${copied.files - copied.missingFiles} files`;
+  if (asJson)
+    json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });
+  else
+    data(
+      `${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(bytes)}${files}`,
+    );
+}

@@ -1,0 +1,265 @@
+/**
+ * `triad data export` and `triad data delete`: everything about a user or a conversation, with the
+ * tasks that agents called.
+ */
+import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
+import {
+  type ConversationView,
+  idIn,
+  isSpace,
+  type ListedFile,
+  plural,
+  type ScheduleView,
+  spaceOf,
+  TriadError,
+} from "@triad/protocol/words";
+import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
+import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../../tasks/open-tasks.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json, jsonLine, note } from "../../terminal/output.ts";
+import { eachTask } from "../tasks/list.ts";
+
+export interface WhoseFlags extends ClusterFlags {
+  readonly user?: string;
+  readonly conversation?: string;
+  /** False: what is in no space. */
+  readonly space?: string | false;
+  readonly json?: boolean;
+  readonly cancel?: boolean;
+}
+
+interface Found {
+  readonly client: TriadClient;
+  readonly conversations: Set<string>;
+  readonly schedules: readonly ScheduleView[];
+  /** The user's, with the uploads that no conversation has. */
+  readonly files: readonly ListedFile[];
+  /** Set if the team remembers the user. */
+  readonly remembered?: UserView | undefined;
+}
+
+async function find(flags: WhoseFlags): Promise<Found> {
+  const { user, conversation } = flags;
+  if ((user === undefined) === (conversation === undefined))
+    throw new TriadError("TRIAD_USAGE", "name either a --user or a --conversation");
+  if (typeof flags.space === "string" && !isSpace(flags.space))
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--space must be the name of a space: letters, digits, _ and -",
+    );
+  const space = flags.space === false ? "" : flags.space;
+  const client = await connectCluster(flags);
+  if (user !== undefined) return { client, ...(await ofUser(client, user, space)) };
+  const name = conversation ?? "";
+  if (space === "" && spaceOf(name) !== "")
+    throw new TriadError("TRIAD_USAGE", `--no-space does not fit ${name}, which is in a space`);
+  return {
+    client,
+    conversations: new Set([
+      space === undefined || spaceOf(name) === space ? name : idIn(space, name),
+    ]),
+    schedules: [],
+    files: [],
+  };
+}
+
+/** A person is a name within a space. The same name in another space is somebody else. */
+async function ofUser(
+  client: TriadClient,
+  user: string,
+  space: string | undefined,
+): Promise<Omit<Found, "client">> {
+  const isWanted = (id: string): boolean => space === undefined || spaceOf(id) === space;
+  const conversations = new Set<string>();
+  try {
+    for await (const id of client.users.conversations(user, space ? { space } : {}))
+      if (isWanted(id)) conversations.add(id);
+  } catch (error) {
+    ofEarlierRelease(error);
+  }
+  // That list lacks the tasks of feature level 3.
+  const filter = { user, oldChats: false, ...(space ? { space } : {}) };
+  await eachTask(client, filter, ({ conversation }) => {
+    if (isWanted(conversation)) conversations.add(conversation);
+    return true;
+  });
+  const schedules = (await client.schedules()).filter(
+    (schedule) => schedule.user === user && isWanted(schedule.id),
+  );
+  const people = (await client.users.find(user).catch(ofEarlierRelease)).filter(
+    (one) => space === undefined || one.space === space,
+  );
+  const files = (await listFiles(client, { user, space })).filter(({ id }) => isWanted(id));
+  const ids = [...conversations, ...[...schedules, ...files].map(({ id }) => id)];
+  const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
+  if (spaces.length > 1) {
+    const choices = spaces
+      .map((name) => (name === "" ? "--no-space" : `--space ${name}`))
+      .join(", ");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `several spaces have a user ${user}; add one of these: ${choices}`,
+      { spaces },
+    );
+  }
+  return { conversations, schedules, files, remembered: people[0] };
+}
+
+/** Such a cluster has no such list. */
+function ofEarlierRelease(error: unknown): readonly never[] {
+  if (
+    error instanceof TriadError &&
+    ["TRIAD_ROUTE_NOT_FOUND", "TRIAD_METHOD_NOT_ALLOWED"].includes(error.code)
+  )
+    return [];
+  throw error;
+}
+
+async function listFiles(
+  client: TriadClient,
+  holder: Parameters<TriadClient["files"]["list"]>[0],
+): Promise<readonly ListedFile[]> {
+  const files: ListedFile[] = [];
+  try {
+    for await (const file of client.files.list(holder)) files.push(file);
+  } catch (error) {
+    ofEarlierRelease(error);
+    if ("user" in holder)
+      note("warning: the cluster is too old to list a user's uploads, so these are left out");
+  }
+  return files;
+}
+
+/** Prints the paths of the conversation's workspace, if it has one. */
+async function exportWorkspace(
+  client: TriadClient,
+  { conversation, facts }: ConversationView,
+): Promise<void> {
+  const { listWorkspace } = await import("@triad/agent-worker/workspace");
+  const read = async (id: string): Promise<Buffer> =>
+    Buffer.from(await (await client.files.download(id)).arrayBuffer());
+  const { files, isComplete } = await listWorkspace(facts, read);
+  if (files.length > 0) jsonLine({ workspace: { conversation, files } });
+  if (!isComplete)
+    note(`warning: the store lacks the paths of some files in the workspace of ${conversation}`);
+}
+
+async function exportMemory(client: TriadClient, { user, space, facts }: UserView): Promise<void> {
+  jsonLine({ user: { user, space, facts } });
+  for (let page = {}; ; ) {
+    const { exchanges } = await client.users.get(user, { space, ...page });
+    for (const exchange of exchanges) jsonLine({ exchange });
+    if (exchanges.length === 0) return;
+    page = { before: exchanges.at(-1)?.n };
+  }
+}
+
+/** Prints one JSON object a line: conversations, their tasks, and what each step did. */
+export async function runDataExport(flags: WhoseFlags): Promise<number> {
+  const { client, conversations, schedules, remembered, files: own } = await find(flags);
+  const files = new Map<string, FileView>(own.map((file) => [file.id, file]));
+  for (const schedule of schedules) jsonLine({ schedule });
+  if (remembered !== undefined) await exportMemory(client, remembered);
+  // A set may grow while it is iterated. The conversations of called tasks are added.
+  for (const id of conversations) {
+    const conversation = await client.conversation(id);
+    if (conversation.temporary) {
+      conversations.delete(id);
+      continue;
+    }
+    jsonLine({ conversation });
+    await exportWorkspace(client, conversation);
+    for (const file of await listFiles(client, { conversation: id }))
+      if (!files.has(file.id)) files.set(file.id, file);
+    for (const file of conversation.events.flatMap((event) => event.files ?? []))
+      files.set(file.id, file);
+    for (const { task: taskId } of conversation.tasks) {
+      const task = await client.task(taskId);
+      jsonLine({ task });
+      for (const file of task.outputFiles ?? []) files.set(file.id, file);
+      for (const step of await stepsOf(client, task)) {
+        jsonLine({ step });
+        for (const { call } of step.effects ?? [])
+          if (call !== undefined) conversations.add(call.conversation);
+      }
+    }
+  }
+  for (const file of files.values()) jsonLine({ file });
+  if (files.size > 0)
+    note(
+      `the export names ${plural(files.size, "file")}; \`triad files get ID --out FILE\` saves one`,
+    );
+  note(
+    `exported ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`,
+  );
+  return EXIT.done;
+}
+
+/** The committed steps, and the one that is open or failed, if there is one. */
+async function stepsOf(
+  client: TriadClient,
+  { task, steps }: TaskView,
+): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
+  const found = await Promise.all(
+    steps.map(({ n }) => client.step(task, n, { request: false, whole: true })),
+  );
+  try {
+    return [...found, await client.step(task, steps.length + 1, { whole: true })];
+  } catch (error) {
+    if (error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND") return found;
+    throw error;
+  }
+}
+
+/** Before anything is deleted. The cluster checks each conversation again. */
+async function refuseIfBusy(
+  client: TriadClient,
+  conversations: ReadonlySet<string>,
+): Promise<void> {
+  // The open task of a shared conversation may be somebody else's.
+  const [task] = await findOpenTasks(client, conversations);
+  if (task === undefined) return;
+  throw new TriadError(
+    "TRIAD_CONVERSATION_BUSY",
+    `task ${task} has not ended; cancel it first, or add --cancel. Nothing was deleted`,
+    { task },
+  );
+}
+
+export async function runDataDelete(flags: WhoseFlags): Promise<number> {
+  const { client, conversations, schedules, remembered, files } = await find(flags);
+  if (flags.cancel !== true && flags.user !== undefined) await refuseIfBusy(client, conversations);
+  // First, so that they open no more tasks.
+  for (const { id } of schedules) await client.removeSchedule(id);
+  if (flags.cancel === true) await cancelOpenTasks(client, conversations);
+  for (const id of conversations) {
+    try {
+      await (flags.cancel === true ? cancelAndRemove(client, id) : client.removeConversation(id));
+    } catch (error) {
+      // It was removed with the conversation that had called it.
+      if (!isGone(error) || flags.user === undefined) throw error;
+    }
+  }
+  // After the conversations, because a task that ends adds to it.
+  if (remembered !== undefined)
+    await client.users.forget(remembered.user, { space: remembered.space });
+  const upload = files.find((file) => file.conversation === undefined);
+  const { removed: uploads } =
+    upload === undefined || flags.user === undefined
+      ? { removed: 0 }
+      : await client.files.removeUploads(flags.user, { space: spaceOf(upload.id) });
+  const uploadWords = uploads === 0 ? "" : `, ${plural(uploads, "upload")}`;
+  const memory = remembered === undefined ? "" : ", and what the team remembered of the user";
+  if (flags.json === true)
+    json({
+      conversations: [...conversations],
+      schedules: schedules.map(({ id }) => id),
+      ...(uploads > 0 && { uploads }),
+      ...(remembered && { memory: true }),
+    });
+  else
+    data(
+      `deleted ${plural(conversations.size, "conversation")}${uploadWords} and ${plural(schedules.length, "schedule")}${memory}`,
+    );
+  return EXIT.done;
+}

@@ -1,0 +1,142 @@
+/**
+ * `triad restore FILE`: checks a backup and creates a data directory from it, which `triad up` can
+ * start.
+ */
+import type { CopiedFiles } from "@triad/coordinator/backup";
+import { messageOf, plural, TriadError } from "@triad/protocol/words";
+import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../../backups/context-key-copy.ts";
+import { ClusterFiles } from "../../cluster/cluster-files.ts";
+import { assertEmpty, restoreCluster } from "../../cluster/restored-cluster.ts";
+import { readConfigFile, resolveSettings } from "../../settings/configuration.ts";
+import { coordinators, dataDir } from "../../settings/settings.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json, note } from "../../terminal/output.ts";
+import { throttleProgress, withProgress } from "../../terminal/progress.ts";
+import { findFilesFolder, megabytes, pathOf, progressOf } from "./backup.ts";
+
+export interface RestoreFlags {
+  readonly dataDir?: string;
+  readonly coordinators?: string;
+  readonly files?: string;
+  readonly contextKey?: string;
+  readonly json?: boolean;
+}
+
+export async function runRestore(word: string, flags: RestoreFlags): Promise<number> {
+  const { json: asJson, files: named, contextKey, ...given } = flags;
+  const key =
+    contextKey === undefined ? undefined : readKeyFile(pathOf("--context-key", contextKey));
+  const file = pathOf("FILE", word);
+  const folder = findFilesFolder(named);
+  const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
+  const settings = resolveSettings({ dataDir, coordinators }, layers);
+  const files = new ClusterFiles(settings.dataDir);
+  const { readBackup } = await import("@triad/coordinator/backup");
+  assertEmpty(files);
+  const { contents, identity } = await withProgress(
+    `restoring ${file} into ${files.dataDir}`,
+    async (say) => {
+      const shown = process.stderr.isTTY ? say : throttleProgress(say);
+      const contents = await readBackup(file, { progress: progressOf(say).checked });
+      const progress = (read: number, size: number): void =>
+        shown(`${megabytes(read)} of ${megabytes(size)} restored`);
+      return {
+        contents,
+        identity: await restoreCluster(files, {
+          file,
+          contents,
+          coordinators: settings.coordinators,
+          progress,
+        }),
+      };
+    },
+  );
+  const { missingChunks, takenAt, index } = contents;
+  if (missingChunks > 0)
+    note(
+      `warning: ${missingChunks} chunks of large outputs are missing from the backup; their tasks are restored, their full texts are not`,
+    );
+  const {
+    cluster,
+    coordinators: [first],
+  } = identity;
+  if (key !== undefined) writeKeyFile(getKeyFile(files.dataDir), key);
+  await checkContextKey(files, first?.id ?? "");
+  const copied = await restoreFiles(files, first?.id ?? "", folder);
+  if (copied !== undefined && copied.missingFiles > 0)
+    note(
+      `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${placeOfFiles(files)}; copy them there, or their tasks lack them`,
+    );
+  const overdueChats = await checkRetention(files, first?.id ?? "");
+  if (asJson === true)
+    json({
+      cluster,
+      dataDir: files.dataDir,
+      from: contents.cluster,
+      takenAt,
+      index,
+      missingChunks,
+      overdueChats,
+      ...copied,
+    });
+  else
+    data(
+      `cluster ${cluster} is in ${files.dataDir}, with the data of ${contents.cluster} from ${takenAt}; start it with \`triad up --data-dir ${files.dataDir}\``,
+    );
+  return EXIT.done;
+}
+
+async function checkRetention(files: ClusterFiles, coordinator: string): Promise<number> {
+  const { countOverdueIn, stateFolder } = await import("@triad/coordinator/backup");
+  const overdue = await countOverdueIn(stateFolder(files.storeFolder(coordinator)));
+  if (overdue > 0) {
+    note(
+      `warning: ${plural(overdue, "chat is", "chats are")} overdue by the backup's retention, and will go when the first worker has registered, or an hour after the start; ` +
+        "to keep them, give the team a longer `chats.retention` first",
+    );
+  }
+  return overdue;
+}
+
+/** With another key, a task that has a `runtimeContext` can neither go on nor undo its work. */
+async function checkContextKey(files: ClusterFiles, coordinator: string): Promise<void> {
+  const { countLockedTasks, stateFolder } = await import("@triad/coordinator/backup");
+  const key = findKey([files.dataDir]);
+  const locked = countLockedTasks(stateFolder(files.storeFolder(coordinator)), key);
+  if (locked === 0) return;
+  const tasks = locked === 1 ? "1 open task needs" : `${locked} open tasks need`;
+  const problem = key === undefined ? "a backup lacks it" : "the given key is another one";
+  note(
+    `warning: ${tasks} the old cluster's context.key for the \`runtimeContext\`, and ${problem}; ` +
+      `before you start the cluster, copy it to ${getKeyFile(files.dataDir)} or set TRIAD_CONTEXT_KEY`,
+  );
+}
+
+const placeOfFiles = (files: ClusterFiles): string =>
+  process.env["TRIAD_FILES"] || files.filesFolder;
+
+/**
+ * Copies the files if there is a folder, and counts those that the store lacks. Returns nothing if
+ * the store can't be asked.
+ */
+async function restoreFiles(
+  files: ClusterFiles,
+  coordinator: string,
+  folder: string | undefined,
+): Promise<CopiedFiles | undefined> {
+  const { copyFiles, filesIn, folderStore, sourceOf, stateFolder, storeOf } = await import(
+    "@triad/coordinator/backup"
+  );
+  try {
+    const named = filesIn(stateFolder(files.storeFolder(coordinator)));
+    const source = folder === undefined ? undefined : sourceOf(folderStore(folder));
+    return await copyFiles(named, source, await storeOf(process.env, files.filesFolder));
+  } catch (cause) {
+    if (folder !== undefined) {
+      const message = `the cluster is restored, but not all files; copy ${folder} to ${placeOfFiles(files)}: ${messageOf(cause)}`;
+      throw new TriadError("TRIAD_BACKUP_FAILED", message, { folder }, { cause });
+    }
+    note(`warning: the files in ${placeOfFiles(files)} could not be checked: ${messageOf(cause)}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * `triad tasks resolve`: a person decides about an effect whose outcome is unknown, and the task's
+ * step continues.
+ */
+import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
+import { connectCluster } from "../../connection/connect.ts";
+import { parseWhole } from "../../settings/values.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json } from "../../terminal/output.ts";
+import { type ResolveAllFlags, resolveAll } from "./resolve-all.ts";
+
+interface ResolveFlags extends ResolveAllFlags {
+  readonly done?: string;
+  readonly repeat?: boolean;
+  readonly failed?: boolean;
+  readonly member?: string;
+  readonly question?: string;
+  readonly all?: boolean;
+}
+
+/**
+ * Upper bound for effect and member numbers. The coordinator checks whether the task waits at that
+ * number.
+ */
+const NUMBER_MAX = 999_999;
+
+export async function runTasksResolve(
+  id: string | undefined,
+  place: string | undefined,
+  flags: ResolveFlags,
+): Promise<number> {
+  const { done, repeat, failed } = flags;
+  if ([done, repeat, failed].filter((one) => one !== undefined).length !== 1) {
+    throw createUsageError(
+      "give either --done VALUE (the result of the effect), --repeat (to call it again) or --failed (to give the code its error)",
+    );
+  }
+  const decision = failed === true ? ({ failed } as const) : ({ repeat: true } as const);
+  if (flags.all === true) {
+    checkAll(place, flags);
+    return resolveAll(id, decision, flags);
+  }
+
+  const filter = (["undos", "agent", "match", "yes"] as const).find((name) => name in flags);
+  if (filter !== undefined) throw createUsageError(`--${filter} goes only with --all`);
+  if (id === undefined || place === undefined)
+    throw createUsageError("give a task id and the number of its effect, or --all");
+  const n = wholeOf("N", place, 1);
+  const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
+  const word = done === undefined ? decision : { done: saidValue(done) };
+  const client = await connectCluster(flags);
+  const about = {
+    ...(flags.question === undefined ? {} : { questionId: flags.question }),
+    ...(member === undefined ? {} : { member }),
+    ...(flags.by === undefined ? {} : { by: flags.by }),
+  };
+  const task = await client.resolveEffect(id, n, { ...word, ...about });
+  if (flags.json === true) json(task);
+  else data(`${task.task}  ${task.status}`);
+  return EXIT.done;
+}
+
+const createUsageError = (problem: string): TriadError =>
+  new TriadError("TRIAD_USAGE", `tasks resolve: ${problem}`);
+
+function checkAll(place: string | undefined, flags: ResolveFlags): void {
+  if (flags.done !== undefined)
+    throw createUsageError("--done answers only one call, because each call has its own result");
+  if ((place ?? flags.question ?? flags.member) !== undefined)
+    throw createUsageError("--all takes no effect number, --question or --member");
+  if (flags.undos === true && flags.failed === true)
+    throw createUsageError("--undos goes only with --repeat");
+}
+
+function wholeOf(what: string, word: string, min: number): number {
+  const parsed = parseWhole(word, min, NUMBER_MAX);
+  if (!parsed.ok) throw createUsageError(`${what} ${parsed.problem}`);
+  return parsed.value;
+}
+
+/**
+ * Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`,
+ * `--done "the blue one"`.
+ */
+function saidValue(word: string): unknown {
+  const value = parsedJson(word);
+  if (value === undefined) return word;
+  const long = longNumberIn(word);
+  if (long !== undefined) throw createUsageError(longNumberProblem(long));
+  return value;
+}

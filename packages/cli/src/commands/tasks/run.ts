@@ -1,0 +1,239 @@
+/**
+ * `triad run FILE.jsonl`: runs a batch of tasks and writes one result per line. An interrupted
+ * batch resumes where it stopped. Every line is checked before the first one is submitted. The
+ * first Ctrl-C stops submitting and waits for running tasks; the second one exits at once.
+ */
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import type { TriadClient } from "@triad/client";
+import { messageOf, TriadError, withoutEchoes } from "@triad/protocol/words";
+import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
+import { watchAwaitedPeople } from "../../run/awaited-people.ts";
+import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX } from "../../run/batch-file.ts";
+import { type BatchProgress, batchProgress, doneOf } from "../../run/batch-progress.ts";
+import { type BatchCounts, type BatchOptions, BatchRunner } from "../../run/batch-runner.ts";
+import { checkBatch } from "../../run/checked-batch.ts";
+import { runOnStdout } from "../../run/earlier-run.ts";
+import { openResults, type Results, resultsOnStdout } from "../../run/result-file.ts";
+import { isTable } from "../../run/result-table.ts";
+import { numberedAsBegun } from "../../run/run-record.ts";
+import { parseWhole } from "../../settings/values.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { json, note, shown } from "../../terminal/output.ts";
+
+/** Each line in progress holds a request open at the cluster. */
+const CONCURRENCY_MAX = 1_024;
+const CONCURRENCY_DEFAULT = 32;
+/** A batch may run unattended for hours, so it must survive a restart of the whole cluster. */
+const PATIENCE = { unreachableMs: 60_000, retryMs: 60_000 } as const;
+
+export interface RunFlags extends ClusterFlags {
+  readonly concurrency?: string;
+  readonly out?: string;
+  readonly fresh?: boolean;
+  readonly retryFailed?: boolean;
+  readonly json?: boolean;
+}
+
+export async function runRun(file: string, flags: RunFlags): Promise<number> {
+  const concurrency = parseWhole(
+    flags.concurrency ?? String(CONCURRENCY_DEFAULT),
+    1,
+    CONCURRENCY_MAX,
+  );
+  if (!concurrency.ok) throw new TriadError("TRIAD_USAGE", `--concurrency ${concurrency.problem}`);
+  const out = flags.out === undefined ? undefined : resolve(flags.out);
+  if (flags.out === "") throw new TriadError("TRIAD_USAGE", "--out must be a path");
+  if (out !== undefined && sameFile(file, out))
+    throw new TriadError("TRIAD_USAGE", "--out is the input itself: choose another file");
+  if (out !== undefined) isTable(out); // throws if it is a workbook
+  const retryFailed = flags.retryFailed === true;
+  if (retryFailed && (out === undefined || flags.fresh === true))
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--retry-failed requires --out and can't be combined with --fresh",
+    );
+  const name = file === "-" ? "stdin" : file;
+  const { batch: read, checkTeamLimits } = await checkBatch(name, await readInput(file));
+  const batch = out === undefined || flags.fresh === true ? read : numberedAsBegun(out, read);
+  if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
+  for (const warning of read.warnings.slice(0, PROBLEMS_SHOWN_MAX))
+    note(shown(`warning: ${warning}; it runs as a task`));
+  if (read.warnings.length > PROBLEMS_SHOWN_MAX)
+    note(`warning: ${read.warnings.length} rows in all may be no tasks`);
+  const client = await connectCluster(flags, PATIENCE);
+  await checkTeamLimits(client);
+  const results =
+    out === undefined
+      ? resultsOnStdout(await runOnStdout(batch, client, flags.fresh === true))
+      : await openResults(out, batch, flags.fresh === true, retryFailed);
+  const startedAt = performance.now();
+  try {
+    const counts = await follow(batch, client, results, {
+      concurrency: concurrency.value,
+      retryFailed,
+    });
+    return report(counts, results, {
+      name,
+      out: flags.out,
+      json: flags.json === true,
+      ms: performance.now() - startedAt,
+    });
+  } finally {
+    await results.close();
+  }
+}
+
+async function readInput(file: string): Promise<Uint8Array> {
+  const tooLarge = (): TriadError =>
+    new TriadError(
+      "TRIAD_USAGE",
+      `the input is larger than ${BATCH_BYTES_MAX / 1024 / 1024} MiB: split it into several files`,
+    );
+  if (file === "-") {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+      bytes += chunk.length;
+      if (bytes > BATCH_BYTES_MAX) throw tooLarge();
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  }
+  try {
+    if (statSync(file).size > BATCH_BYTES_MAX) throw tooLarge();
+    return readFileSync(file);
+  } catch (cause) {
+    if (cause instanceof TriadError) throw cause;
+    throw new TriadError("TRIAD_USAGE", `${file} can't be read: ${messageOf(cause)}`, undefined, {
+      cause,
+    });
+  }
+}
+
+function sameFile(file: string, out: string): boolean {
+  try {
+    return file !== "-" && realpathSync(file) === realpathSync(out);
+  } catch {
+    return false; // one of the files does not exist
+  }
+}
+
+/** Runs the batch with a progress bar, and handles both Ctrl-C. */
+async function follow(
+  batch: Batch,
+  client: TriadClient,
+  results: Results,
+  how: Pick<BatchOptions, "concurrency" | "retryFailed">,
+): Promise<Readonly<BatchCounts>> {
+  const now = (): number => performance.now();
+  const progress: BatchProgress = batchProgress(process.stderr, now);
+  const atOnce = new AbortController();
+  const besideBar: Results = {
+    ...results,
+    append: (text) => progress.around(() => results.append(text)),
+  };
+  let latest: Readonly<BatchCounts> | undefined;
+  const runner = new BatchRunner(batch, client, besideBar, {
+    ...how,
+    signal: atOnce.signal,
+    now,
+    startedAtMs: Date.now(),
+    changed: (counts) => {
+      latest = counts;
+      progress.update(counts);
+    },
+  });
+  let asked = false;
+  const onSignal = withoutEchoes(() => {
+    if (asked) {
+      atOnce.abort();
+      return;
+    }
+    asked = true;
+    progress.note(
+      `no more tasks are submitted; waiting for ${latest?.running ?? 0} running tasks (press Ctrl-C again to exit at once)`,
+    );
+    runner.stop();
+  });
+  process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
+  const ended = new AbortController();
+  const people = {
+    running: () => runner.tasks,
+    counted: runner.countWaiting.bind(runner),
+    say: (text: string) => progress.note(shown(text)),
+  };
+  void watchAwaitedPeople(client, people, ended.signal);
+  try {
+    return await runner.run();
+  } catch (error) {
+    throw stopped(error, latest, batch);
+  } finally {
+    process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
+    ended.abort();
+    progress.end();
+  }
+}
+
+/**
+ * Adds to the error how many lines have a result. A retryable error means that the cluster accepted
+ * nothing for the whole retry time: it is reported as unreachable.
+ */
+function stopped(error: unknown, counts: Readonly<BatchCounts> | undefined, batch: Batch): unknown {
+  if (!(error instanceof TriadError)) return error;
+  const done = counts === undefined ? 0 : doneOf(counts);
+  const code = error.retryable ? "TRIAD_CLUSTER_UNREACHABLE" : error.code;
+  const message = `${error.message.replace(/\.$/, "")}; ${done} of ${batch.lines.length} lines have a result, and the same command continues from there`;
+  return new TriadError(code, message, error.details, { cause: error });
+}
+
+interface ReportOptions {
+  readonly name: string;
+  readonly out: string | undefined;
+  readonly json: boolean;
+  readonly ms: number;
+}
+
+function report(
+  counts: Readonly<BatchCounts>,
+  results: Results,
+  { name, out, json: asJson, ms }: ReportOptions,
+): number {
+  const earlier = [...results.before.values()];
+  const completed = counts.completed + earlier.filter((status) => status === "completed").length;
+  const refused = counts.refused + earlier.filter((status) => status === "refused").length;
+  const done = doneOf(counts);
+  const failed = done - completed - refused;
+  const left = counts.total - done;
+  const summary = {
+    file: name,
+    out: out ?? null,
+    lines: counts.total,
+    skipped: counts.before,
+    completed,
+    failed,
+    refused,
+    left,
+  };
+  // Without --out the results go to stdout, and a summary there would look like one more result.
+  if (asJson && out !== undefined) json({ ...summary, ms: Math.round(ms) });
+  note(
+    [
+      `${counts.total} lines: ${completed} completed, ${failed} failed, ${refused} refused`,
+      ...(left === 0 ? [] : [`${left} left: the same command continues with them`]),
+      ...(failed + refused === 0 || out === undefined
+        ? []
+        : ["the same command with --retry-failed runs the failed lines again"]),
+      ...(counts.before === 0 ? [] : [`${counts.before} already had a result`]),
+      // Without --out, nothing else tells the user that these are results of an earlier run. They
+      // may have wanted a new one.
+      ...(counts.earlier === 0 || out !== undefined
+        ? []
+        : [
+            `${counts.earlier} results come from an earlier run of this input (--fresh starts new tasks)`,
+          ]),
+      `${(ms / 1_000).toFixed(1)} s`,
+    ].join("; "),
+  );
+  return completed === counts.total ? EXIT.done : EXIT.failed;
+}

@@ -1,0 +1,122 @@
+/** `triad stops`: the tasks whose code no longer fits their records, in groups of equal ones. */
+import type { TriadClient } from "@triad/client";
+import {
+  type DiffLine,
+  describeStopQuestion,
+  diffStop,
+  NO_RECORDED_DIFFERENCE,
+} from "@triad/protocol/internal";
+import {
+  answerEach,
+  type OpenQuestion,
+  plural,
+  readAllQuestions,
+  TriadError,
+  type WaitingView,
+} from "@triad/protocol/words";
+import { diffArrays } from "diff";
+import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
+import { EXIT } from "../../terminal/exit-code.ts";
+import { data, json, note, styled } from "../../terminal/output.ts";
+import { withProgress } from "../../terminal/progress.ts";
+
+interface StopFlags extends ClusterFlags {
+  readonly json?: boolean;
+}
+
+const PAGE = 100;
+
+function readStops(client: TriadClient, stop: string): Promise<readonly OpenQuestion[]> {
+  return readAllQuestions((after) =>
+    client.questions({ stop, limit: PAGE, ...(after && { after }) }),
+  );
+}
+
+export async function runStopsList(flags: StopFlags): Promise<number> {
+  const client = await connectCluster(flags);
+  const stops = await readStops(client, "all");
+  const groups = [...Map.groupBy(stops, ({ waiting }) => waiting.stop ?? "")].map(
+    ([group, equal]) => {
+      const { agent, question = "", choices = [] } = equal[0]!.waiting;
+      return { group, agent, question, choices, tasks: equal.map(({ task }) => task) };
+    },
+  );
+  if (flags.json === true) {
+    json({ groups });
+    return EXIT.done;
+  }
+
+  if (groups.length === 0) note("no task has stopped");
+  for (const { group, agent, question, choices, tasks } of groups) {
+    data(
+      `${styled("bold", group)}  ${plural(tasks.length, "task")} of ${agent}, such as ${tasks[0]}`,
+    );
+    const { reason, advice } = describeStopQuestion(question);
+    const change = await readChange(client, tasks[0] ?? "", group);
+    const lines = [
+      ...reason.split(/\n+/),
+      ...(change === undefined ? [] : ["", ...formatDiff(diffStop(change, diffArrays)), ""]),
+      ...advice,
+    ];
+    for (const line of lines) data(`  ${line}`.trimEnd());
+    data(`  → triad stops answer ${group} ${choices.join("|")}\n`);
+  }
+  return EXIT.done;
+}
+
+/** A list of questions has no changes. Undefined also if the stop was answered meanwhile. */
+async function readChange(
+  client: TriadClient,
+  task: string,
+  group: string,
+): Promise<WaitingView["change"]> {
+  const { waitingFor } = await client.task(task);
+  return waitingFor?.find(({ stop }) => stop === group)?.change;
+}
+
+const SIGNS = { same: " ", removed: "-", added: "+" } as const;
+const COLOURS = { same: "dim", removed: "red", added: "green" } as const;
+
+function formatDiff(lines: readonly DiffLine[]): readonly string[] {
+  if (lines.length === 0) return [NO_RECORDED_DIFFERENCE];
+  const formatted = lines.map(({ kind, field, parts }) => {
+    const texts = parts.map(({ text, isChanged }) => (isChanged ? styled("bold", text) : text));
+    return styled(COLOURS[kind], `${SIGNS[kind]} ${field && `${field}: `}${texts.join("")}`);
+  });
+  return [`${styled("red", "- recorded")}  ${styled("green", "+ now")}`, ...formatted];
+}
+
+export async function runStopsAnswer(
+  group: string,
+  answer: string,
+  flags: StopFlags,
+): Promise<number> {
+  const client = await connectCluster(flags);
+  const stops = await readStops(client, group);
+  if (stops.length === 0 && group !== "all") {
+    throw new TriadError(
+      "TRIAD_EFFECT_NOT_WAITING",
+      `no stop has the group ${group}; \`triad stops\` shows the groups`,
+    );
+  }
+  const unfit = stops.find(({ waiting }) => !waiting.choices?.includes(answer));
+  if (unfit !== undefined) {
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `the stops of group ${unfit.waiting.stop} don't offer "${answer}"; nothing was answered`,
+    );
+  }
+
+  const send = ({
+    task,
+    waiting: { n, step, member, questionId = "" },
+  }: OpenQuestion): Promise<unknown> =>
+    client.resolveEffect(task, n, { answer, step, member, questionId });
+  const answered = await withProgress("answering", (say) =>
+    answerEach(stops, send, (count) => say(`${count} of ${stops.length}`)),
+  );
+
+  if (flags.json === true) json({ answered });
+  else data(`${plural(answered, "stop")} got the answer "${answer}"`);
+  return EXIT.done;
+}

@@ -1,0 +1,40 @@
+/** Lists the failed calls of a task and its subagents whose repeats would get their key. */
+import type { HeldKeyView } from "@triad/protocol";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { CallSearch } from "../../../rules/state/tasks/call-history/call-search.ts";
+import { type ListedCall, readListedCall } from "../../../rules/state/tasks/repeats/listed-calls.ts";
+
+export function listHeldKeys(state: StateReader, root: TaskRecord): readonly HeldKeyView[] {
+  const failed = new CallSearch(state)
+    .find(root)
+    .filter((call) => call.state === "failed" || call.state === "unknown");
+  return failed.flatMap(({ task, step, member, effects, ...call }) =>
+    effects.flatMap((effect) => {
+      const place = { task: task.id, step, member };
+      const listed = readListedCall(state, { task, place, effect }, "effect");
+      // An effect that has succeeded inside a failed tool has no stored error.
+      if (listed?.holdsKey !== true || listed.state === "done") return [];
+      return {
+        task: task.id,
+        id: [step, member, effect.n, effect.fence].join("."),
+        tool: call.name,
+        input: call.input ?? "",
+        state: listed.state,
+        writes: effect.writes ?? [],
+        warning: writeWarning(listed),
+      };
+    }),
+  );
+}
+
+function writeWarning({ state, effect: { writes } }: ListedCall): string {
+  const sentences = [
+    writes === undefined
+      ? "No request of this call is known to have succeeded."
+      : `These requests of the call have succeeded, and a new key repeats them: ${writes.join(", ")}.`,
+    ...(state === "unknown" ? ["Its outcome is unknown, so it may have happened."] : []),
+    "Check with the provider before you free the key.",
+  ];
+  return sentences.join(" ");
+}

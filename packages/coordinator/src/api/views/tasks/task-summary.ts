@@ -1,0 +1,108 @@
+/** What every view of a task has: how it stands, when it continues, and who called it. */
+
+import {
+  type CallerView,
+  type GoesOnView,
+  type Labels,
+  labelsOf,
+  type Refusal,
+  type TaskError,
+  type TaskStatus,
+  type Usage,
+  type WaitingView,
+} from "@triad/protocol";
+import { iso } from "../../../iso-time.ts";
+import { buildWaitingView } from "../../../leader/questions/waiting-view.ts";
+import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
+import type { TaskRecord } from "../../../rules/state/records/records.ts";
+import { listStepQuestions } from "../../../rules/state/store/journal.ts";
+import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
+import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { type OutcomeView, outcomeView } from "../score-view.ts";
+import { showStopChange } from "./stop-change.ts";
+import { showWaits } from "./task-waits.ts";
+import type { TextOf } from "../whole-texts.ts";
+
+interface TaskSummary extends GoesOnView, Labels, OutcomeView {
+  readonly status: TaskStatus;
+  readonly openedAt: string;
+  readonly endedAt?: string;
+  readonly error?: TaskError;
+  readonly refusal?: Refusal;
+  readonly steeredBy?: string;
+  readonly rounds?: number;
+  readonly usage?: Usage;
+  readonly calledBy?: CallerView;
+}
+
+export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
+  const { parent, endedAt, error, usage, rounds } = task;
+  const calledBy = parent && {
+    task: parent.task,
+    step: parent.step,
+    conversation: state.task(parent.task)?.conversation ?? "",
+  };
+  return {
+    status: task.status,
+    openedAt: iso(task.openedAt),
+    ...(endedAt === null ? {} : { endedAt: iso(endedAt) }),
+    ...(error === null ? {} : { error }),
+    ...endingOf(task),
+    ...(rounds === undefined ? {} : { rounds: rounds.count }),
+    ...(usage === undefined ? {} : { usage }),
+    ...goesOnView(state, task),
+    ...labelsOf(task),
+    ...(calledBy === undefined ? {} : { calledBy }),
+    ...outcomeView(state, task.id),
+  };
+}
+
+/**
+ * What the status does not say: a completed task may be a refusal, and the work of a cancelled one
+ * may go on.
+ */
+export function endingOf({
+  refusal,
+  status,
+  error,
+}: TaskRecord): Pick<TaskSummary, "refusal" | "steeredBy"> {
+  if (refusal !== undefined) return { refusal };
+  const { steeredBy } = (status === "cancelled" ? (error?.details ?? {}) : {}) as {
+    readonly steeredBy?: unknown;
+  };
+  return typeof steeredBy === "string" ? { steeredBy } : {};
+}
+
+export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
+  return {
+    ...showWaits(state, task),
+    ...(task.undoing === undefined ? {} : { undoing: task.undoing.status }),
+  };
+}
+
+/**
+ * What the task waits for a person to decide.
+ * @param restore for the view of a single task or step, which has whole questions and the changes
+ *   of stops. They are too large for a list
+ */
+export function waitingOf(
+  state: StateReader,
+  { id, step }: TaskRecord,
+  restore?: (effect: EffectRecord) => EffectRecord,
+): readonly WaitingView[] {
+  if (step === null) return [];
+  const readEffect = (member: number, n: number): EffectRecord | undefined => {
+    const effect = state.effect(id, step.n, member, n);
+    return effect?.inputTexts ? { ...effect, input: readWholeInput(state, effect) ?? "" } : effect;
+  };
+  return listStepQuestions(state, id, step).map(({ member, effect }) => ({
+    ...buildWaitingView(id, step.n, member, restore?.(effect) ?? effect),
+    ...(restore && showStopChange(effect, (n) => readEffect(member.member, n))),
+  }));
+}
+
+/** Without `textOf`, a large input has only its beginning. */
+export function inputOf(state: StateReader, { id }: TaskRecord, textOf?: TextOf): string {
+  const { input = "", inputBody } = state.input(id) ?? {};
+  return inputBody && textOf ? textOf({ ...inputBody, head: input }) : input;
+}
