@@ -250,7 +250,9 @@ function addClusterCommands(program: Command, done: Done): void {
     .argument("[team]", "team file (default: the one of `triad init`)")
     .option("--out <name>", "folder in the project for the files (default: deploy)")
     .action(async (target, team: string | undefined, options) =>
-      done(await (await import("./commands/project/generate.ts")).runGenerate(target, team, options)),
+      done(
+        await (await import("./commands/project/generate.ts")).runGenerate(target, team, options),
+      ),
     );
   program
     .command("up")
@@ -296,7 +298,9 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
-    .action(async (options) => done(await (await import("./commands/cluster/up.ts")).runUp(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/cluster/up.ts")).runUp(options)),
+    );
   program
     .command("down")
     .description(
@@ -308,7 +312,9 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (options) => done(await (await import("./commands/cluster/down.ts")).runDown(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/cluster/down.ts")).runDown(options)),
+    );
   client(
     program.command("status").description("show the cluster's coordinators, workers and tasks"),
   ).action(async (options) =>
@@ -403,7 +409,9 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (count: string, options) =>
-      done(await (await import("./commands/cluster/scale-workers.ts")).runScaleWorkers(count, options)),
+      done(
+        await (await import("./commands/cluster/scale-workers.ts")).runScaleWorkers(count, options),
+      ),
     );
   scale
     .command("coordinators")
@@ -414,7 +422,12 @@ function addChangeCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (count: string, options) =>
-      done(await (await import("./commands/cluster/coordinators.ts")).runScaleCoordinators(count, options)),
+      done(
+        await (await import("./commands/cluster/coordinators.ts")).runScaleCoordinators(
+          count,
+          options,
+        ),
+      ),
     );
 }
 
@@ -446,7 +459,12 @@ function addMemberCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsReplace(id, options)),
+      done(
+        await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsReplace(
+          id,
+          options,
+        ),
+      ),
     );
   client(
     coordinators
@@ -456,7 +474,12 @@ function addMemberCommands(program: Command, done: Done): void {
   )
     .option("--force", "remove it even if the remaining coordinators have no majority that is up")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsRemove(id, options)),
+      done(
+        await (await import("./commands/cluster/coordinators.ts")).runCoordinatorsRemove(
+          id,
+          options,
+        ),
+      ),
     );
 }
 
@@ -704,7 +727,10 @@ function addProcessCommands(program: Command, done: Done): void {
     .argument("<urls...>")
     .action(async (file: string, urls: readonly string[]) =>
       done(
-        await (await import("./commands/cluster/check-waiting-tasks.ts")).runCheckWaitingTasks(file, urls),
+        await (await import("./commands/cluster/check-waiting-tasks.ts")).runCheckWaitingTasks(
+          file,
+          urls,
+        ),
       ),
     );
 }
@@ -713,7 +739,9 @@ function addMachineCommands(program: Command, done: Done): void {
   client(program.command("top").description("show the cluster live in the terminal"))
     .option("--interval <time>", "time between two updates, at least 1s (default: 1s)")
     .option("--once", "print the view once as text and exit; always so if stdout is not a terminal")
-    .action(async (options) => done(await (await import("./commands/cluster/top.ts")).runTop(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/cluster/top.ts")).runTop(options)),
+    );
   program
     .command("doctor")
     .description(

@@ -1,9 +1,9 @@
 /** How `streamChat` and `chatHandler` use several coordinators. */
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { chatHandler } from "../src/chat/chat-handler.ts";
+import { streamChat } from "../src/chat/stream-chat.ts";
 import { httpTransport } from "../src/http-transport.ts";
 import { RequestSender } from "../src/request-sender.ts";
-import { streamChat } from "../src/chat/stream-chat.ts";
 import type { Fetch } from "../src/transport.ts";
 
 const urls = ["http://a", "http://b", "http://c"];

@@ -18,7 +18,12 @@ import { sha256 } from "../sha256.ts";
 import type { AgentChange, AgentDefinition } from "./definition.ts";
 import type { Instructions, ModelSettings, Models, Situation } from "./instructed-agent.ts";
 import { AGENT_FIELDS } from "./instructed-fields.ts";
-import { MODEL_FIELDS, type ModelChange, type ModelFields, modelChange } from "./models/model-fields.ts";
+import {
+  MODEL_FIELDS,
+  type ModelChange,
+  type ModelFields,
+  modelChange,
+} from "./models/model-fields.ts";
 import type { Price } from "./models/price.ts";
 import { entryName } from "./scores/score-fields.ts";
 

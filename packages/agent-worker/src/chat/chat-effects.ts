@@ -5,8 +5,8 @@
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
-import { hashJson } from "../effects/replay/input-digest.ts";
 import { within } from "../effects/journal/within.ts";
+import { hashJson } from "../effects/replay/input-digest.ts";
 import type { ChatPorts } from "./chat-ports.ts";
 
 export class ChatEffects {

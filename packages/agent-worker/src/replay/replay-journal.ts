@@ -10,10 +10,10 @@ import {
   type JournalPorts,
   PATCHED_NOTE,
 } from "../effects/effect-call.ts";
-import { readInput } from "../effects/replay/effect-input.ts";
-import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import { recordToError } from "../effects/outcome/thrown-error.ts";
+import { readInput } from "../effects/replay/effect-input.ts";
 import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { omitCutNoteFromCall } from "../loop/compat/cut-note.ts";
 import { hasEnded, type Sought, type TaskRecord } from "./record.ts";

@@ -1,10 +1,10 @@
 /** Runs a tool as an effect. A tool that asks a person runs again, as another effect. */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
-import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { isServerCall } from "../effects/retry/outages.ts";
 import { addDoubt } from "../effects/outcome/uncertain-outcome.ts";
+import { isServerCall } from "../effects/retry/outages.ts";
+import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { createCallLimiter } from "./call-limits.ts";
 import type { CallFacts } from "./tool-facts.ts";
 import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";

@@ -2,9 +2,9 @@
 import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
-import type { CallClocks } from "../effects/timeouts/call-timeouts.ts";
-import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
+import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
+import type { CallClocks } from "../effects/timeouts/call-timeouts.ts";
 import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
 import type { LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";

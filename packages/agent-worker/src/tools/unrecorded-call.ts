@@ -6,9 +6,13 @@
 import type { EffectOutcome } from "@triad/protocol";
 import { messageOf } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { type EnclosingTool, enclosingTool, skillTools } from "../effects/journal/enclosing-tool.ts";
-import { serializeInput } from "../effects/replay/input-digest.ts";
+import {
+  type EnclosingTool,
+  enclosingTool,
+  skillTools,
+} from "../effects/journal/enclosing-tool.ts";
 import { OutcomeUnknown } from "../effects/outcome/uncertain-outcome.ts";
+import { serializeInput } from "../effects/replay/input-digest.ts";
 import { ToolRefused } from "./approval.ts";
 import { digestCall } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";

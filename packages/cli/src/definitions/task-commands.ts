@@ -118,7 +118,10 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
     .option("--verify", "check the hash chain; exit with code 1 if it is broken")
     .action(async (id: string, options) =>
       done(
-        await (await import("../commands/data/conversations-show.ts")).runConversationsShow(id, options),
+        await (await import("../commands/data/conversations-show.ts")).runConversationsShow(
+          id,
+          options,
+        ),
       ),
     );
 }
@@ -157,7 +160,9 @@ export function addScheduleCommands(program: Command, client: ClientFlags, done:
     )
     .option("--replace", "take the place of the schedule with this id")
     .action(async (cron: string, text: string, options) =>
-      done(await (await import("../commands/tasks/schedule.ts")).runScheduleAdd(cron, text, options)),
+      done(
+        await (await import("../commands/tasks/schedule.ts")).runScheduleAdd(cron, text, options),
+      ),
     );
   client(
     schedule

@@ -11,15 +11,15 @@
  * H4: Only `history: "stored"` lends the key for the routes of stored chats.
  */
 import { CHAT_BODY_BYTES_MAX, type DeclaredContext, TriadError } from "@triad/protocol/words";
+import { baseUrls } from "../http-transport.ts";
+import { queryOf } from "../path-part.ts";
+import { takeBody } from "../take-body.ts";
+import type { Fetch } from "../transport.ts";
 import { addToMessage, type ChatAdditions } from "./chat-additions.ts";
 import { allowedBody, TEAM } from "./chat-body.ts";
 import { maskErrors } from "./chat-errors.ts";
 import { ChatForwarder } from "./chat-forwarder.ts";
 import { withFileIds } from "./chat-uploads.ts";
-import { baseUrls } from "../http-transport.ts";
-import { queryOf } from "../path-part.ts";
-import { takeBody } from "../take-body.ts";
-import type { Fetch } from "../transport.ts";
 
 export interface ChatHandlerOptions extends ChatAdditions {
   /** The address of a coordinator, such as `http://127.0.0.1:7070`. Without it, set `urls`. */

@@ -1,12 +1,12 @@
 /** `client.chats`: the chats that Triad stores for pages. */
 
 import { type ExportLine, type Json, type OldChatsPage, TriadError } from "@triad/protocol/words";
-import { type ChatStream, toUserHeader } from "./chat-connection.ts";
-import { readExport } from "./chat-export.ts";
 import { pathPart, queryOf } from "../path-part.ts";
 import type { RequestSender } from "../request-sender.ts";
-import { type ResumeChatOptions, resumeChat } from "./stream-chat.ts";
 import { createTryHeader } from "../try-header.ts";
+import { type ChatStream, toUserHeader } from "./chat-connection.ts";
+import { readExport } from "./chat-export.ts";
+import { type ResumeChatOptions, resumeChat } from "./stream-chat.ts";
 
 export interface ChatView {
   /** The id that your page or route gave it. Two users can have the same one. */

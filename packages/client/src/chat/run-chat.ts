@@ -5,6 +5,10 @@
 import { ChunkLines, type DeclaredContext, TriadError, type UiChunk } from "@triad/protocol/words";
 import { notCoordinator } from "../answer.ts";
 import { backOffMs } from "../back-off.ts";
+import { EMPTY_STREAMS_MAX } from "../event-stream.ts";
+import { pause } from "../pause.ts";
+import type { Opened, RequestSender } from "../request-sender.ts";
+import { createTryHeader, type TryHeader } from "../try-header.ts";
 import {
   type ChatStream,
   checkOptionNames,
@@ -13,12 +17,8 @@ import {
   toContextHeader,
   toUserHeader,
 } from "./chat-connection.ts";
-import { EMPTY_STREAMS_MAX } from "../event-stream.ts";
-import { pause } from "../pause.ts";
-import type { Opened, RequestSender } from "../request-sender.ts";
 import { type MessageForm, ResumedMessage } from "./resumed-message.ts";
 import { StartJoiner } from "./start-joiner.ts";
-import { createTryHeader, type TryHeader } from "../try-header.ts";
 
 export interface RunChatOptions {
   /** The id of the chat. Its requests run one after the other. */

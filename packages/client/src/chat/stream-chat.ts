@@ -4,6 +4,10 @@
  */
 import { type DeclaredContext, type FactChanges, TriadError } from "@triad/protocol/words";
 import { backOffMs } from "../back-off.ts";
+import { EMPTY_STREAMS_MAX } from "../event-stream.ts";
+import { pause } from "../pause.ts";
+import type { Opened, RequestSender } from "../request-sender.ts";
+import { createTryHeader } from "../try-header.ts";
 import { type ChatError, maskChunkErrors, streamInputs } from "./chat-calls.ts";
 import {
   type ChatStream,
@@ -18,11 +22,7 @@ import { addMetadata, type ChatMetadataPart } from "./chat-metadata.ts";
 import { applyTransforms, type ChatTransform } from "./chat-transform.ts";
 import { withFileIds } from "./chat-uploads.ts";
 import { type Chunk, ChunkJoiner } from "./chunk-joiner.ts";
-import { EMPTY_STREAMS_MAX } from "../event-stream.ts";
-import { pause } from "../pause.ts";
-import type { Opened, RequestSender } from "../request-sender.ts";
 import { followChatAgent, TASK_HEADER } from "./run-chat.ts";
-import { createTryHeader } from "../try-header.ts";
 
 export interface ChatAnswerOptions {
   /** Whose chat it is. Agents and tools get the name as `user`. Default: no user. */

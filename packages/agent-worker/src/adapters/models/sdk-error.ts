@@ -6,8 +6,8 @@
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, LoadAPIKeyError, UnsupportedFunctionalityError } from "ai";
 import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
-import { readRetryAfter } from "../../effects/retry/retry-after.ts";
 import { mayHaveHappened } from "../../effects/outcome/uncertain-outcome.ts";
+import { readRetryAfter } from "../../effects/retry/retry-after.ts";
 import type { CutShort } from "../../model.ts";
 import { adapterTry } from "../../models/reductions.ts";
 import { setKey } from "./declared-model.ts";

@@ -4,9 +4,9 @@ import { limits, type ModelLimits, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import type { ModelSettings, Models } from "../instructed-agent.ts";
 import { AGENT_FIELDS, type DeclaredModel, modelsOf } from "../instructed-fields.ts";
+import type { AnyModel } from "../turn.ts";
 import type { PickedModel } from "./model-pick.ts";
 import { FREE, type Price } from "./price.ts";
-import type { AnyModel } from "../turn.ts";
 
 /** A name, or a model object of the AI SDK with this method. */
 export function modelSchema<M>(method: "doGenerate" | "doEmbed"): z.ZodType<string | M> {

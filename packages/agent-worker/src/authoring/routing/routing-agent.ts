@@ -16,9 +16,9 @@ import {
 import { z } from "zod";
 import { wholeCharacters } from "../../core/index.ts";
 import type { Price } from "../models/price.ts";
+import type { AnyModel, StepResult, Tool, Turn } from "../turn.ts";
 import { ModelRanking } from "./model-ranking.ts";
 import { type RoutingTurn, runRoutingStep } from "./routing-step.ts";
-import type { AnyModel, StepResult, Tool, Turn } from "../turn.ts";
 
 /** What happens to a text when the router is not sure. `{}` asks the user. */
 export interface RoutingConfig {

@@ -19,10 +19,10 @@ import type { ModelSettings, Models } from "../instructed-agent.ts";
 import { aFunction } from "../instructed-fields.ts";
 import { MODEL_FIELDS, type ModelFields, modelChange } from "../models/model-fields.ts";
 import { FREE, type Price } from "../models/price.ts";
+import type { Turn } from "../turn.ts";
 import { judgeOf } from "./judge.ts";
 import type { ScoreFunction } from "./score-types.ts";
 import { type ScoringTurn, scoringStep } from "./scoring-step.ts";
-import type { Turn } from "../turn.ts";
 
 export interface ScoreOptions {
   /** The share of the conversations whose tasks get this score. Default: 1. */

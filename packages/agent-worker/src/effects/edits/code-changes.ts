@@ -12,9 +12,9 @@ import {
   type RecordedEffect,
 } from "../../core/effects/effect-matcher.ts";
 import type { EffectMatcher } from "../../core/index.ts";
+import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import type { Match } from "../replay/decide-call.ts";
 import type { DrawSource } from "../replay/derived-randomness.ts";
-import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
 import { GivenResults } from "./given-results.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";

@@ -21,8 +21,8 @@ import {
   listIdentities,
   type RecordedEffect,
 } from "../../core/effects/effect-matcher.ts";
-import type { Match } from "../replay/decide-call.ts";
 import type { EffectCall } from "../effect-call.ts";
+import type { Match } from "../replay/decide-call.ts";
 import type { GivenResults } from "./given-results.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
 import { follows, isUsable, type RecordedPast } from "./recorded-past.ts";

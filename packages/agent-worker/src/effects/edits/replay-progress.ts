@@ -18,8 +18,8 @@ import {
   isSettled,
   type RecordedEffect,
 } from "../../core/effects/effect-matcher.ts";
-import type { Match } from "../replay/decide-call.ts";
 import { ASK_AGAIN, type EffectCall } from "../effect-call.ts";
+import type { Match } from "../replay/decide-call.ts";
 import { isUsable } from "./recorded-past.ts";
 
 type CallOrRecord = Pick<RecordedEffect, "name" | "kind"> & Pick<EffectCall, "readOnly">;

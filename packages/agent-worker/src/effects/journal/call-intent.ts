@@ -1,10 +1,10 @@
 /** Records that a call is about to be made. The labels are those of effect-journal.ts. */
 import { type CommandResult, type EffectIntended, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effect-call.ts";
-import { checkCount } from "./effect-count.ts";
-import type { ReadInput } from "../replay/effect-input.ts";
-import type { Place } from "./effect-log.ts";
 import { toRefusalError } from "../outcome/effect-outcome.ts";
+import type { ReadInput } from "../replay/effect-input.ts";
+import { checkCount } from "./effect-count.ts";
+import type { Place } from "./effect-log.ts";
 import type { StepStart } from "./step-start.ts";
 
 export interface Intent {

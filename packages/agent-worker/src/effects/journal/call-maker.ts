@@ -6,12 +6,6 @@ import type { CommandResult } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import { CallTimeout } from "../timeouts/call-timeouts.ts";
-import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
-import { orderedCall } from "./call-order.ts";
-import type { CallResults } from "./call-results.ts";
-import { CallRetries } from "../retry/call-retries.ts";
-import { decideRepeat } from "../replay/decide-call.ts";
 import {
   ALREADY_BEGUN,
   createEffectKey,
@@ -20,14 +14,20 @@ import {
   never,
   type StepJournal,
 } from "../effect-call.ts";
-import type { ReadInput } from "../replay/effect-input.ts";
-import type { Place } from "./effect-log.ts";
 import { type Ended, invokeCall, type Threw } from "../outcome/invocation.ts";
-import { pauseStep } from "../timeouts/pause-step.ts";
-import { awaitEndOfSleep } from "./sleep-end.ts";
-import type { StepStart } from "./step-start.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
 import { OutcomeUnknown } from "../outcome/uncertain-outcome.ts";
+import { decideRepeat } from "../replay/decide-call.ts";
+import type { ReadInput } from "../replay/effect-input.ts";
+import { CallRetries } from "../retry/call-retries.ts";
+import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import { pauseStep } from "../timeouts/pause-step.ts";
+import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
+import { orderedCall } from "./call-order.ts";
+import type { CallResults } from "./call-results.ts";
+import type { Place } from "./effect-log.ts";
+import { awaitEndOfSleep } from "./sleep-end.ts";
+import type { StepStart } from "./step-start.ts";
 
 export interface PendingCall {
   readonly call: EffectCall;

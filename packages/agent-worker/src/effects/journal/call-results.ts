@@ -18,19 +18,19 @@ import type { ErrorKind } from "@triad/protocol/internal";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import { AttachedFiles } from "./attached-files.ts";
-import { markPrivate, pickedModelErrors } from "./call-marks.ts";
-import { lacksRetry } from "../retry/call-retries.ts";
-import { canWaitForService, decideFailure } from "../replay/decide-call.ts";
-import type { Delivery } from "../replay/delivered-results.ts";
 import { type EffectCall, getCallKind, never } from "../effect-call.ts";
 import { createOutcome, readUsage, wasMade } from "../outcome/effect-outcome.ts";
-import { noteDoubtInTool } from "./enclosing-tool.ts";
 import type { Returned, Threw } from "../outcome/invocation.ts";
+import { errorToRecord, rebuildError, recordToError } from "../outcome/thrown-error.ts";
+import { canWaitForService, decideFailure } from "../replay/decide-call.ts";
+import type { Delivery } from "../replay/delivered-results.ts";
+import { lacksRetry } from "../retry/call-retries.ts";
 import { RepeatedEffects } from "../retry/repeated-effects.ts";
 import { readFrames } from "../step-failure.ts";
+import { AttachedFiles } from "./attached-files.ts";
+import { markPrivate, pickedModelErrors } from "./call-marks.ts";
+import { noteDoubtInTool } from "./enclosing-tool.ts";
 import type { StepStart } from "./step-start.ts";
-import { errorToRecord, rebuildError, recordToError } from "../outcome/thrown-error.ts";
 
 type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
 

@@ -29,14 +29,6 @@ import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import type { AttachedFiles } from "./attached-files.ts";
-import { CallMaker, type PendingCall } from "./call-maker.ts";
-import { orderedCall } from "./call-order.ts";
-import { CallResults } from "./call-results.ts";
-import { RETRY_ADVICE } from "../retry/call-retries.ts";
-import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
-import type { DeliveredResults } from "../replay/delivered-results.ts";
-import type { DrawSource } from "../replay/derived-randomness.ts";
 import type { CallOrigin } from "../edits/code-changes.ts";
 import {
   checkCall,
@@ -47,20 +39,28 @@ import {
   PATCHED_NOTE,
   type StepJournal,
 } from "../effect-call.ts";
-import { markSettled, readInput } from "../replay/effect-input.ts";
-import type { EffectLog } from "./effect-log.ts";
-import { createOutcome } from "../outcome/effect-outcome.ts";
 import { checkWords } from "../garbled-words.ts";
-import type { InputNotes } from "./input-notes.ts";
+import { createOutcome } from "../outcome/effect-outcome.ts";
+import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
+import type { DeliveredResults } from "../replay/delivered-results.ts";
+import type { DrawSource } from "../replay/derived-randomness.ts";
+import { markSettled, readInput } from "../replay/effect-input.ts";
 import {
   describeCompensatedFailure,
   describeUnreachedCalls,
   writeDoubtQuestion,
 } from "../replay/journal-messages.ts";
-import { OpenCalls } from "./open-calls.ts";
+import { RETRY_ADVICE } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";
-import { StepStart } from "./step-start.ts";
 import type { UndoWork } from "../undo/undo-work.ts";
+import type { AttachedFiles } from "./attached-files.ts";
+import { CallMaker, type PendingCall } from "./call-maker.ts";
+import { orderedCall } from "./call-order.ts";
+import { CallResults } from "./call-results.ts";
+import type { EffectLog } from "./effect-log.ts";
+import type { InputNotes } from "./input-notes.ts";
+import { OpenCalls } from "./open-calls.ts";
+import { StepStart } from "./step-start.ts";
 import { within } from "./within.ts";
 
 /** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */

@@ -21,13 +21,13 @@ import {
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
 import type { EffectCall } from "../effect-call.ts";
-import type { ReadInput } from "../replay/effect-input.ts";
 import { type JournalRoom, toRefusalError } from "../outcome/effect-outcome.ts";
+import type { ReadInput } from "../replay/effect-input.ts";
+import { isPinned } from "../replay/step-rules.ts";
+import { COMMAND_BYTES } from "../step-command.ts";
 import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
 import { prepareRequestRecord } from "./recorded-request.ts";
-import { COMMAND_BYTES } from "../step-command.ts";
-import { isPinned } from "../replay/step-rules.ts";
 
 /** A call's number in the log, recorded or new. */
 export interface Place {

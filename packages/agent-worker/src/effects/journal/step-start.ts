@@ -8,23 +8,23 @@
 import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../../core/index.ts";
-import { AttemptEnd } from "../retry/attempt-end.ts";
-import { DeliveredResults } from "../replay/delivered-results.ts";
 import { CodeChanges } from "../edits/code-changes.ts";
 import { DECISIONS_NOTE, isOperatorRecord } from "../edits/operator-answers.ts";
 import { isStop, type Stop, toStopQuestion } from "../edits/stop-question.ts";
 import { ASK_AGAIN, type EffectCall, type JournalPorts, never } from "../effect-call.ts";
-import { readInput } from "../replay/effect-input.ts";
-import { EffectLog, type Place } from "./effect-log.ts";
 import { createOutcome, JournalRoom } from "../outcome/effect-outcome.ts";
+import { classifyRecord } from "../outcome/uncertain-outcome.ts";
+import { DeliveredResults } from "../replay/delivered-results.ts";
+import { readInput } from "../replay/effect-input.ts";
+import { ResultQueue } from "../replay/result-queue.ts";
+import { AttemptEnd } from "../retry/attempt-end.ts";
 import { HeldFailures } from "../retry/held-failures.ts";
+import { UndoWork } from "../undo/undo-work.ts";
+import { EffectLog, type Place } from "./effect-log.ts";
 import { InputNotes } from "./input-notes.ts";
 import { OpenWaits } from "./open-waits.ts";
 import { Phase } from "./phase.ts";
-import { ResultQueue } from "../replay/result-queue.ts";
 import { StepActivity } from "./step-activity.ts";
-import { classifyRecord } from "../outcome/uncertain-outcome.ts";
-import { UndoWork } from "../undo/undo-work.ts";
 
 /** A recorded tool whose code runs. */
 export interface ParentCall {

@@ -4,9 +4,9 @@
  * before it. The outcome is unknown unless there is proof that the call has failed.
  */
 import type { EffectCall } from "../effect-call.ts";
+import { toStepFailure } from "../step-failure.ts";
 import type { Exchange } from "./http-exchanges.ts";
 import { type EndedTry, isRejection } from "./rejections.ts";
-import { toStepFailure } from "../step-failure.ts";
 
 /** What is known about a failed try of such a call. */
 export interface Proof {

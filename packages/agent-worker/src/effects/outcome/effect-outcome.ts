@@ -15,8 +15,8 @@ import {
 } from "@triad/protocol";
 import { countFactBytes } from "../../authoring/results/step-result.ts";
 import { UnstorableValue, valueToText } from "../../authoring/results/stored-value.ts";
-import type { CallMarks } from "../journal/call-marks.ts";
 import type { EffectCall } from "../effect-call.ts";
+import type { CallMarks } from "../journal/call-marks.ts";
 
 /** How much of a value the log holds if the value is stored in chunks. */
 export const BEGINNING_BYTES_MAX = 256;

@@ -9,16 +9,16 @@ import {
   type KeyUse,
 } from "@triad/protocol/internal";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
-import { findProof, isAtMostOnce, type Proof } from "./at-most-once.ts";
-import { CallTimeout } from "../timeouts/call-timeouts.ts";
-import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
-import { nextMoment } from "./http-exchanges.ts";
+import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
+import { within } from "../journal/within.ts";
 import { judgeOutlook, type RetryOutlook } from "../retry/transient-errors.ts";
+import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import { findProof, isAtMostOnce, type Proof } from "./at-most-once.ts";
+import { nextMoment } from "./http-exchanges.ts";
 import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
-import { within } from "../journal/within.ts";
 
 /** How a call ended. */
 export type Ended = Returned | Threw;

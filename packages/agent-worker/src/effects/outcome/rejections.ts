@@ -3,8 +3,9 @@
  * service has understood the request and has not carried it out, so repeating it does not help.
  * Nothing here depends on a library's classes or messages. Without evidence, an error is no rejection.
  */
-import type { Exchange } from "./http-exchanges.ts";
+
 import { toStepFailure } from "../step-failure.ts";
+import type { Exchange } from "./http-exchanges.ts";
 import { classifyError } from "./uncertain-outcome.ts";
 
 /** A try that has thrown, with its HTTP requests. */

@@ -12,8 +12,8 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
-import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
 import { within } from "../journal/within.ts";
+import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
 
 const REPORT_MS = 2_000;
 const POLL_MS = 20;

@@ -8,8 +8,8 @@ import { type SoughtEffect, settledLike } from "../../core/index.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
 import { likenessOf } from "../guesses/likeness.ts";
 import type { StepBegin } from "../guesses/transient-values.ts";
-import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
 import { shortenPrompt } from "../journal/shortened-prompt.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
 
 export interface ReadInput {
   readonly sought: SoughtEffect;

@@ -14,11 +14,11 @@
  */
 import { limits } from "@triad/protocol";
 import type { RetryOptions } from "../../authoring/retry-options.ts";
-import { isAtMostOnce } from "../outcome/at-most-once.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
+import { isAtMostOnce } from "../outcome/at-most-once.ts";
 import type { Threw } from "../outcome/invocation.ts";
-import { toStepFailure } from "../step-failure.ts";
 import { neverArrived } from "../outcome/uncertain-outcome.ts";
+import { toStepFailure } from "../step-failure.ts";
 
 const JITTER = 0.25;
 /** A backoff keeps the step's slot. Only a call's own `retry` waits longer for `Retry-After`. */

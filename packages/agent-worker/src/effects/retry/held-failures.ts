@@ -3,10 +3,11 @@
  * has gone on. If one ends the attempt, it stays unrecorded, and the next attempt calls with a new
  * key.
  */
-import type { Delivery } from "../replay/delivered-results.ts";
+
 import type { EffectLog } from "../journal/effect-log.ts";
-import { readFrames } from "../step-failure.ts";
 import { errorToRecord } from "../outcome/thrown-error.ts";
+import type { Delivery } from "../replay/delivered-results.ts";
+import { readFrames } from "../step-failure.ts";
 
 interface Failure {
   readonly n: number;

@@ -1,11 +1,16 @@
 /** Judges by a failed try's HTTP requests whether its error may pass, and whether a repeat is safe. */
 
-import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import type { Exchange } from "../outcome/http-exchanges.ts";
-import { type EndedTry, findLastRequest, followsRejectedRead, isRejection } from "../outcome/rejections.ts";
-import { readRetryAfter } from "./retry-after.ts";
-import { toStepFailure } from "../step-failure.ts";
+import {
+  type EndedTry,
+  findLastRequest,
+  followsRejectedRead,
+  isRejection,
+} from "../outcome/rejections.ts";
 import { classifyError } from "../outcome/uncertain-outcome.ts";
+import { toStepFailure } from "../step-failure.ts";
+import { CallTimeout } from "../timeouts/call-timeouts.ts";
+import { readRetryAfter } from "./retry-after.ts";
 
 export interface RetryOutlook {
   readonly mayPass: boolean;

@@ -18,7 +18,6 @@ import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol"
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
 import {
   createEffectKey,
   type EffectCall,
@@ -27,10 +26,11 @@ import {
   type StepJournal,
 } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
-import { hashJson } from "../replay/input-digest.ts";
-import { toStepFailure } from "../step-failure.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
 import { isUncertain } from "../outcome/uncertain-outcome.ts";
+import { hashJson } from "../replay/input-digest.ts";
+import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
+import { toStepFailure } from "../step-failure.ts";
 
 /** A call that the replay has reached. */
 interface Reached {

@@ -18,8 +18,8 @@ import {
   withoutHead,
 } from "@triad/protocol";
 import type { Logger } from "pino";
-import { truncateToBytes } from "../../effects/replay/effect-input.ts";
 import { BEGINNING_BYTES_MAX } from "../../effects/outcome/effect-outcome.ts";
+import { truncateToBytes } from "../../effects/replay/effect-input.ts";
 import { COMMAND_BYTES, type SizedCommand } from "../../effects/step-command.ts";
 import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../../ports.ts";
 import type { BodyUploader } from "../cluster/body-uploader.ts";

@@ -16,18 +16,23 @@ import type { Logger } from "pino";
 import type { AgentDefinition } from "../../authoring/define.ts";
 import { findRetryProblem } from "../../authoring/retry-options.ts";
 import { BAD_TIME_LIMIT, isTimeLimit } from "../../authoring/tool-fields.ts";
-import type { AnswerSchema, AskOptions, EffectOptions, WaitForOptions } from "../../authoring/turn.ts";
+import type {
+  AnswerSchema,
+  AskOptions,
+  EffectOptions,
+  WaitForOptions,
+} from "../../authoring/turn.ts";
 import type { AgentTriple } from "../../core/index.ts";
-import { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
-import { markKeyRead } from "../../effects/journal/call-marks.ts";
-import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
 import type { EffectCall, JournalPorts } from "../../effects/effect-call.ts";
-import { EffectJournal } from "../../effects/journal/effect-journal.ts";
-import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
 import { drawnSoFar } from "../../effects/guesses/randomness.ts";
 import type { StepBegin } from "../../effects/guesses/transient-values.ts";
+import { markKeyRead } from "../../effects/journal/call-marks.ts";
+import { EffectJournal } from "../../effects/journal/effect-journal.ts";
+import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
+import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
 import { hashJson, serializeInput } from "../../effects/replay/input-digest.ts";
 import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
+import { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
 import { sha256 } from "../../sha256.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { askPerson } from "../../tools/ask-person.ts";
@@ -36,10 +41,10 @@ import { sleep } from "../../tools/sleep.ts";
 import { StaffTryJournal } from "../../tools/staff-try-journal.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
 import { orderEventFields } from "../event-order.ts";
-import { findMisspeltOptions } from "./misspelt-options.ts";
-import { freezeFacts } from "./plain-facts.ts";
 import { hasAcceptedInput, StepInput } from "../step-input.ts";
 import { StepTraps } from "../step-traps.ts";
+import { findMisspeltOptions } from "./misspelt-options.ts";
+import { freezeFacts } from "./plain-facts.ts";
 import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 

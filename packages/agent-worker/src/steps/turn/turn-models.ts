@@ -22,13 +22,13 @@ import type {
   ToolGroup,
   Turn,
 } from "../../authoring/turn.ts";
-import type { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
 import type { StepJournal } from "../../effects/effect-call.ts";
-import type { OutageWaits } from "../../effects/retry/outages.ts";
 import { recordPaid } from "../../effects/journal/paid-call.ts";
-import { isCancelled } from "../../effects/step-failure.ts";
-import { isPinned } from "../../effects/replay/step-rules.ts";
 import { prefixError } from "../../effects/outcome/thrown-error.ts";
+import { isPinned } from "../../effects/replay/step-rules.ts";
+import type { OutageWaits } from "../../effects/retry/outages.ts";
+import { isCancelled } from "../../effects/step-failure.ts";
+import type { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
 import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";

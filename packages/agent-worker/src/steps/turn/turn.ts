@@ -70,9 +70,10 @@ import { loadMemberAnswers } from "../joined-answers.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
 import { holdsText, LiveOutput } from "../live-output.ts";
 import { loadRequest } from "../load-request.ts";
-import { createPageWriter } from "./page-writer.ts";
 import { StepFiles } from "../step-files.ts";
 import { waitForStore } from "../store-wait.ts";
+import { needsToRemember } from "../user-recall.ts";
+import { createPageWriter } from "./page-writer.ts";
 import { TurnBase } from "./turn-base.ts";
 import { makeFile } from "./turn-file.ts";
 import { TurnLoop } from "./turn-loop.ts";
@@ -81,7 +82,6 @@ import { recall } from "./turn-recall.ts";
 import { TurnServers } from "./turn-servers.ts";
 import { getContextTokens, TurnView } from "./turn-view.ts";
 import { createStepWorkspace } from "./turn-workspace.ts";
-import { needsToRemember } from "../user-recall.ts";
 
 /** The code may have read these, so another value needs a replay. */
 const UNCHANGED_IN_KEPT_STEP = [

@@ -6,7 +6,10 @@ import { dirname, relative, resolve } from "node:path";
 import { DRAIN_MS, messageOf, TriadError, untilStopped } from "@triad/protocol/words";
 import type { Logger } from "pino";
 import { type OneProcess, startOneProcess } from "../../cluster/one-process.ts";
-import { type OneProcessFlags, readOneProcessSettings } from "../../cluster/one-process-settings.ts";
+import {
+  type OneProcessFlags,
+  readOneProcessSettings,
+} from "../../cluster/one-process-settings.ts";
 import { clusterView } from "../../cluster/readiness.ts";
 import { makeDataFolder } from "../../files/make-folder.ts";
 import { SourceWatch } from "../../files/source-watch.ts";

@@ -8,8 +8,8 @@ import type { Body } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
 import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { goesOnIn, type Joined, join } from "./tasks/joined-rounds.ts";
 import type { Pace } from "./pace.ts";
+import { goesOnIn, type Joined, join } from "./tasks/joined-rounds.ts";
 
 /** Most steps in one answer: as many as a chart can show and a few milliseconds can read. */
 const STEPS_MAX = 1_000;

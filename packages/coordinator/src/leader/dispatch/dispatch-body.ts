@@ -8,8 +8,8 @@
  */
 
 import { type DispatchBody, type DispatchHead, limits } from "@triad/protocol";
-import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { getPinnedView, type PinnedView } from "../../rules/state/conversations/pinned-view.ts";
+import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { describeTransfers } from "../../rules/state/learning/transfers.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
 import { isInGuardrailStep } from "../../rules/state/store/guardrail-state.ts";

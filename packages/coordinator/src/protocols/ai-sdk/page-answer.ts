@@ -5,8 +5,8 @@
 import { cutWithMark, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
 import { approvesTool } from "../../leader/questions/waiting-view.ts";
-import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import { waitsForPeople } from "../../rules/state/conversations/conversation-order.ts";
+import { hasRoute } from "../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { hasInputGuardrails } from "../../rules/state/store/guardrail-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";

@@ -10,8 +10,8 @@
  */
 import { type Json, type ToolCall, TriadError } from "@triad/protocol";
 import type { ToolSpec } from "../../../model.ts";
-import type { LlamaFunctionCall, LlamaFunctions } from "./llama-package.ts";
 import { toSdkToolSchema } from "../tool-schema.ts";
+import type { LlamaFunctionCall, LlamaFunctions } from "./llama-package.ts";
 
 /** Deeper schemas count as endless. */
 const DEPTH_MAX = 16;

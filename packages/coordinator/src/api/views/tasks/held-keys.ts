@@ -3,7 +3,10 @@ import type { HeldKeyView } from "@triad/protocol";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { CallSearch } from "../../../rules/state/tasks/call-history/call-search.ts";
-import { type ListedCall, readListedCall } from "../../../rules/state/tasks/repeats/listed-calls.ts";
+import {
+  type ListedCall,
+  readListedCall,
+} from "../../../rules/state/tasks/repeats/listed-calls.ts";
 
 export function listHeldKeys(state: StateReader, root: TaskRecord): readonly HeldKeyView[] {
   const failed = new CallSearch(state)

@@ -5,9 +5,9 @@ import { restoreQuestion } from "../../../leader/questions/whole-question.ts";
 import type { HistoryReader } from "../../../ports.ts";
 import type { EffectRecord } from "../../../rules/state/records/effect-records.ts";
 import type { Member, TaskRecord } from "../../../rules/state/records/records.ts";
+import { withWholeTexts } from "../whole-texts.ts";
 import { type ReadBody, type StepQuery, stepWork } from "./step-work.ts";
 import { goesOnView, inputOf, waitingOf } from "./task-summary.ts";
-import { withWholeTexts } from "../whole-texts.ts";
 
 /** Undefined if the task has no such step, or the step is committed. */
 export async function openStepView(

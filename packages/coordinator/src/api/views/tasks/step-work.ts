@@ -18,7 +18,11 @@ import {
 } from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
 import type { HistoryReader } from "../../../ports.ts";
-import type { EffectRecord, FailureRecord, TaskRecord } from "../../../rules/state/records/records.ts";
+import type {
+  EffectRecord,
+  FailureRecord,
+  TaskRecord,
+} from "../../../rules/state/records/records.ts";
 import { listJournalSteps } from "../../../rules/state/store/guardrail-state.ts";
 import type { JournalAddress } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
@@ -28,10 +32,10 @@ import {
   readStepState,
   type StepState,
 } from "../../../rules/state/tasks/call-history/call-states.ts";
-import { calledView } from "./called-tasks.ts";
 import { Pace } from "../pace.ts";
 import { requestView } from "../request-view.ts";
 import { shownValue } from "../shown-value.ts";
+import { calledView } from "./called-tasks.ts";
 
 /** Size limits for one result shown in full, and for all such results of a step together. */
 const VALUE_BYTES_MAX = 1024 * 1024;

@@ -5,8 +5,8 @@
 import { ExpiringMap } from "@triad/protocol/internal";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import { type Joined, joinRounds } from "./joined-rounds.ts";
 import type { AgreedStep, Negotiations } from "../negotiations.ts";
+import { type Joined, joinRounds } from "./joined-rounds.ts";
 import { stepsOf } from "./task-view.ts";
 
 type Steps = readonly Joined<AgreedStep>[];

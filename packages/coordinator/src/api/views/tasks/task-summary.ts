@@ -19,9 +19,9 @@ import { listStepQuestions } from "../../../rules/state/store/journal.ts";
 import { readWholeInput } from "../../../rules/state/store/sent-texts.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
 import { type OutcomeView, outcomeView } from "../score-view.ts";
+import type { TextOf } from "../whole-texts.ts";
 import { showStopChange } from "./stop-change.ts";
 import { showWaits } from "./task-waits.ts";
-import type { TextOf } from "../whole-texts.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly status: TaskStatus;

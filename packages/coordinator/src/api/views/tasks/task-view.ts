@@ -9,13 +9,13 @@ import { restoreQuestion } from "../../../leader/questions/whole-question.ts";
 import { readFirstFacts } from "../../../rules/state/conversations/shared-facts.ts";
 import type { StepMember, StepRecord, TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
-import { awaitedTasks } from "./called-tasks.ts";
-import type { Joined } from "./joined-rounds.ts";
 import type { AgreedStep } from "../negotiations.ts";
 import { Pace } from "../pace.ts";
+import type { TextOf } from "../whole-texts.ts";
+import { awaitedTasks } from "./called-tasks.ts";
+import type { Joined } from "./joined-rounds.ts";
 import { inputOf, taskSummary, waitingOf } from "./task-summary.ts";
 import { findOwnWait, listWaits, pickOutageAndSignals } from "./task-waits.ts";
-import type { TextOf } from "../whole-texts.ts";
 
 export function stepView(step: Joined<AgreedStep>, textOf: TextOf): StepView {
   return {

@@ -9,9 +9,9 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { listStepQuestions } from "../../../rules/state/store/journal.ts";
 import { readOpenCalls } from "../../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";
+import { listOwnSignalWaits } from "../signal-view.ts";
 import { awaitedTasks } from "./called-tasks.ts";
 import { showOwnOutage } from "./outage-view.ts";
-import { listOwnSignalWaits } from "../signal-view.ts";
 
 /** What needs somebody to act comes first. */
 const RANKS: readonly string[] = ["person", "outage", "signal", "sleep", "start", "queue", "agent"];

@@ -15,10 +15,10 @@ import { getTaskDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { PageDetail, PagePart, SharedId } from "../../parts/page-parts.ts";
 import { INPUT_DATA } from "../../parts/page-parts.ts";
 import { type FileAddress, withAddress } from "../stored/file-address.ts";
+import type { RouteRequest, SentMessage } from "../ui-messages.ts";
 import { createAnswerId, createPortableId } from "./page-ids.ts";
 import { type LaidOutPart, StepLayout } from "./step-layout.ts";
 import { UiChunks } from "./ui-chunks.ts";
-import type { RouteRequest, SentMessage } from "../ui-messages.ts";
 
 export interface PageMessage {
   readonly task: string;

@@ -1,11 +1,11 @@
 /** Finds the edits in a chat that the page keeps, and the tasks that they replace. */
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
+import { parseAnswerId } from "../chunks/page-ids.ts";
 import { digestMessage, isSameMessage } from "../message-digest.ts";
 import { chooseOtherVersions } from "../stored/other-versions.ts";
-import type { PageChat } from "./page-chat.ts";
-import { parseAnswerId } from "../chunks/page-ids.ts";
 import type { SentMessage, UiRequest } from "../ui-messages.ts";
+import type { PageChat } from "./page-chat.ts";
 
 /** So many of the user's newest messages are compared. A task has room for a note of each. */
 const COMPARED_MAX = 16;

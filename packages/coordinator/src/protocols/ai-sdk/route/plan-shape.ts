@@ -5,8 +5,8 @@
  */
 import { findParts, type ImportedMessage, limits, TriadError } from "@triad/protocol";
 import type { EventRange, HistoryShape } from "@triad/protocol/internal";
-import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import { countEventBytes } from "../../../rules/state/conversations/copied-events.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { hasInputGuardrails } from "../../../rules/state/store/guardrail-state.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";

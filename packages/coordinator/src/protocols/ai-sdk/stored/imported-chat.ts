@@ -13,7 +13,10 @@ import {
   truncateText,
   utf8Length,
 } from "@triad/protocol";
-import { encodeLinkedFiles, isLinkedFile } from "../../../rules/state/features/chats/linked-files.ts";
+import {
+  encodeLinkedFiles,
+  isLinkedFile,
+} from "../../../rules/state/features/chats/linked-files.ts";
 import { digestMessage } from "../message-digest.ts";
 import type { SentMessage } from "../ui-messages.ts";
 

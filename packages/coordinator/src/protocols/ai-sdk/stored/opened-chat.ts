@@ -5,8 +5,8 @@
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../../api/views/pace.ts";
-import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import { waitsForPeople } from "../../../rules/state/conversations/conversation-order.ts";
+import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../../rules/state/store/usage.ts";
@@ -14,6 +14,13 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
 import { hideStaffQuestions } from "../../parts/staff-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
+import { createAnswerId } from "../chunks/page-ids.ts";
+import {
+  choosePageDetail,
+  type PageMessage,
+  type PageReader,
+  streamMessageChunks,
+} from "../chunks/page-message.ts";
 import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,
@@ -22,13 +29,6 @@ import {
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
-import { createAnswerId } from "../chunks/page-ids.ts";
-import {
-  choosePageDetail,
-  type PageMessage,
-  type PageReader,
-  streamMessageChunks,
-} from "../chunks/page-message.ts";
 import { getPageMessage, type StoredChat } from "./stored-chat.ts";
 
 export interface MessagePage {

@@ -23,7 +23,10 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { getRequestDefaults } from "../../../rules/state/store/task-defaults.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { identifyOwner } from "../../chats/chat-request.ts";
+import { createAnswerId, createMark, parseAnswerId } from "../chunks/page-ids.ts";
+import type { PageMessage } from "../chunks/page-message.ts";
 import { isSentAgain } from "../message-digest.ts";
+import type { SentMessage } from "../ui-messages.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
@@ -31,9 +34,6 @@ import {
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
-import { createAnswerId, createMark, parseAnswerId } from "../chunks/page-ids.ts";
-import type { PageMessage } from "../chunks/page-message.ts";
-import type { SentMessage } from "../ui-messages.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 

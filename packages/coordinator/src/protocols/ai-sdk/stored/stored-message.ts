@@ -39,6 +39,20 @@ import { hasWorked, planRegeneration } from "../../chats/regenerated.ts";
 import { isInstructed } from "../../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
+import { parseAnswerId } from "../chunks/page-ids.ts";
+import type { PageMessage } from "../chunks/page-message.ts";
+import { isAboutCall, PageAnswers } from "../page-answer.ts";
+import { PageChat } from "../page-kept/page-chat.ts";
+import { compareHistory, importLacking } from "../route/compat/route-history.ts";
+import { findRoutePlace, type RoutePlace } from "../route/known-messages.ts";
+import { planShape } from "../route/plan-shape.ts";
+import {
+  type RouteRequest,
+  readRouteMessage,
+  readUiMessage,
+  type SentMessage,
+  type UiRequest,
+} from "../ui-messages.ts";
 import { findBranchPoint } from "./branch-point.ts";
 import { importMessages, noteReplacedCalls } from "./imported-chat.ts";
 import {
@@ -48,26 +62,12 @@ import {
   readUserMessage,
 } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
-import { isAboutCall, PageAnswers } from "../page-answer.ts";
-import { PageChat } from "../page-kept/page-chat.ts";
-import { parseAnswerId } from "../chunks/page-ids.ts";
-import type { PageMessage } from "../chunks/page-message.ts";
-import { findRoutePlace, type RoutePlace } from "../route/known-messages.ts";
-import { planShape } from "../route/plan-shape.ts";
-import { compareHistory, importLacking } from "../route/compat/route-history.ts";
 import {
   type FoundMessage,
   getPageMessage,
   retryOnConflict,
   type StoredChat,
 } from "./stored-chat.ts";
-import {
-  type RouteRequest,
-  readRouteMessage,
-  readUiMessage,
-  type SentMessage,
-  type UiRequest,
-} from "../ui-messages.ts";
 
 export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
 

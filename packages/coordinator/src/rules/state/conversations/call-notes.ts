@@ -15,6 +15,8 @@ import {
   markPrivateParts,
   parsedJson,
 } from "@triad/protocol";
+import { listUserFactNames } from "../features/memory/user-facts.ts";
+import { findTaskPerson } from "../features/memory/user-memory.ts";
 import { nameCallee } from "../learning/jobs.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -24,8 +26,6 @@ import { formatResult } from "../tasks/call-history/call-results.ts";
 import { type FoundCall, isAgentCall } from "../tasks/call-history/call-search.ts";
 import { type Call, isInUndo } from "../tasks/call-history/call-states.ts";
 import { appendNote, createNoteMessage, formatList, truncateText } from "./notes.ts";
-import { listUserFactNames } from "../features/memory/user-facts.ts";
-import { findTaskPerson } from "../features/memory/user-memory.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;

@@ -4,13 +4,13 @@
  * same task, by its key or by the id that the new task would have had.
  */
 import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
+import { checkRequestFiles, takeFiles } from "../features/files/files.ts";
 import { keys } from "../records/keys.ts";
 import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
 import { findDuplicate } from "../tasks/lifecycle/admission.ts";
 import { openTask } from "../tasks/lifecycle/open-task.ts";
 import { applyEffectResolved } from "../tasks/waits/effect-resolved.ts";
-import { checkRequestFiles, takeFiles } from "../features/files/files.ts";
 
 /** Each answer takes two events, and all must fit the message that sends a step to its worker. */
 const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;

@@ -6,11 +6,11 @@
 import { spaceOf } from "@triad/protocol";
 import { addPersonBytes } from "../accounts/owners.ts";
 import { toPersonKey } from "../accounts/person.ts";
+import { addStoredBytes } from "../features/files/files.ts";
 import { type InputRecord, listInputBodies } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { addStoredBytes } from "../features/files/files.ts";
 
 type Owner = Pick<TaskRecord, "id" | "user">;
 

@@ -7,14 +7,14 @@
  */
 
 import { type FactsDelta, labelsOf } from "@triad/protocol";
+import { hasRoute } from "../features/chats/chat-store.ts";
+import { readLinkedFiles } from "../features/chats/linked-files.ts";
+import { applyShape } from "../features/chats/shaped-history.ts";
 import { applyRewrite, getAgentInput, getAgentInputBody } from "../records/input-records.ts";
 import type { ConversationRecord, InputRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { listEarlierTasks } from "./acting-tasks.ts";
-import { hasRoute } from "../features/chats/chat-store.ts";
 import { appendCopies, inheritFilesAndAuthors, type SeenEvents } from "./copied-events.ts";
-import { readLinkedFiles } from "../features/chats/linked-files.ts";
-import { applyShape } from "../features/chats/shaped-history.ts";
 import { tellChanges } from "./told-calls.ts";
 import { announceToOtherBranches, watchTasks } from "./watched-tasks.ts";
 

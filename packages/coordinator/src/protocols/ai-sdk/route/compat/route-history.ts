@@ -21,13 +21,13 @@ import {
 import type { AdapterPorts } from "../../../adapter-ports.ts";
 import { wrapImported } from "../../../chats/history.ts";
 import { readTaskParts } from "../../../parts/task-parts.ts";
-import { importMessages } from "../../stored/imported-chat.ts";
-import { digestMessage, isSameMessage } from "../../message-digest.ts";
-import { decodeMessageForm, type EarlierSaid, readUserMessage } from "../../stored/message-form.ts";
 import { createPortableId, createPortablePrefix, removeMark } from "../../chunks/page-ids.ts";
-import { explainDenial } from "../pieces.ts";
+import { digestMessage, isSameMessage } from "../../message-digest.ts";
+import { importMessages } from "../../stored/imported-chat.ts";
+import { decodeMessageForm, type EarlierSaid, readUserMessage } from "../../stored/message-form.ts";
 import type { StoredChat } from "../../stored/stored-chat.ts";
 import type { SentMessage } from "../../ui-messages.ts";
+import { explainDenial } from "../pieces.ts";
 
 export interface Comparison {
   /** The task that the last message has opened before. */

@@ -3,15 +3,16 @@
  * would keep the chat for ever. So it is ended once it has waited for the chat's whole retention.
  * The chat is removed when such tasks have undone their work. From level 5 on.
  */
-import { listOtherVersions } from "./chat-branches.ts";
-import { addRetention } from "./chat-retention.ts";
-import { readChat, rescheduleChat } from "./chat-store.ts";
+
 import type { ChatRecord } from "../../records/chat-records.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask, getConversation } from "../../tasks/lifecycle/task-lifecycle.ts";
+import { listOtherVersions } from "./chat-branches.ts";
+import { addRetention } from "./chat-retention.ts";
+import { readChat, rescheduleChat } from "./chat-store.ts";
 
 const EXPIRED = {
   code: "TRIAD_CHAT_EXPIRED",

@@ -24,9 +24,9 @@ import type { Application } from "../../store/application.ts";
 import { addEndedTask, removeEndedTask } from "../../store/ended-tasks.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { findRootTask, readTeamSettings } from "../../store/version-choice.ts";
+import { forgetExchanges } from "../memory/user-memory.ts";
 import { isEditedAway } from "./chat-branches.ts";
 import { dropChat, findTaskChat, readChat, rescheduleChat } from "./chat-store.ts";
-import { forgetExchanges } from "../memory/user-memory.ts";
 
 /** The settings of the current version and, during a canary rollout, of the previous one. */
 export function listServingSettings(

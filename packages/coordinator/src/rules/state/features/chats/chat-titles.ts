@@ -3,10 +3,10 @@
  * task of the scoring agent (scoring.ts).
  */
 import { chatTitleOf, SCORING_AGENT } from "@triad/protocol";
-import { findTaskChat, putChat, readChatMessage } from "./chat-store.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
+import { findTaskChat, putChat, readChatMessage } from "./chat-store.ts";
 
 /**
  * @param begin opens the task, and returns its id. Undefined if too many wait, so that the next

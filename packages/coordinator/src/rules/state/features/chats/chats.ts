@@ -22,6 +22,8 @@ import {
   type OpenTask,
   utf8Length,
 } from "@triad/protocol";
+import { countFactBytes, readFactsAt } from "../../conversations/facts.ts";
+import { inheritWatchedTasks } from "../../conversations/watched-tasks.ts";
 import type { ChatRecord } from "../../records/chat-records.ts";
 import { isBeingDeleted } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
@@ -37,8 +39,6 @@ import {
   readChat,
   readChatMessage,
 } from "./chat-store.ts";
-import { countFactBytes, readFactsAt } from "../../conversations/facts.ts";
-import { inheritWatchedTasks } from "../../conversations/watched-tasks.ts";
 
 const NO_CHAT = refuseCommand("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 const NOT_TEMPORARY =

@@ -1,4 +1,11 @@
 import { type CommandResult, getDefaults, limits, type RemoveChats } from "@triad/protocol";
+import type { ChatRetentionRecord } from "../../records/chat-records.ts";
+import { hasPendingRemoval } from "../../records/deletion.ts";
+import { keys } from "../../records/keys.ts";
+import { type Application, ok } from "../../store/application.ts";
+import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
+import type { StateReader } from "../../store/state-reader.ts";
+import type { Transaction } from "../../store/transaction.ts";
 import {
   addRetention,
   listServingSettings,
@@ -7,13 +14,6 @@ import {
   removeChat,
 } from "./chat-retention.ts";
 import { readChat } from "./chat-store.ts";
-import type { ChatRetentionRecord } from "../../records/chat-records.ts";
-import { hasPendingRemoval } from "../../records/deletion.ts";
-import { keys } from "../../records/keys.ts";
-import { type Application, ok } from "../../store/application.ts";
-import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
-import type { StateReader } from "../../store/state-reader.ts";
-import type { Transaction } from "../../store/transaction.ts";
 
 const ALL_CHATS = keys.chatsBy("used", "");
 

@@ -18,12 +18,12 @@ import {
   type HistoryShape,
   readMarker,
 } from "@triad/protocol/internal";
+import { appendCopies } from "../../conversations/copied-events.ts";
 import type { EventRecord } from "../../records/event-record.ts";
 import { keys } from "../../records/keys.ts";
 import type { ConversationRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
 import { readChatMessage } from "./chat-store.ts";
-import { appendCopies } from "../../conversations/copied-events.ts";
 
 const MARKER_TEXT = "The route has changed the history that models read.";
 

@@ -9,12 +9,12 @@
 import type { CommandResult, ForgetUser } from "@triad/protocol";
 import { toPersonKey } from "../../accounts/person.ts";
 import { forgetReplaced, hasHolders } from "../../conversations/replaced-facts.ts";
-import { forgetItems, readUser } from "./user-memory.ts";
 import { markRemovalPending } from "../../records/deletion.ts";
 import { keys } from "../../records/keys.ts";
 import type { WorkBudget } from "../../records/long-task-records.ts";
 import { type Application, ok } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
+import { forgetItems, readUser } from "./user-memory.ts";
 
 /** The records that the command itself changes. */
 const FIRST_BATCH_RECORDS = 512;

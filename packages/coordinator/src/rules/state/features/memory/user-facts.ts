@@ -21,6 +21,8 @@ import {
 } from "@triad/protocol";
 import { hasWritten, noteWriter } from "../../accounts/owners.ts";
 import { toPersonKey } from "../../accounts/person.ts";
+import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "../../conversations/facts.ts";
+import { setHolder } from "../../conversations/replaced-facts.ts";
 import { keys } from "../../records/keys.ts";
 import {
   decodeFactsToRestore,
@@ -34,9 +36,7 @@ import type { Application } from "../../store/application.ts";
 import { listCallChain } from "../../store/callers.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { chooseVersion, findVersionByWorkerId } from "../../store/version-choice.ts";
-import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "../../conversations/facts.ts";
 import { readProvenRetention } from "./memory-retention.ts";
-import { setHolder } from "../../conversations/replaced-facts.ts";
 import {
   changeUserFacts,
   type FactChanges,

@@ -18,6 +18,8 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { toPersonKey } from "../../accounts/person.ts";
+import { countFactBytes } from "../../conversations/facts.ts";
+import { hasHolders } from "../../conversations/replaced-facts.ts";
 import { getAgentInput, getAgentInputBody } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
@@ -26,9 +28,7 @@ import { type Application, ok, refuseCommand } from "../../store/application.ts"
 import { cancelExpiry, scheduleExpiry } from "../../store/expiries.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { chooseVersion, readTeamSettings } from "../../store/version-choice.ts";
-import { countFactBytes } from "../../conversations/facts.ts";
 import { computeMinimumRetention, readProvenRetention } from "./memory-retention.ts";
-import { hasHolders } from "../../conversations/replaced-facts.ts";
 
 export const USER_FACTS_TOO_LARGE: {
   readonly code: "TRIAD_FACTS_TOO_LARGE";

@@ -22,15 +22,15 @@ import {
   withChange,
   withValue,
 } from "../../../variants/evidence.ts";
-import { noteChatChange } from "../chats/chat-store.ts";
+import { hashCustomer } from "../../learning/customer-hash.ts";
 import { keys } from "../../records/keys.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { NO_TRIAL, type OutcomeRecord, type ScoreSubject } from "../../records/score-records.ts";
 import type { Application } from "../../store/application.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { findLastVersion, findRootTask } from "../../store/version-choice.ts";
+import { noteChatChange } from "../chats/chat-store.ts";
 import { learnVariant, readVariants } from "./arms.ts";
-import { hashCustomer } from "../../learning/customer-hash.ts";
 
 /** Limits the means of one conversation, because a long one keeps meeting new versions. */
 const MEANS_KEPT = 256;

@@ -20,14 +20,14 @@ import {
   utf8Bytes,
 } from "@triad/protocol";
 import { readShare } from "../../accounts/shares.ts";
-import { hasFailed, putOutcome } from "./count-scores.ts";
 import type { TaskRecord } from "../../records/records.ts";
 import { NO_OUTCOME, SCORING_PREFIX, type ScoreResult } from "../../records/score-records.ts";
 import { removeScorings } from "../../retention/removal.ts";
 import type { Application } from "../../store/application.ts";
 import { hashToFraction } from "../../store/version-choice.ts";
-import { beginTitle, noteTitle } from "../chats/chat-titles.ts";
 import { addTask } from "../../tasks/lifecycle/open-task.ts";
+import { beginTitle, noteTitle } from "../chats/chat-titles.ts";
+import { hasFailed, putOutcome } from "./count-scores.ts";
 
 const truncateReason = (text: string): string =>
   text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`;

@@ -15,11 +15,11 @@ import {
   type RoutingDecision,
   type TranscriptEvent,
 } from "@triad/protocol";
-import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
 import { mergeConcurrentFacts } from "../../conversations/concurrent-facts.ts";
 import { tellOpenStep } from "../../conversations/told-calls.ts";
-import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { watchTasks } from "../../conversations/watched-tasks.ts";
+import { addAnswerFiles, TOO_MANY_FILES } from "../../features/files/answer-files.ts";
+import { selectAllowedFacts, setFacts } from "../../features/memory/user-facts.ts";
 import { buildNegotiationTerms, learnCommitted } from "../../learning/learning.ts";
 import { keys } from "../../records/keys.ts";
 import type {

@@ -14,8 +14,8 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
-import { buildFilesField, listStepFiles } from "../../features/files/answer-files.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
+import { buildFilesField, listStepFiles } from "../../features/files/answer-files.ts";
 import { chargeVariant } from "../../features/scores/draws.ts";
 import { keys } from "../../records/keys.ts";
 import type { PartialRecord, TaskRecord } from "../../records/records.ts";

@@ -14,9 +14,9 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { checkOverload } from "../../accounts/shares.ts";
-import { checkChatAgent } from "../../features/chats/chat-agents.ts";
 import { isFree } from "../../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
+import { checkChatAgent } from "../../features/chats/chat-agents.ts";
 import { checkBodyQuotas, checkRequestFiles } from "../../features/files/files.ts";
 import { listUserFactNames, USER_MISSING } from "../../features/memory/user-facts.ts";
 import {

@@ -16,9 +16,9 @@
 
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../../accounts/usage-sums.ts";
-import { addAnswerFiles, listStepFiles } from "../../features/files/answer-files.ts";
-import { applyImportVerdicts } from "../../features/chats/imported-checks.ts";
 import { putInput } from "../../conversations/input-store.ts";
+import { applyImportVerdicts } from "../../features/chats/imported-checks.ts";
+import { addAnswerFiles, listStepFiles } from "../../features/files/answer-files.ts";
 import type { InputRecord } from "../../records/input-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, StepRecord, TaskRecord } from "../../records/records.ts";

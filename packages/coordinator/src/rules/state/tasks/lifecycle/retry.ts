@@ -13,6 +13,7 @@ import {
 import { checkOverload } from "../../accounts/shares.ts";
 import { checkSpaceLimits } from "../../accounts/spaces.ts";
 import { announceToOtherBranches } from "../../conversations/watched-tasks.ts";
+import { removeScores } from "../../features/scores/scoring.ts";
 import { keys } from "../../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../../records/records.ts";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";
@@ -25,7 +26,6 @@ import { findRootTask } from "../../store/version-choice.ts";
 import { clearWaits } from "../execution/assignment.ts";
 import { clearDeaths } from "../failures/suspects.ts";
 import { rewindTask } from "../undo/undo.ts";
-import { removeScores } from "../../features/scores/scoring.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
 

@@ -26,8 +26,8 @@ import {
 import { blamesCustomer } from "@triad/protocol/internal";
 import { storeSpentTotal } from "../../accounts/budget.ts";
 import { chargeCallers } from "../../accounts/paid-calls.ts";
-import { buildFilesField } from "../../features/files/answer-files.ts";
 import { reportsAllCalls } from "../../conversations/call-notes.ts";
+import { buildFilesField } from "../../features/files/answer-files.ts";
 import { findTaskPerson, readUser } from "../../features/memory/user-memory.ts";
 import type { EffectRecord, ParentRecord, TaskRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";

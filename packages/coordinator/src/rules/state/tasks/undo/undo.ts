@@ -10,13 +10,13 @@
  */
 
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
+import { isInRounds } from "../../conversations/pinned-view.ts";
+import { watchTasks } from "../../conversations/watched-tasks.ts";
 import {
   dropEffectFiles,
   dropFilesFromStep,
   losesFiles,
 } from "../../features/files/answer-files.ts";
-import { isInRounds } from "../../conversations/pinned-view.ts";
-import { watchTasks } from "../../conversations/watched-tasks.ts";
 import { listJobAgents } from "../../learning/jobs.ts";
 import { keys } from "../../records/keys.ts";
 import type { UndoWalks } from "../../records/long-task-records.ts";
