@@ -33,7 +33,7 @@ it("writes each target for a package of a monorepo, and overwrites nothing", asy
   expect(unit.err.includes("as root")).toBe(process.getuid?.() === 0);
   const dockerfile = read("docker/Dockerfile");
   expect(dockerfile).toContain('COPY ["apps/web/ops/docker/triad.tgz","/triad.tgz"]');
-  expect(dockerfile).toContain("RUN npx --yes pnpm install --frozen-lockfile");
+  expect(dockerfile).toContain("RUN npx --yes pnpm@latest install --frozen-lockfile");
   expect(dockerfile).toContain("TRIAD_TEAM=/triad/apps/web/team.ts");
   expect(read("compose/compose.yaml")).toContain(
     "context: ../../../.., dockerfile: apps/web/ops/docker/Dockerfile",
@@ -57,6 +57,10 @@ it("gives the image the project's version of pnpm", async () => {
     const dockerfile = readFileSync(join(app, out, "docker/Dockerfile"), "utf8");
     return /^RUN (.*) install --frozen/m.exec(dockerfile)?.[1];
   };
+  expect(await readInstall("unknown")).toBe("npx --yes pnpm@latest");
+  expect(readFileSync(join(app, "unknown/docker/Dockerfile"), "utf8")).toContain(
+    "Replace `latest`",
+  );
   mkdirSync(join(folder, "repo/node_modules"));
   writeFileSync(join(folder, "repo/node_modules/.modules.yaml"), "packageManager: pnpm@9.15.0\n");
   expect(await readInstall("installed")).toBe("npx --yes pnpm@9.15.0");

@@ -6,6 +6,7 @@ import { listDependencies, readManifest, type UserProject } from "../init/user-p
 import type { DeploymentPlan } from "./deployment-plan.ts";
 
 const BASE_IMAGE = "node:24-bookworm-slim";
+const NEWEST_PNPM = "npx --yes pnpm@latest";
 
 /** Where a path of the project lies in the image. */
 export const toImagePath = ({ root, folder }: UserProject, path: string): string =>
@@ -13,7 +14,8 @@ export const toImagePath = ({ root, folder }: UserProject, path: string): string
 
 /**
  * Corepack runs the version that package.json names in `packageManager`. Without that field it would
- * run the newest one, so the image gets the version that has installed the project.
+ * run the newest one, so the image gets the version that has installed the project. pnpm writes that
+ * version into `.modules.yaml`. If it is not there, the Dockerfile says how to pin one.
  */
 function choosePnpm(root: string): string {
   // The root of a pnpm workspace needs no package.json.
@@ -21,8 +23,8 @@ function choosePnpm(root: string): string {
     return "corepack pnpm";
   const record = join(root, "node_modules/.modules.yaml");
   const text = existsSync(record) ? readFileSync(record, "utf8") : "";
-  const [, installed = "pnpm"] = /packageManager"?: "?(pnpm@[\w.-]+)/.exec(text) ?? [];
-  return `npx --yes ${installed}`;
+  const [, installed] = /packageManager"?: "?(pnpm@[\w.-]+)/.exec(text) ?? [];
+  return installed === undefined ? NEWEST_PNPM : `npx --yes ${installed}`;
 }
 
 function chooseInstallCommand({ manager, root }: UserProject): string {
@@ -67,13 +69,17 @@ export function renderBuildStage({ project, out }: DeploymentPlan): string {
     const places = new Set([toImagePath(project, path), resolve(toImagePath(project, "."), path)]);
     return [...places].map((place) => `COPY ${JSON.stringify([copy, place])}`);
   });
+  const install = chooseInstallCommand(project);
   return [
     `FROM ${BASE_IMAGE} AS build`,
     "WORKDIR /triad",
     "COPY . .",
     ...copies,
     "# With the development dependencies, because tsconfig.json and generators of code may need them. An .npmrc may have a token.",
-    `RUN ${chooseInstallCommand(project)} && rm -f .npmrc`,
+    ...(install.startsWith(NEWEST_PNPM)
+      ? ["# The project's version of pnpm is unknown. Replace `latest` with it (`pnpm --version`)."]
+      : []),
+    `RUN ${install} && rm -f .npmrc`,
     "# If the team imports code that must be built or generated, add that command here.",
     "",
     `FROM ${BASE_IMAGE}`,
