@@ -6,23 +6,36 @@ import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { marked, strike } from "@triad/testkit";
-import { type Part, type PartResult, RUN_VARIABLE, runApart, timed } from "./part.ts";
+import {
+  formatResult,
+  type Part,
+  type PartResult,
+  RUN_VARIABLE,
+  runInOwnProcess,
+  timed,
+} from "./part.ts";
 import { PARTS } from "./parts.ts";
+import { checkRelease } from "./release.ts";
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
 const SLOW = "slow";
+const RELEASE = "release";
 const quickParts = PARTS.filter((part) => part.onRequest !== true && part.isSlow !== true);
 const slowParts = PARTS.filter((part) => part.isSlow === true);
 const namesOf = (parts: readonly Part[]): string => parts.map((part) => part.name).join(", ");
 
 const USAGE = `Usage: scripts/test [${SLOW}] [PART]…
+       scripts/test ${RELEASE} [PART]…
 
 Runs the set-up, and then the named parts. Exits with 0 if all passed, else with 1. CI runs both of these:
 
-  scripts/test        ${namesOf(quickParts)}; takes about five minutes
+  scripts/test        ${namesOf(quickParts)}; takes five to ten minutes
   scripts/test ${SLOW}   ${namesOf(slowParts)}
+
+\`scripts/test ${RELEASE}\` runs all parts, or the named ones, one after the other, and keeps their logs in
+.release. It takes hours. If you run it again on the same commit, it skips the parts that have passed.
 
 ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
@@ -30,13 +43,16 @@ ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 `;
 
 /** The parts that the arguments name, or a text that says what is wrong with them. */
-function chosenParts(args: readonly string[]): readonly Part[] | string {
+function chosenParts(
+  args: readonly string[],
+  byDefault: readonly Part[],
+): readonly Part[] | string {
   // Accepted for compatibility: slow parts run only on request.
   const names = args.filter((argument) => argument !== "--fast");
   const unknown = names.find((name) => name !== SLOW && !PARTS.some((part) => part.name === name));
   if (unknown !== undefined)
     return `"${unknown}" is not a part of the tests; the parts are ${SLOW}, ${namesOf(PARTS)}`;
-  if (names.length === 0) return quickParts;
+  if (names.length === 0) return byDefault;
   return PARTS.filter(
     (part) => names.includes(part.name) || (names.includes(SLOW) && slowParts.includes(part)),
   );
@@ -62,7 +78,12 @@ async function runParts(parts: readonly Part[], root: string): Promise<readonly 
     ? []
     : usual.filter((part) => part.inBackground);
   const backgroundEnded = (async () => {
-    for (const part of background) results.push(await runApart(part));
+    for (const part of background) {
+      // Printed in one piece, so that it does not mix with the output of the other parts.
+      let output = "";
+      results.push(await runInOwnProcess(part, (text) => (output += text)));
+      process.stdout.write(output);
+    }
   })();
   // Waits for the background after a failure too, because the type check may say what is wrong.
   await runHere(usual.filter((part) => !background.includes(part))).finally(() => backgroundEnded);
@@ -75,21 +96,24 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(USAGE);
     return 0;
   }
-  const parts = chosenParts(args);
+  const isRelease = args[0] === RELEASE;
+  const parts = isRelease ? chosenParts(args.slice(1), PARTS) : chosenParts(args, quickParts);
   if (typeof parts === "string") {
     process.stderr.write(`scripts/test: ${parts}\n`);
     return EXIT_USAGE;
   }
-  const results = await runParts(parts, resolve(import.meta.dirname, "..", ".."));
+
+  const root = resolve(import.meta.dirname, "..", "..");
+  if (isRelease) {
+    const print = (line: string): void => void process.stdout.write(`${line}\n`);
+    return (await checkRelease(parts, { root, run: runInOwnProcess, print })) ? 0 : EXIT_FAILED;
+  }
+
+  const results = await runParts(parts, root);
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failed = results.reduce((sum, result) => sum + result.failed, 0);
   process.stdout.write("\n");
-  for (const result of results) {
-    const counts = `${String(result.passed).padStart(6)} passed ${String(result.failed).padStart(4)} failed`;
-    process.stdout.write(
-      `${result.name.padEnd(12)}${counts} ${result.seconds.toFixed(1).padStart(7)} s\n`,
-    );
-  }
+  for (const result of results) process.stdout.write(`${formatResult(result)}\n`);
   process.stdout.write(`\n${passed} passed, ${failed} failed\n`);
   return failed === 0 && passed > 0 ? 0 : EXIT_FAILED;
 }

@@ -99,25 +99,39 @@ export function reconcile(counted: Counts, exitCode: number | null): Counts {
   return failedAtAll && counted.failed === 0 ? { passed: counted.passed, failed: 1 } : counted;
 }
 
-/** Runs a part in its own process, and prints its output in one piece when it has ended. */
-export function runApart({ name }: Part): Promise<PartResult> {
+/** The last line that main.ts prints. */
+const TOTALS = /(\d+) passed, (\d+) failed\n$/;
+const TOTALS_LENGTH_MAX = 100;
+
+/** Runs a part in its own process, and passes its output to `write` as it arrives. */
+export function runInOwnProcess(
+  { name }: Part,
+  write: (text: string) => void,
+): Promise<PartResult> {
   const start = performance.now();
   const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), name], {
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let said = "";
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding("utf8").on("data", (text: string) => (said += text));
+  let outputEnd = "";
+  child.stderr.setEncoding("utf8").on("data", write);
+  child.stdout.setEncoding("utf8").on("data", (text: string) => {
+    outputEnd = (outputEnd + text).slice(-TOTALS_LENGTH_MAX);
+    write(text);
+  });
   return new Promise((resolve) => {
-    child.once("error", (error) => (said += `${name}: ${error.message}\n`));
+    child.once("error", (error) => write(`${name}: ${error.message}\n`));
     child.once("close", (exitCode) => {
-      process.stdout.write(said);
-      // The last line that main.ts prints.
-      const [, passed = 0, failed = 0] = /(\d+) passed, (\d+) failed\n$/.exec(said) ?? [];
+      const [, passed = 0, failed = 0] = TOTALS.exec(outputEnd) ?? [];
       const counts = reconcile({ passed: Number(passed), failed: Number(failed) }, exitCode);
       resolve({ name, ...counts, seconds: (performance.now() - start) / 1000 });
     });
   });
+}
+
+/** A row of the table of results. */
+export function formatResult({ name, passed, failed, seconds }: PartResult): string {
+  const counts = `${String(passed).padStart(6)} passed ${String(failed).padStart(4)} failed`;
+  return `${name.padEnd(16)}${counts} ${seconds.toFixed(1).padStart(7)} s`;
 }
 
 export async function timed(part: Part, root: string): Promise<PartResult> {
