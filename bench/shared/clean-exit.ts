@@ -2,7 +2,7 @@
  * Lets no process and no data outlive a benchmark. Its cluster runs detached, and gets no signal.
  */
 import { randomUUID } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { marked, strike } from "@triad/testkit";
@@ -14,6 +14,8 @@ const INTERRUPTED = 130;
 export function cleanUpAtExit(): void {
   const mark = randomUUID();
   const folder = mkdtempSync(join(tmpdir(), "bench-"));
+  // Under root, PostgreSQL runs as another user, who must reach its data below this folder.
+  chmodSync(folder, 0o711);
   Object.assign(process.env, { [MARK_VARIABLE]: mark, TMPDIR: folder });
   // All of this is synchronous, so neither the benchmark nor a second signal gets in between.
   process.on("exit", () => {
