@@ -32,13 +32,9 @@ export interface Spent {
 export interface ModelPorts extends PausePorts, ToolPorts {
   readonly clock: ModelClock;
   readonly outages: OutageWaits;
-  readonly waitsForAccess: boolean;
-  readonly asksPickedModel: boolean;
   /** Of a picked model. */
   readonly key?: ModelKey | undefined;
   readonly limits?: ModelLimits | undefined;
-  /** See SilenceLimits. */
-  readonly limitsPausesInText: boolean;
   /** The pause that all calls of the model make after this error. Default: none. */
   sharePause?(error: unknown): number;
   /** Learns of each request, and can estimate the tokens that a rate limit counts for it. */

@@ -79,9 +79,9 @@ async function runAndPublish(
 }
 
 /** Whether the model reads that a call without an answer has an unknown outcome. */
-function reportsDoubt(tool: Tool, { retriesUnansweredTool }: ToolPorts): boolean {
+function reportsDoubt(tool: Tool, { defaults }: ToolPorts): boolean {
   // Most tools were written before Triad, and don't pass their key on.
-  const isDefault = !retriesUnansweredTool && !isServerCall(tool.execute);
+  const isDefault = !defaults.retriesUnansweredTool && !isServerCall(tool.execute);
   return (
     tool.readOnly !== true && (isDefault || tool.timeoutMs !== undefined || tool.once === true)
   );

@@ -2,13 +2,12 @@
  * Stores the files that a tool gives its model as bytes. The model then gets them like a user's:
  * converted, cut to size, and with `read_file` for the rest.
  */
-import { type FileView, PICTURE_TYPES, TriadError } from "@triad/protocol";
+import { type Defaults, type FileView, PICTURE_TYPES, TriadError } from "@triad/protocol";
 import { z } from "zod";
 
 export interface ResultFilePorts {
   readonly storeResultFile: (content: Uint8Array, name: string) => Promise<FileView>;
-  /** The team's default. Otherwise what providers take as it is stays in the result. */
-  readonly storesToolPictures: boolean;
+  readonly defaults: Defaults;
   warn(message: string): void;
 }
 
@@ -49,12 +48,13 @@ const isPlayed = ({ mediaType }: InlineFile): boolean => /^(?:audio|video)\b/.te
 export async function storeResultFiles(
   output: unknown,
   toolName: string,
-  { storeResultFile: store, storesToolPictures, warn }: ResultFilePorts,
+  { storeResultFile: store, defaults, warn }: ResultFilePorts,
 ): Promise<unknown> {
   if (Object(output).type !== "content") return output;
   const parts = outputSchema.safeParse(output).data?.value ?? [];
   const inline = parts.filter((part) => part.type !== "text");
-  const isWanted = inline.some((file) => storesToolPictures || !isTakenAsItIs(file));
+  // With older defaults, a file that providers accept as it is stays in the result.
+  const isWanted = inline.some((file) => defaults.storesToolPictures || !isTakenAsItIs(file));
   if (!isWanted || inline.some(isPlayed)) return output;
 
   const textBytes = parts.reduce(

@@ -42,7 +42,7 @@ export async function askForServer(
     sharing,
   } as const;
   return (await askUntilFits(
-    toWords(message, journal.allowsLargeValues),
+    toWords(message, journal.defaults?.allowsLargeValues),
     about,
     async (given) => ({ value: readAnswer(given, fields) }),
     journal,

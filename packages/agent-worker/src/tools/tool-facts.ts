@@ -6,7 +6,7 @@
  * ended, the one that ends last wins, and the model is told.
  */
 
-import { type FactsDelta, type Json, limits } from "@triad/protocol";
+import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
 import { isMergedElsewhere } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
 import type { RecordedFacts } from "../effects/effect-call.ts";
@@ -43,10 +43,7 @@ interface FactUser {
 
 interface FactPorts {
   readFacts(): Facts;
-  /** The team's defaults. */
-  readonly mergesFacts: boolean;
-  readonly ordersCalls: boolean;
-  readonly overtakesWaitingCalls: boolean;
+  readonly defaults: Defaults;
   warn(message: string): void;
 }
 
@@ -73,8 +70,8 @@ export class ToolFacts {
 
   constructor(ports: FactPorts) {
     this.ports = ports;
-    this.order = ports.ordersCalls ? new CallOrder() : undefined;
-    this.merged = new MergedFacts(ports.mergesFacts);
+    this.order = ports.defaults.ordersCalls ? new CallOrder() : undefined;
+    this.merged = new MergedFacts(ports.defaults.mergesFacts);
   }
 
   /** The changes of all calls. */
@@ -84,7 +81,7 @@ export class ToolFacts {
 
   /** For a call that begins now. */
   next(call: FactUser): CallFacts {
-    const { ordersCalls } = this.ports;
+    const { ordersCalls } = this.ports.defaults;
     const { changed: changedBefore } = this;
     const merge = this.merged.addCall(call, () => this.readWith(changedBefore));
     let latest: Try = {};
@@ -151,7 +148,7 @@ export class ToolFacts {
   private addFollower(call: FactUser, copy: FactCopy, readNewest: () => Facts): void {
     if (call.isRecorded) {
       this.followers.set(call, () => copy.follow(readNewest()));
-    } else if (this.ports.overtakesWaitingCalls) {
+    } else if (this.ports.defaults.overtakesWaitingCalls) {
       // A replay runs this tool again. Only delivered results come at the same moment then.
       this.followers.set(call, () => copy.follow(this.readWith(this.changed)));
     }
@@ -175,6 +172,6 @@ export class ToolFacts {
     this.ports.warn(
       `the tool "${name}" and a parallel call changed the same facts, and only the later call's change is kept: ${lost.join(", ")}`,
     );
-    if (this.ports.mergesFacts) onLost?.(lost);
+    if (this.ports.defaults.mergesFacts) onLost?.(lost);
   }
 }

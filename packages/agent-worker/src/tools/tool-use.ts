@@ -18,9 +18,6 @@ export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly callClocks: CallClocks;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
-  /** The team's defaults. */
-  readonly retriesUnansweredTool: boolean;
-  readonly repeatsApprovedCall: boolean;
   /** The staff tries a step again, so each tool without `readOnly` asks them first. */
   readonly isStaffTry: boolean;
   readonly stepTurn: Turn;
@@ -64,7 +61,7 @@ export function createSecondApproval(use: ToolUse, ports: ToolPorts): SecondAppr
   if (describeApproval(use) !== "oneTry") return undefined;
   return {
     approveAgain: (id) => requestAnotherTry(use, id, ports),
-    repeatsAfterCrash: ports.repeatsApprovedCall,
+    repeatsAfterCrash: ports.defaults.repeatsApprovedCall,
   };
 }
 

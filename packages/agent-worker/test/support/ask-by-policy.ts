@@ -1,3 +1,4 @@
+import { getDefaults } from "@triad/protocol";
 import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
 import type { ModelPorts } from "../../src/models/ask-model.ts";
@@ -10,6 +11,7 @@ export function askByPolicy<T>(
   given: Partial<ModelPorts> = {},
 ): Promise<T> {
   const ports: Partial<ModelPorts> = {
+    defaults: getDefaults(undefined),
     clock: new ModelClock(() => 0),
     outages: new OutageWaits({}, 0),
     effects: { run: async () => undefined, readLike: () => "", broken: undefined },

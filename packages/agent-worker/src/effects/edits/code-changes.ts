@@ -93,13 +93,12 @@ export class CodeChanges {
       isDismissed: (record) => answers.isDismissed(record),
       hasReadAttempt: () => ports.hasReadAttempt?.() === true,
     });
-    const { stopsAtNewWrites = false } = ports;
     this.past = past;
     this.fit = fit;
     this.progress = progress;
     this.guard =
       past.isEdited && !isUndoing
-        ? new WriteGuard({ ...parts, fit, progress, stopsAtNewWrites })
+        ? new WriteGuard({ ...parts, fit, progress, defaults: ports.defaults })
         : undefined;
     this.draws = new RecordedDraws(records, { past, given, findings, fit });
     this.held = past.isEdited ? [] : undefined;

@@ -7,7 +7,7 @@
  * goes on in a dry run, in which new effects return `undefined` and nothing is called. Then it runs
  * again, and the guard decides.
  */
-import { limits } from "@triad/protocol";
+import { type Defaults, limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
 import type { Match } from "../replay/decide-call.ts";
 import type { GivenResults } from "./given-results.ts";
@@ -24,8 +24,7 @@ interface GuardParts {
   readonly given: GivenResults;
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
-  /** Without it, a write that is only added or only removed does not stop the step. */
-  readonly stopsAtNewWrites: boolean;
+  readonly defaults: Defaults;
 }
 
 /** A call that has no record. */
@@ -54,7 +53,7 @@ export class WriteGuard {
 
   /** The recorded write for which a new write after the wait would stop the step. */
   get blockingWrite(): RecordedEffect | undefined {
-    return this.parts.stopsAtNewWrites ? this.findUnclaimed() : undefined;
+    return this.parts.defaults.stopsAtNewWrites ? this.findUnclaimed() : undefined;
   }
 
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
@@ -111,7 +110,8 @@ export class WriteGuard {
 
   /** The step's code has returned. */
   checkEnd(isHandoff: boolean): void {
-    const { progress, answers, fit, findings, stopsAtNewWrites } = this.parts;
+    const { progress, answers, fit, findings } = this.parts;
+    const { stopsAtNewWrites } = this.parts.defaults;
     if (this.isInDryRun) findings.dryRun = "returned";
     if (fit.misfit !== undefined || answers.allowsEnd) return;
 
@@ -146,7 +146,8 @@ export class WriteGuard {
   }
 
   private findObjection(current: NewCall): Pick<Stop, "reason" | "recorded"> | undefined {
-    const { progress, stopsAtNewWrites } = this.parts;
+    const { progress } = this.parts;
+    const { stopsAtNewWrites } = this.parts.defaults;
     const { call, input, found, isBeforeSuspension } = current;
     if (found === "unsure" && !input.sought.isWorded) {
       const recorded = progress.findUnclaimedWrite(({ name }) => name === call.name);

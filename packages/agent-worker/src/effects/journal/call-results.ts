@@ -93,7 +93,7 @@ export class CallResults {
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
-    const plain = createOutcome(call, value, marks, ports.allowsLargeValues);
+    const plain = createOutcome(call, value, marks, ports.defaults.allowsLargeValues);
     const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
     const delivery = this.numberDelivery(n, call);
     const { reached, failedModels, invalidCalls } = marks ?? {};
@@ -132,7 +132,7 @@ export class CallResults {
 
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
     if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
-    switch (decideFailure(call, failure, phase.isOver, ports.handlesUnknownErrors === true)) {
+    switch (decideFailure(call, failure, phase.isOver, ports.defaults.handlesUnknownErrors)) {
       case "askPerson":
         if (hasLevel9) {
           const own = errorToRecord(failure.ownError ?? error);
@@ -266,7 +266,7 @@ export class CallResults {
     else this.noteUnretried(n, call, error);
     if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
     this.repeats.noteFailure(n, call);
-    const isRebuilt = ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
+    const isRebuilt = ports.defaults.throwsRecordedErrors && getCallKind(call).work !== "model";
     const thrown =
       isRebuilt && recorded.kind === "threw" ? rebuildError(recorded.error, error) : error;
     attemptEnd.noteFailure(n, thrown, call);

@@ -25,7 +25,7 @@
  *   that skips the tool never waits for their records, and one that runs it again gets them in order.
  */
 
-import { type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
+import { type Defaults, type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
@@ -265,7 +265,7 @@ export class EffectJournal implements StepJournal {
     // Also in a replay, so that the round's other calls start as they did before the answer.
     const { endedBy } = getCallKind(call);
     const isForPerson = endedBy === "person" || decision.kind === "askPerson";
-    const isOvertaken = endedBy !== "worker" && this.start.ports.overtakesWaitingCalls === true;
+    const isOvertaken = endedBy !== "worker" && this.start.ports.defaults.overtakesWaitingCalls;
     if (isForPerson || isOvertaken || call.signal !== undefined) {
       orderedCall.getStore()?.stepAside();
     }
@@ -396,8 +396,8 @@ export class EffectJournal implements StepJournal {
     return this.start.inputNotes;
   }
 
-  get allowsLargeValues(): boolean {
-    return this.start.ports.allowsLargeValues === true;
+  get defaults(): Defaults {
+    return this.start.ports.defaults;
   }
 
   get broken(): TriadError | undefined {
@@ -520,7 +520,7 @@ export class EffectJournal implements StepJournal {
     const { attemptEnd, heldFailures, ports } = this.start;
     for (const [n, compensation] of attemptEnd.listCompensatedFailures(thrown))
       ports.warn(describeCompensatedFailure(n, compensation));
-    const toRepeat = attemptEnd.listCallsToRepeat(thrown, ports.keepsRejectedAnswer);
+    const toRepeat = attemptEnd.listCallsToRepeat(thrown, ports.defaults);
     heldFailures.record(toRepeat);
     return toRepeat;
   }
@@ -555,7 +555,7 @@ export class EffectJournal implements StepJournal {
   /** Names the option `retry`, if it would have retried an error that the step has failed with. */
   suggestRetry(thrown: unknown, again: readonly number[]): string | undefined {
     const { attemptEnd, ports } = this.start;
-    if (ports.handlesUnknownErrors !== true || this.mayBeTransient(again)) return undefined;
+    if (!ports.defaults.handlesUnknownErrors || this.mayBeTransient(again)) return undefined;
     const causes = [...again, ...attemptEnd.listUnrepeatedFailures(thrown)];
     const [name] = causes.flatMap((n) => this.results.unretried.get(n) ?? []);
     return name && ` ("${name}" was not retried with backoff; ${RETRY_ADVICE})`;

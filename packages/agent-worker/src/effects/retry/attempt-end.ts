@@ -13,6 +13,7 @@
  *   call of any other agent counts too, until what had failed is called again, as in a loop.
  */
 
+import type { Defaults } from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
 import { describeCaughtFailure, KEPT_ANSWER_NOTE } from "../replay/journal-messages.ts";
@@ -113,7 +114,7 @@ export class AttemptEnd {
   }
 
   /** A1 to A3 */
-  listCallsToRepeat(thrown: unknown, keepsRejectedAnswer = false): readonly number[] {
+  listCallsToRepeat(thrown: unknown, { keepsRejectedAnswer }: Defaults): readonly number[] {
     const uncompensated = this.findFailuresIn(thrown).filter((n) => !this.compensations.has(n));
     const failures = [...uncompensated, ...this.failuresSinceLastCall];
     const isDecision = isNonRetryable(thrown) || (keepsRejectedAnswer && isPlainError(thrown));

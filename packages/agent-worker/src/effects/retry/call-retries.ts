@@ -35,7 +35,8 @@ export class CallRetries {
   private readonly isPatient: boolean;
   private readonly spentNames = new Set<string>();
 
-  constructor({ defaultRetry, handlesUnknownErrors }: JournalPorts) {
+  constructor({ defaults, agentRetry = {} }: JournalPorts) {
+    const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
     const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
     // An agent's `retry` only adds patience, unless it asks for fewer attempts than a step has anyway.
     const wantsFewer = attempts < limits.RETRY_ATTEMPTS_DEFAULT;
@@ -44,7 +45,7 @@ export class CallRetries {
       backoffMs: Math.max(backoffMs, limits.OUTAGE_BACKOFF_MS),
     };
     this.defaults = defaultRetry && (wantsFewer ? defaultRetry : raised);
-    this.isPatient = handlesUnknownErrors === true && !wantsFewer;
+    this.isPatient = defaults.handlesUnknownErrors && !wantsFewer;
   }
 
   appliesTo({ retry, defaultTries }: EffectCall): boolean {

@@ -8,6 +8,7 @@
  * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
  *   most, and is then made.
  */
+import type { Defaults } from "@triad/protocol";
 import { StepStorage } from "../../step-storage.ts";
 
 export class CallTimeout extends Error {
@@ -34,8 +35,7 @@ export interface DeadlineBoard {
 
 interface ClockPorts {
   readonly agentTimeoutMs: number;
-  /** The team's default. */
-  readonly timesEachCall: boolean;
+  readonly defaults: Defaults;
   /** The calls of this thread that were cut off and still run, by their identities. */
   readonly overdue: Map<string, Promise<unknown>>;
   readonly deadlines: DeadlineBoard | undefined;
@@ -70,7 +70,7 @@ export class CallClocks {
     const clock = callClock.getStore();
     if (clock === undefined || !(this.running.has(clock) || this.cutOff.has(clock)))
       return undefined;
-    return this.ports.timesEachCall || clock.call.kind === "effect" ? clock.signal : undefined;
+    return this.ports.defaults.timesEachCall || clock.call.kind === "effect" ? clock.signal : undefined;
   }
 
   noteProgress(): void {
@@ -93,7 +93,8 @@ export class CallClocks {
 
   /** @throws CallTimeout, or what the code throws */
   run(call: TimedCall, code: (signal: AbortSignal) => unknown): Promise<unknown> {
-    const { overdue, timesEachCall } = this.ports;
+    const { overdue } = this.ports;
+    const { timesEachCall } = this.ports.defaults;
     const earlier =
       overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
     const runCode = (): Promise<unknown> =>
@@ -114,7 +115,8 @@ export class CallClocks {
     call: TimedCall,
     work: (clock: CallClock) => Promise<unknown>,
   ): Promise<unknown> {
-    const { agentTimeoutMs, timesEachCall } = this.ports;
+    const { agentTimeoutMs } = this.ports;
+    const { timesEachCall } = this.ports.defaults;
     const deadlines = timesEachCall ? this.ports.deadlines : undefined;
     const limitMs = call.timeoutMs ?? (timesEachCall ? agentTimeoutMs : undefined);
     const clock = new CallClock(call, this.isAbandoned ? undefined : limitMs);

@@ -67,8 +67,8 @@ export class UndoWork {
   /** With default tries, the journal makes and records them all (call-retries.ts). */
   private readonly unrecordedTries: number;
 
-  constructor(dispatch: Dispatch, { defaultRetry }: JournalPorts) {
-    this.unrecordedTries = defaultRetry === undefined ? UNDO_TRIES : 1;
+  constructor(dispatch: Dispatch, { defaults }: JournalPorts) {
+    this.unrecordedTries = defaults.retriesInPlace ? 1 : UNDO_TRIES;
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);

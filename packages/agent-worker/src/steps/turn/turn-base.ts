@@ -235,7 +235,7 @@ export abstract class TurnBase {
     const { definition, surroundings } = this;
     this.callClocksSoFar ??= new CallClocks({
       agentTimeoutMs: definition.timeoutMs,
-      timesEachCall: getDefaults(definition).timesEachCall,
+      defaults: getDefaults(definition),
       overdue: surroundings.overdueCalls,
       deadlines: surroundings.deadlines,
       ownMs: () => surroundings.nowMs() - this.pausedMs,
@@ -306,16 +306,11 @@ export abstract class TurnBase {
       halt,
       outages: this.outages,
       stops: this.stopRule,
-      stopsAtNewWrites: defaults.stopsAtNewWrites,
       hasReadAttempt: () => this.hasReadAttempt,
       modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
       onResult: () => this.callClocks.noteProgress(),
-      throwsRecordedErrors: defaults.throwsRecordedErrors,
-      allowsLargeValues: defaults.allowsLargeValues,
-      keepsRejectedAnswer: defaults.keepsRejectedAnswer,
-      overtakesWaitingCalls: defaults.overtakesWaitingCalls,
-      handlesUnknownErrors: defaults.handlesUnknownErrors,
-      defaultRetry: defaults.retriesInPlace ? (this.definition.retryAsked ?? {}) : undefined,
+      defaults,
+      agentRetry: this.definition.retryAsked,
       pauses: {
         signal: () => this.stepSignal,
         pause: () => this.linePorts.pause(),

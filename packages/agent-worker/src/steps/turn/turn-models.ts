@@ -127,9 +127,7 @@ export class TurnModels {
     this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
     this.toolFacts = new ToolFacts({
       readFacts: () => ports.stepTurn.facts,
-      mergesFacts: getDefaults(ports.definition).mergesFacts,
-      ordersCalls: getDefaults(ports.definition).ordersCalls,
-      overtakesWaitingCalls: getDefaults(ports.definition).overtakesWaitingCalls,
+      defaults: getDefaults(ports.definition),
       warn: (message) => ports.log().warn(message),
     });
   }
@@ -316,9 +314,7 @@ export class TurnModels {
       observeCall: createCallObserver(ports),
       reportInvalidCalls: (tools) => reportInvalidCalls(tools, ports),
       storeResultFile: this.ports.storeResultFile,
-      storesToolPictures: getDefaults(definition).storesToolPictures,
-      retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
-      repeatsApprovedCall: getDefaults(definition).repeatsApprovedCall,
+      defaults: getDefaults(definition),
       isStaffTry: dispatch.staffTry !== undefined,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
@@ -343,9 +339,6 @@ export class TurnModels {
       spend: (spent) => this.spend(spent),
       clock,
       outages: ports.outages,
-      waitsForAccess: getDefaults(definition).waitsForAccess,
-      asksPickedModel: getDefaults(definition).asksPickedModel,
-      limitsPausesInText: getDefaults(definition).limitsPausesInText,
       pause: () => clock.pause(),
       turn:
         turnAtModel &&
