@@ -68,7 +68,7 @@ const RULES: readonly Mutant[] = [
   },
   {
     name: "a call waits for its MCP server",
-    file: `${SOURCE}/effects/replay/decide-call.ts`,
+    file: `${SOURCE}/effects/outcome/decide-failure.ts`,
     find: "call.isServerCall === true",
     replace: "false",
   },

@@ -14,7 +14,15 @@ import {
   never,
   type StepJournal,
 } from "../effect-call.ts";
-import { type Ended, invokeCall, type Threw } from "../outcome/invocation.ts";
+import {
+  type CallFailure,
+  type CallOutcome,
+  isProvenRepeatable,
+  lacksProof,
+  needsProof,
+  type UncaughtRule,
+} from "../outcome/call-outcome.ts";
+import { invokeCall } from "../outcome/invocation.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
 import { OutcomeUnknown } from "../outcome/uncertain-outcome.ts";
 import { decideRepeat } from "../replay/decide-call.ts";
@@ -52,7 +60,7 @@ interface CallProgress {
   /** The error of its last try, if that has ended. */
   lastFailure: { readonly error: unknown } | undefined;
   /** One of those may have happened. */
-  isInDoubt: boolean;
+  hasUnknownTry: boolean;
   /** `once` has prevented it. */
   isDuplicate: boolean;
   /** Undefined if no model reads them. */
@@ -85,8 +93,8 @@ export class CallMaker {
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
     // The cluster answers the second intent of such a call with a question to a person.
-    const isInDoubt = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
-    const mayAsk = isInDoubt === true && call.onDoubt === "ask";
+    const needsDecision = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
+    const mayAsk = needsDecision === true && call.onDoubt === "ask";
     if (mayAsk) {
       orderedCall.getStore()?.stepAside();
       await this.untilTimeToAsk();
@@ -105,9 +113,9 @@ export class CallMaker {
       );
     await queue.awaitDelivery(place.n, true);
     const result =
-      "error" in ended
-        ? results.recordFailure(place.n, ended, call)
-        : results.recordResult(place.n, ended, call);
+      ended.state === "succeeded"
+        ? results.recordResult(place.n, ended, call)
+        : results.recordFailure(place.n, ended, call);
     // The tool's call never ends now, and the start can't end while other calls wait for it.
     if (phase.isOver) call.ordered?.stepAside();
     return result;
@@ -140,7 +148,7 @@ export class CallMaker {
       isLaterAttempt: record !== undefined && record.attempt < this.start.dispatch.attempt,
       retryUntil: call.retryForMs === undefined ? undefined : record?.retryUntil,
       lastFailure: outcome?.kind === "threw" ? { error: recordToError(outcome.error) } : undefined,
-      isInDoubt: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
+      hasUnknownTry: mayHaveHappened && call.onDoubt === "sameKey" && this.retries.appliesTo(call),
       isDuplicate: false,
       keyNotes: call.onKeyNotes === undefined ? undefined : new Set(),
     };
@@ -154,39 +162,41 @@ export class CallMaker {
     pending: PendingCall,
     progress: CallProgress,
     retryAt: number | undefined,
-  ): Promise<Ended | undefined> {
+  ): Promise<CallOutcome | undefined> {
     const { call } = pending;
     let pauseMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
     for (;;) {
       if (pauseMs !== undefined && !(await this.pause(pauseMs, progress))) return undefined;
       const ended = await this.makeTry(pending, progress);
       if (ended === undefined) return undefined;
-      if (!("error" in ended)) {
+      if (ended.state === "succeeded") {
         this.retries.noteSuccess(call);
         return ended;
       }
       // A call that `once` has prevented has not begun.
-      if (progress.isDuplicate) return { ...ended, proof: undefined };
+      if (progress.isDuplicate) return ended;
       if (this.results.findOutage(call, ended) !== undefined) return ended;
 
       const { n } = progress.place as Place;
       const failedTries = ++progress.failedTries;
       const { retryUntil } = progress;
       const decision = this.retries.decide(call, ended, failedTries, retryUntil);
-      if (typeof decision !== "number")
-        return { ...this.endTries(n, call, ended, decision), retryUntil };
+      if (typeof decision !== "number") {
+        const ifUncaught = this.decideIfUncaught(n, call, ended, decision);
+        return { ...ended, ifUncaught, retryUntil };
+      }
 
       pauseMs = decision;
       progress.lastFailure = ended;
       this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs });
       call.ordered?.notePause();
-      progress.isInDoubt ||= ended.isInDoubt;
+      progress.hasUnknownTry ||= ended.state === "unknown";
       progress.earlier = { ...progress.earlier, failedTries };
       progress.mayAsk = false;
     }
   }
 
-  private async makeTry(pending: PendingCall, progress: CallProgress): Promise<Ended | undefined> {
+  private async makeTry(pending: PendingCall, progress: CallProgress): Promise<CallOutcome | undefined> {
     const { start } = this;
     const { phase, activity, log } = start;
     const { call, input } = pending;
@@ -236,24 +246,26 @@ export class CallMaker {
     return hasWaited !== undefined;
   }
 
-  /** Notes what follows if the step does not handle the error. */
-  private endTries(n: number, call: EffectCall, failure: Threw, why: "spent" | "none"): Threw {
-    const { error, proof } = failure;
-    const isUnproven = proof?.isCertain === false && !(why === "spent" && proof.isRepeatable);
-    // A person decides about the next try, so the step needs another attempt in which to ask.
-    if (isUnproven) return { ...failure, needsPerson: true };
-    if (proof !== undefined) return { ...failure, isSpent: true, errorKind: "final" };
-    // The step may throw an error of its own in place of a NonRetryableError.
-    if (why === "spent" || isNonRetryable(error)) return { ...failure, isSpent: true };
-    if (this.retries.isUnrecognized(call, failure))
-      return { ...failure, errorKind: "unrecognized" };
+  /** Decides what follows if the step does not catch the error of the call's last try. */
+  private decideIfUncaught(
+    n: number,
+    call: EffectCall,
+    failure: CallFailure,
+    retries: "spent" | "none",
+  ): UncaughtRule | undefined {
+    const hasUsedSafeRetries = retries === "spent" && isProvenRepeatable(failure);
+    if (lacksProof(failure) && !hasUsedSafeRetries) return "askFirst";
+    if (needsProof(failure)) return "final";
+    // The step may catch a NonRetryableError and throw an error of its own, so the call is marked.
+    if (retries === "spent" || isNonRetryable(failure.error)) return "exhausted";
+    if (this.retries.isUnrecognized(call, failure)) return "unrecognized";
 
     const reason = this.retries.explainMissingTries(call, failure);
     if (reason !== undefined) {
       if (this.missingTries.size === 0) this.start.ports.warn(reason);
       this.missingTries.set(n, reason);
     }
-    return failure;
+    return undefined;
   }
 
   /** J7 */
@@ -275,7 +287,7 @@ export class CallMaker {
     n: number,
     { effect, equalCall, hasTimedOut }: CommandResult,
     progress: CallProgress,
-  ): Promise<Ended> {
+  ): Promise<CallOutcome> {
     const { dispatch, attemptEnd, ports, phase, queue } = this.start;
     if (call.ordered !== undefined) {
       // The tool must see the changes of the calls that an earlier start has recorded.
@@ -288,7 +300,7 @@ export class CallMaker {
     // The error of an MCP server says itself whether the call was taken.
     const isAuthorsCode = (call.kind === "tool" || call.kind === "effect") && !call.isServerCall;
     const judgesRequests = isAuthorsCode && !call.readOnly && !call.isUnwatched && !isDuplicate;
-    const hasOwnDoubt = progress.isInDoubt && call.readOnly !== true;
+    const hasUnknownWrite = progress.hasUnknownTry && call.readOnly !== true;
     const { callKey } = call.defaultTries ?? {};
     const keys = callKey === undefined ? [key] : [key, callKey];
     progress.isDuplicate = isDuplicate;
@@ -309,7 +321,8 @@ export class CallMaker {
         watchedKeys: isAuthorsCode || hasRetries ? keys : undefined,
         judgesRequests,
         hasRetries,
-        hasEarlierDoubt: hasOwnDoubt || (judgesRequests && equalCall?.isInDoubt === true),
+        followsUnknownTry: hasUnknownWrite || (judgesRequests && equalCall?.isInDoubt === true),
+        isDuplicate,
         sharesKey: equalCall?.sharesKey === true,
         keyNotes: progress.keyNotes,
         isRetriedLater: (failure) =>
@@ -355,7 +368,7 @@ export class CallMaker {
     // The worker's own timer has ended the sleep.
     if (phase.isOver) return never();
     await queue.awaitDelivery(place.n, true);
-    return results.recordResult(place.n, { value: undefined, serviceMs: 0 }, call);
+    return results.recordResult(place.n, { state: "succeeded", value: undefined, serviceMs: 0 }, call);
   }
 }
 
@@ -381,10 +394,10 @@ function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
   };
 }
 
-function attachKeyNotes(call: EffectCall, ended: Ended, { keyNotes: seen }: CallProgress): Ended {
+function attachKeyNotes(call: EffectCall, ended: CallOutcome, { keyNotes: seen }: CallProgress): CallOutcome {
   if (seen === undefined) return ended;
   // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
-  if (call.kind === "tool" && !("error" in ended)) seen.delete("written");
+  if (call.kind === "tool" && ended.state === "succeeded") seen.delete("written");
   const keyNotes = call.readKeyNotes?.() ?? [...seen];
   return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
 }

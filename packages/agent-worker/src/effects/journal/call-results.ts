@@ -19,10 +19,16 @@ import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import { type EffectCall, getCallKind, never } from "../effect-call.ts";
+import {
+  allowsNoAttempt,
+  type CallFailure,
+  type CallSuccess,
+  getErrorKind,
+  toStoredFlags,
+} from "../outcome/call-outcome.ts";
+import { canWaitForService, decideFailure } from "../outcome/decide-failure.ts";
 import { createOutcome, readUsage, wasMade } from "../outcome/effect-outcome.ts";
-import type { Returned, Threw } from "../outcome/invocation.ts";
 import { errorToRecord, rebuildError, recordToError } from "../outcome/thrown-error.ts";
-import { canWaitForService, decideFailure } from "../replay/decide-call.ts";
 import type { Delivery } from "../replay/delivered-results.ts";
 import { lacksRetry } from "../retry/call-retries.ts";
 import { RepeatedEffects } from "../retry/repeated-effects.ts";
@@ -89,7 +95,7 @@ export class CallResults {
   /** Records the result of a call that has just ended, and returns it. */
   recordResult(
     n: number,
-    { value, marks, serviceMs, keyReport, keyNotes }: Returned,
+    { value, marks, serviceMs, keyReport, keyNotes }: CallSuccess,
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
@@ -124,15 +130,16 @@ export class CallResults {
   }
 
   /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
-  recordFailure(n: number, failure: Threw, call: EffectCall): Promise<never> {
+  recordFailure(n: number, failure: CallFailure, call: EffectCall): Promise<never> {
     const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.start;
-    const { error, serviceMs, keyReport, keyNotes, isSpent, errorKind } = failure;
+    const { error, serviceMs, keyReport, keyNotes } = failure;
+    const errorKind = getErrorKind(failure);
     const outage = this.findOutage(call, failure);
     if (outage !== undefined) return this.waitForService(n, failure, call, outage);
 
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
     if (errorKind !== undefined && hasLevel9) this.errorKinds.set(n, errorKind);
-    switch (decideFailure(call, failure, phase.isOver, ports.defaults.handlesUnknownErrors)) {
+    switch (decideFailure(call, failure, phase.isOver, ports.defaults)) {
       case "askPerson":
         if (hasLevel9) {
           const own = errorToRecord(failure.ownError ?? error);
@@ -158,7 +165,7 @@ export class CallResults {
           ...pickedModelErrors.get(error as object),
           ...this.describeFailure(failure),
           ...readFrames(error),
-          ...(isSpent && { isSpent }),
+          ...(allowsNoAttempt(failure) && { isSpent: true as const }),
         };
         const noted = keyNotes === undefined ? outcome : { ...outcome, keyNotes };
         const recorded = log.record(n, noted, serviceMs, fields, call);
@@ -168,21 +175,19 @@ export class CallResults {
   }
 
   /** Records a failure that nobody gets, because the call is tried again. */
-  recordTry(n: number, failure: Threw, retry: NonNullable<EffectDone["retry"]>): void {
+  recordTry(n: number, failure: CallFailure, retry: NonNullable<EffectDone["retry"]>): void {
     const { log, delivered } = this.start;
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
     const fields = { ...this.describeFailure(failure), seq: delivered.newestSeq, retry };
     log.record(n, outcome, failure.serviceMs, { ...fields, again: true });
   }
 
-  private describeFailure(failure: Threw): Partial<EffectDone> {
-    const { isInDoubt, isWatchDoubt, needsPerson, keyReport, errorKind, retryUntil } = failure;
+  private describeFailure(failure: CallFailure): Partial<EffectDone> {
+    const { keyReport, retryUntil } = failure;
     const { hasLevel9 } = this.start;
-    // With a doubt of the error itself, the record says already that the call may have happened.
-    const asksFirst = isWatchDoubt || (needsPerson === true && !isInDoubt);
+    const errorKind = getErrorKind(failure);
     return {
-      ...(isInDoubt && { doubt: true }),
-      ...(asksFirst && { isWatchDoubt: true }),
+      ...toStoredFlags(failure),
       ...keyReport,
       ...(hasLevel9 && errorKind && { errorKind }),
       ...(hasLevel9 && retryUntil !== undefined && { retryUntil }),
@@ -194,7 +199,7 @@ export class CallResults {
   }
 
   /** Set if the step is to wait for the call's service (J6). */
-  findOutage(call: EffectCall, failure: Threw): Outage | undefined {
+  findOutage(call: EffectCall, failure: CallFailure): Outage | undefined {
     if (!canWaitForService(call, failure)) return undefined;
     return this.start.ports.outages?.findOutage(failure.lastError ?? failure.error);
   }
@@ -202,17 +207,17 @@ export class CallResults {
   /** J6 */
   private async waitForService(
     n: number,
-    { error, serviceMs, isInDoubt }: Threw,
+    { state, error, serviceMs }: CallFailure,
     call: EffectCall,
     outage: Outage,
   ): Promise<never> {
     const { log, delivered, activity } = this.start;
     // Only a record in doubt is found again if the next start's prompt has another time in it.
-    const doubt = isInDoubt || getCallKind(call).work === "model" ? { doubt: true as const } : {};
+    const isUnknown = state === "unknown" || getCallKind(call).work === "model";
     const fields = {
       ...delivered.next(),
       ...pickedModelErrors.get(error as object),
-      ...doubt,
+      ...(isUnknown && { doubt: true as const }),
       again: true as const,
     };
     log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
@@ -252,17 +257,18 @@ export class CallResults {
 
   private deliverFailure(
     n: number,
-    { error, isInDoubt, followsDoubt, isSpent }: Threw,
+    failure: CallFailure,
     call: EffectCall,
     recorded: EffectOutcome,
   ): Promise<never> {
     const { phase, ports, attemptEnd } = this.start;
+    const { error } = failure;
     if (phase.isOver) {
       attemptEnd.noteLateFailure(n);
       return never();
     }
-    if (isInDoubt || followsDoubt) noteDoubtInTool(call);
-    if (isSpent) this.spentCalls.add(n);
+    if (failure.state === "unknown" || failure.followsUnknownTry) noteDoubtInTool(call);
+    if (allowsNoAttempt(failure)) this.spentCalls.add(n);
     else this.noteUnretried(n, call, error);
     if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
     this.repeats.noteFailure(n, call);

@@ -1,7 +1,6 @@
 /** Runs the code of one call for a step, and judges what its error means. */
 import {
   addTry,
-  type ErrorKind,
   type FailedTry,
   hasUnclearRequest,
   judgeTry,
@@ -12,58 +11,21 @@ import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
 import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
 import { within } from "../journal/within.ts";
-import { judgeOutlook, type RetryOutlook } from "../retry/transient-errors.ts";
+import { judgeOutlook } from "../retry/transient-errors.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
-import { findProof, isAtMostOnce, type Proof } from "./at-most-once.ts";
+import { classifyAtMostOnce, type Evidence, isAtMostOnce } from "./at-most-once.ts";
+import {
+  type CallFailure,
+  type CallOutcome,
+  type FailureDetails,
+  type FailureState,
+  isUnknownByError,
+  type KeyReport,
+} from "./call-outcome.ts";
 import { nextMoment } from "./http-exchanges.ts";
 import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
-
-/** How a call ended. */
-export type Ended = Returned | Threw;
-
-/** What the watch of its requests has seen. It is recorded with a failure. */
-interface KeyReport {
-  readonly keyUse?: KeyUse;
-  readonly writes?: readonly string[];
-}
-
-export interface Returned {
-  readonly value: unknown;
-  readonly marks?: CallMarks;
-  readonly serviceMs: number;
-  readonly keyReport?: KeyReport;
-  readonly keyNotes?: readonly KeyNote[];
-}
-
-export interface Threw {
-  readonly error: unknown;
-  /** The error of the second try, if there was one. */
-  readonly lastError?: unknown;
-  readonly serviceMs: number;
-  /** One of its tries may have happened. */
-  readonly isInDoubt: boolean;
-  /** Only its requests show that. Triad never repeats a call for such a doubt. */
-  readonly isWatchDoubt: boolean;
-  /** An earlier try with its key may have happened. */
-  readonly followsDoubt?: boolean;
-  readonly keyReport: KeyReport;
-  readonly keyNotes?: readonly KeyNote[];
-  /** Set if the call may be tried again in place. */
-  readonly outlook?: RetryOutlook | undefined;
-  /** It has had all those tries. */
-  readonly isSpent?: boolean;
-  /** Set for a call that is made at most once. */
-  readonly proof?: Proof | undefined;
-  /** It has no proof of its failure, so a person must agree before it is made again. */
-  readonly needsPerson?: boolean;
-  /** What the call's own code has thrown, without Triad's words about an unknown outcome. */
-  readonly ownError?: unknown;
-  /** See EffectDone, like the next field. */
-  readonly errorKind?: ErrorKind | undefined;
-  readonly retryUntil?: number | undefined;
-}
 
 interface InvocationPorts {
   readonly journal: StepJournal;
@@ -76,8 +38,11 @@ interface InvocationPorts {
   readonly sharesKey: boolean;
   /** Collects the notes of all its tries. */
   readonly keyNotes: Set<KeyNote> | undefined;
-  readonly hasEarlierDoubt: boolean;
-  isRetriedLater(failure: Threw): boolean;
+  /** An earlier try with the same idempotency key may have happened. */
+  readonly followsUnknownTry: boolean;
+  /** The tool's `once` option has prevented the call, so it has not begun and needs no proof. */
+  readonly isDuplicate: boolean;
+  isRetriedLater(failure: CallFailure): boolean;
   /** Stops the step's clock until the returned function is called. */
   pauseClock(): () => void;
   nowMs(): number;
@@ -90,22 +55,22 @@ export async function invokeCall(
   call: EffectCall,
   invoke: () => unknown,
   ports: InvocationPorts,
-): Promise<Ended> {
-  const first = await tryOnce(call, invoke, ports, ports.hasEarlierDoubt);
-  if (!("error" in first) || !isRepeatedAtOnce(call, first) || ports.isRetriedLater(first)) {
+): Promise<CallOutcome> {
+  const first = await tryOnce(call, invoke, ports, ports.followsUnknownTry);
+  if (first.state === "succeeded" || !isRepeatedAtOnce(call, first) || ports.isRetriedLater(first)) {
     return first;
   }
   const second = await tryOnce(call, invoke, ports, ports.judgesRequests);
   const serviceMs = first.serviceMs + second.serviceMs;
-  return { ...("error" in second ? joinFailures(first, second) : second), serviceMs };
+  return { ...(second.state === "succeeded" ? second : joinFailures(first, second)), serviceMs };
 }
 
 async function tryOnce(
   call: EffectCall,
   invoke: () => unknown,
   ports: InvocationPorts,
-  followsDoubt: boolean,
-): Promise<Ended> {
+  followsUnknownTry: boolean,
+): Promise<CallOutcome> {
   const { journal, watchedKeys, judgesRequests, nowMs, isAborted } = ports;
   const startedAtMs = nowMs();
   const measureMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
@@ -119,7 +84,7 @@ async function tryOnce(
     addKeyNotes(ports, seen, marks);
     const hasWritten = judgesRequests && seen !== undefined && seen.requests.length > 0;
     const keyReport = hasWritten ? createKeyReport("used", seen.successes) : {};
-    return { value, marks, serviceMs: measureMs(), keyReport };
+    return { state: "succeeded", value, marks, serviceMs: measureMs(), keyReport };
   } catch (error) {
     const [threwAt, serviceMs] = [nextMoment(), measureMs()];
     if (watch !== undefined && judgesRequests && !isAborted()) {
@@ -134,11 +99,14 @@ async function tryOnce(
 
     addKeyNotes(ports, seen, marks);
     const ended = { error, exchanges: seen?.exchanges ?? [], strays, threwAt };
-    const failure = judgeFailure(call, ended, judgesRequests ? seen : undefined, followsDoubt);
+    const failure = classifyFailure(call, ended, judgesRequests ? seen : undefined, {
+      followsUnknownTry,
+      isDuplicate: ports.isDuplicate,
+    });
     if (!ports.hasRetries) return { ...failure, serviceMs };
     const isReadOnly = call.readOnly === true || call.kind === "poll";
     const keepsKey = call.onDoubt === "sameKey";
-    const outlook = judgeOutlook({ ...ended, isReadOnly, keepsKey, followsDoubt });
+    const outlook = judgeOutlook({ ...ended, isReadOnly, keepsKey, followsUnknownTry });
     return { ...failure, serviceMs, outlook };
   }
 }
@@ -163,12 +131,13 @@ function addKeyNotes(
   else if (sharesKey && hasReadKey) keyNotes.add("mayBeShared");
 }
 
-function judgeFailure(
+/** @param seen the try's requests, or undefined if they don't count for its outcome */
+function classifyFailure(
   call: EffectCall,
   ended: EndedTry,
   seen: SeenRequests | undefined,
-  followsDoubt: boolean,
-): Omit<Threw, "serviceMs"> {
+  { followsUnknownTry, isDuplicate }: { followsUnknownTry: boolean; isDuplicate: boolean },
+): FailureState & Omit<FailureDetails, "serviceMs"> {
   const { error } = ended;
   const failed: FailedTry = {
     requests: seen?.requests ?? [],
@@ -178,46 +147,57 @@ function judgeFailure(
         ? false
         : call.certain?.(error),
   };
-  const isErrorInDoubt = !(failed.certain ?? failed.error !== "unanswered");
-  const isWatchDoubt = !isErrorInDoubt && (call.wasInDoubt?.() ?? hasUnclearRequest(failed));
-  // A 409 for a key that is in use says nothing about the try before it.
-  const hidesDoubt = isWatchDoubt || (followsDoubt && !isErrorInDoubt);
-  const isInDoubt = isErrorInDoubt || isWatchDoubt;
-  // Triad itself makes the single request to an MCP server, so it knows whether that has left.
+  const evidence = readEvidence(call, failed);
+  const { unknownShownBy: shownBy } = evidence;
+  // Triad itself makes the single request to an MCP server, so it knows whether that was sent.
   const isUnsent = call.isServerCall === true && neverArrived(error);
-  const isDeclared = failed.certain === true;
-  const needsProof = isAtMostOnce(call) && !isUnsent;
+  const ordinary: FailureState =
+    shownBy === undefined ? { state: "failed" } : { state: "unknown", shownBy, proof: "notNeeded" };
+  const hasToBeProven = isAtMostOnce(call) && !isUnsent && !isDuplicate;
+  // An ordinary error, such as a 409 for a key in use, would hide that an earlier try may have worked.
+  const needsPrefix = shownBy === "requests" || (followsUnknownTry && shownBy === undefined);
   return {
-    followsDoubt,
-    proof: needsProof ? findProof(ended, { isInDoubt, isDeclared }) : undefined,
+    ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : ordinary),
+    followsUnknownTry,
     ownError: error instanceof OutcomeUnknown && error.cause instanceof Error ? error.cause : error,
-    error: hidesDoubt && call.addDoubt !== undefined ? call.addDoubt(error) : error,
-    isInDoubt,
-    isWatchDoubt,
+    error: needsPrefix && call.addDoubt !== undefined ? call.addDoubt(error) : error,
     keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
   };
+}
+
+function readEvidence(call: EffectCall, failed: FailedTry): Evidence {
+  const isDeclaredFailed = failed.certain === true;
+  // The author's `certain` takes precedence over what the error looks like.
+  const isErrorConclusive = failed.certain ?? failed.error !== "unanswered";
+  if (!isErrorConclusive) return { unknownShownBy: "error", isDeclaredFailed };
+
+  const hasUnclearWrite = call.wasInDoubt?.() ?? hasUnclearRequest(failed);
+  return { unknownShownBy: hasUnclearWrite ? "requests" : undefined, isDeclaredFailed };
 }
 
 const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =>
   writes.length === 0 ? { keyUse } : { keyUse, writes };
 
 /** With `sameKey`, a call that has ended without an answer is made once more. */
-function isRepeatedAtOnce(call: EffectCall, { error, isInDoubt, isWatchDoubt }: Threw): boolean {
+function isRepeatedAtOnce(call: EffectCall, failure: CallFailure): boolean {
+  const { error } = failure;
   if (isNonRetryable(error) || isAtMostOnce(call)) return false;
   if (call.endsAtTimeout && error instanceof OutcomeUnknown) return false;
   const mayRepeat = call.onDoubt === "sameKey" && call.isSingleTry !== true;
-  return isInDoubt && !isWatchDoubt && mayRepeat && getCallKind(call).work !== "model";
+  return isUnknownByError(failure) && mayRepeat && getCallKind(call).work !== "model";
 }
 
-function joinFailures(first: Threw, second: Threw): Threw {
+function joinFailures(first: CallFailure, second: CallFailure): CallFailure {
   const { keyUse } = second.keyReport;
   return {
     error: neverArrived(second.error) ? first.error : second.error,
     lastError: second.error,
     serviceMs: second.serviceMs,
     outlook: first.outlook,
-    isInDoubt: true,
-    isWatchDoubt: false,
+    state: "unknown",
+    shownBy: "error",
+    proof: "notNeeded",
+    followsUnknownTry: true,
     keyReport: {
       ...first.keyReport,
       ...second.keyReport,

@@ -4,9 +4,8 @@
  */
 import type { EffectOutcome } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
-import { type EffectCall, getCallKind, needsApprovalAfterCrash } from "../effect-call.ts";
+import type { EffectCall } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
-import type { Threw } from "../outcome/invocation.ts";
 
 /** A call's record. `unsure`: it may be one of the records that have another input. */
 export type Match = RecordedEffect | "new" | "unsure";
@@ -81,36 +80,4 @@ export function decideRepeat(
   const wasPrevented = isUndoneElsewhere === true && doubt !== true;
   if (outcome === undefined && !wasPrevented) return "failAsUnknown";
   return doubt || isWatchDoubt ? "approveAgain" : "call";
-}
-
-/**
- * - `askPerson`: the call gets no outcome. The next start asks whether it has happened.
- * - `approveAgain`: the next start asks for another try. This is J7 for an effect inside a tool. If
- *   the model repeated the tool, its earlier effects would run twice.
- * - `hold`: the code gets the error, which is recorded later (held-failures.ts).
- * - `record`: the error is recorded, and the code gets it.
- */
-export function decideFailure(
-  call: EffectCall,
-  { isInDoubt, isWatchDoubt, proof }: Threw,
-  hasCodeEnded: boolean,
-  asksBeforeCatch: boolean,
-): "askPerson" | "approveAgain" | "hold" | "record" {
-  // An MCP tool has `ask` by default, and the server's error is its result.
-  const isUnproven = proof?.isCertain === false && call.isServerCall !== true;
-  if (asksBeforeCatch && isUnproven && call.onDoubt === "ask") return "askPerson";
-  if (!isInDoubt) return "record";
-  // For an older team, a step gets the error, and a person is asked before the next attempt.
-  const isOfTool = call.kind === "tool" || call.equality !== undefined;
-  if (call.onDoubt === "ask" && (isOfTool || !isWatchDoubt)) return "askPerson";
-  if (isWatchDoubt) return "record";
-  const isInApprovedTool = needsApprovalAfterCrash(call) && call.kind === "effect";
-  if (isInApprovedTool && !hasCodeEnded) return "approveAgain";
-  return call.onDoubt === "repeat" ? "hold" : "record";
-}
-
-/** Whether the failed call can be made again without doing anything twice (J6). */
-export function canWaitForService(call: EffectCall, { isInDoubt }: Threw): boolean {
-  if (isInDoubt && call.onDoubt !== "sameKey") return false;
-  return getCallKind(call).work === "model" || call.readOnly === true || call.isServerCall === true;
 }

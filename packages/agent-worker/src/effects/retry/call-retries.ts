@@ -16,7 +16,7 @@ import { limits } from "@triad/protocol";
 import type { RetryOptions } from "../../authoring/retry-options.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import { isAtMostOnce } from "../outcome/at-most-once.ts";
-import type { Threw } from "../outcome/invocation.ts";
+import { type CallFailure, isProvenRepeatable, needsProof } from "../outcome/call-outcome.ts";
 import { neverArrived } from "../outcome/uncertain-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
 
@@ -53,7 +53,7 @@ export class CallRetries {
   }
 
   /** Whether these tries take the place of the single repeat of a call without an answer. */
-  replacesRepeat(call: EffectCall, failure: Threw): boolean {
+  replacesRepeat(call: EffectCall, failure: CallFailure): boolean {
     if (call.retry !== undefined) return true;
     return this.hasDefaultTries(call, failure) && this.defaults?.attempts !== 1;
   }
@@ -66,7 +66,7 @@ export class CallRetries {
    * @param tries how many have failed, with this one
    * @param until the end of the call's `retryForMs`
    */
-  decide(call: EffectCall, failure: Threw, tries: number, until?: number): RetryDecision {
+  decide(call: EffectCall, failure: CallFailure, tries: number, until?: number): RetryDecision {
     const decision = this.decideByError(call, failure, tries);
     const nextAt = Date.now() + (typeof decision === "number" ? decision : 0);
     const end = until ?? call.defaultTries?.until ?? Number.POSITIVE_INFINITY;
@@ -75,19 +75,19 @@ export class CallRetries {
   }
 
   /** R4 */
-  isUnrecognized(call: EffectCall, { outlook }: Threw): boolean {
+  isUnrecognized(call: EffectCall, { outlook }: CallFailure): boolean {
     return this.isPatient && lacksRetry(call) && outlook?.deservesPatience === true;
   }
 
   /** Says which request has kept an effect from its default retries, if one has. */
-  explainMissingTries(call: EffectCall, failure: Threw): string | undefined {
+  explainMissingTries(call: EffectCall, failure: CallFailure): string | undefined {
     const { unsafeWrite } = failure.outlook ?? {};
     if (unsafeWrite === undefined || !lacksRetry(call) || call.onDoubt !== "sameKey")
       return undefined;
     return `"${call.name}" got no default retries, because ${unsafeWrite} did not have its idempotency key; ${RETRY_ADVICE}`;
   }
 
-  private decideByError(call: EffectCall, failure: Threw, tries: number): RetryDecision {
+  private decideByError(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.appliesTo(call) || !mayRepeat(call, failure)) return "none";
     if (call.retry !== undefined) {
       const askedMs = Math.min(failure.outlook?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
@@ -99,7 +99,7 @@ export class CallRetries {
     return typeof decision !== "number" && hasUndoTries ? UNDO_PAUSE_MS : decision;
   }
 
-  private decideByDefault(call: EffectCall, failure: Threw, tries: number): RetryDecision {
+  private decideByDefault(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.hasDefaultTries(call, failure)) return "none";
     const name = getServiceName(call);
     const { of } = call.defaultTries ?? {};
@@ -112,7 +112,7 @@ export class CallRetries {
     return pause;
   }
 
-  private hasDefaultTries(call: EffectCall, { outlook }: Threw): boolean {
+  private hasDefaultTries(call: EffectCall, { outlook }: CallFailure): boolean {
     if (!this.appliesTo(call) || isAtMostOnce(call)) return false;
     return outlook?.mayPass === true && outlook.unsafeWrite === undefined;
   }
@@ -128,11 +128,12 @@ const getServiceName = ({ name, defaultTries }: EffectCall): string =>
   defaultTries?.address ?? name;
 
 /** R1, R3 */
-function mayRepeat(call: EffectCall, { error, isInDoubt, keyReport, proof }: Threw): boolean {
+function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
+  const { error, keyReport } = failure;
   if (toStepFailure(error).terminal) return false;
-  if (proof !== undefined) return proof.isRepeatable;
+  if (needsProof(failure)) return isProvenRepeatable(failure);
   if (call.onDoubt === "sameKey" && call.approval !== "oneTry") return true;
-  if (isInDoubt) return false;
+  if (failure.state === "unknown") return false;
   if (keyReport.keyUse === undefined) return call.readOnly === true || neverArrived(error);
   return keyReport.keyUse !== "used";
 }

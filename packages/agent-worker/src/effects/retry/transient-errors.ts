@@ -27,7 +27,7 @@ interface RetriedTry extends EndedTry {
   /** Its repeat has the same idempotency key. */
   readonly keepsKey: boolean;
   /** An earlier try with its key may have happened. */
-  readonly followsDoubt: boolean;
+  readonly followsUnknownTry: boolean;
 }
 
 /** A wrong address or certificate does not pass. */
@@ -50,8 +50,8 @@ const isSafeToRepeat = ({ answer, isWrite, hasKey, status }: Exchange, keepsKey 
   !isWrite || (hasKey && keepsKey) || answer === "unsent" || isTurnedAway(status);
 
 export function judgeOutlook(ended: RetriedTry): RetryOutlook {
-  const { exchanges, isReadOnly, followsDoubt } = ended;
-  const failures = exchanges.filter((exchange) => hasPassingFault(exchange, followsDoubt));
+  const { exchanges, isReadOnly, followsUnknownTry } = ended;
+  const failures = exchanges.filter((exchange) => hasPassingFault(exchange, followsUnknownTry));
   const mayPass = isPassingError(ended, failures);
   const checksWrites = !isReadOnly && (mayPass || failures.length > 0);
   const unsafe = checksWrites ? exchanges.find((one) => !isSafeToRepeat(one)) : undefined;
@@ -70,11 +70,11 @@ function isPermanent(ended: EndedTry): boolean {
   return isOwnFault || isRejection(ended) || followsRejectedRead(ended);
 }
 
-function hasPassingFault({ answer, status = 0, error }: Exchange, followsDoubt: boolean): boolean {
+function hasPassingFault({ answer, status = 0, error }: Exchange, followsUnknownTry: boolean): boolean {
   if (answer === "unsent") return isUnreachable(error);
   if (status < 400) return answer === "unanswered";
   // With 409, a service says that the earlier try with this key still runs.
-  return status === 408 || status === 429 || status >= 500 || (status === 409 && followsDoubt);
+  return status === 408 || status === 429 || status >= 500 || (status === 409 && followsUnknownTry);
 }
 
 function isPassingError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
