@@ -9,7 +9,7 @@ import { textToValue } from "../authoring/results/stored-value.ts";
 import { never } from "../effects/effect-call.ts";
 import { toRefusalError } from "../effects/outcome/effect-outcome.ts";
 import { recordToError } from "../effects/outcome/thrown-error.ts";
-import { OutcomeUnknown } from "../effects/outcome/uncertain-outcome.ts";
+import { OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
 import { asJson } from "../tools/json-value.ts";

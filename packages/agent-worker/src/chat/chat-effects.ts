@@ -5,7 +5,7 @@
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
-import { within } from "../effects/journal/within.ts";
+import { within } from "../effects/journal/running-call.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
 import type { ChatPorts } from "./chat-ports.ts";
 

@@ -3,7 +3,7 @@
  * keeps what the AI SDK decides by, and leaves out the request, which is large.
  */
 import { TriadError } from "@triad/protocol";
-import { classifyError } from "../effects/outcome/uncertain-outcome.ts";
+import { classifyError } from "../effects/outcome/unknown-outcome.ts";
 
 const RESPONSE_LENGTH_KEPT = 800;
 const TEMPORARY = /^(?:408|429|5\d\d|server_error|api_error|rate_limit_\w+)$|overloaded/i;

@@ -14,7 +14,7 @@ import {
 } from "@triad/protocol";
 import pino from "pino";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { isStop } from "../effects/edits/stop-question.ts";
+import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import { type JournalPorts, never } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { EffectCommand, StepOutcome, TranscriptReader } from "../ports.ts";

@@ -1,6 +1,6 @@
 /** Says what will happen to a waiting step under the new code, from what its dry start has done. */
 import { type Dispatch, type EffectIntended, effectKind } from "@triad/protocol";
-import { isStop } from "../effects/edits/stop-question.ts";
+import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import type { StepOutcome } from "../ports.ts";
 import type { DryResult, Obstacle } from "./dry-start.ts";
 

@@ -10,7 +10,7 @@
 import { decodeModelResponse, getCutShort, type ModelResponse, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Generated, GeneratedToolCall, GenerateOptions } from "../authoring/turn.ts";
-import { mayHaveHappened } from "../effects/outcome/uncertain-outcome.ts";
+import { mayHaveHappened } from "../effects/outcome/unknown-outcome.ts";
 import { toStepFailure } from "../effects/step-failure.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import { callModel, type GenerationPorts, type ModelOrder } from "../models/call-model.ts";

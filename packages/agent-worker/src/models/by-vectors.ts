@@ -9,7 +9,7 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import { computeTokenCost } from "../authoring/models/price.ts";
 import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
-import { within } from "../effects/journal/within.ts";
+import { within } from "../effects/journal/running-call.ts";
 import type { Embed, Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
 import { requireEmbedder } from "./embed.ts";

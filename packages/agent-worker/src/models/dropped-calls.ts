@@ -13,7 +13,7 @@ export interface EndedCall {
 const LENGTH_MAX = 320;
 export const DROPPED_CALLS_TOKENS = 96;
 
-/** By Triad's own words, in effects/outcome/uncertain-outcome.ts and tools/approval.ts. */
+/** By Triad's own words, in effects/outcome/unknown-outcome.ts and tools/approval.ts. */
 function readState({ error }: EndedCall): CallState {
   if (error === undefined || error.includes("the tool has run, but")) return "done";
   if (error.includes("The outcome is unknown")) return "unknown";

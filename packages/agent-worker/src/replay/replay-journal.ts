@@ -10,7 +10,7 @@ import {
   type JournalPorts,
   PATCHED_NOTE,
 } from "../effects/effect-call.ts";
-import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import type { StepBegin } from "../effects/replay/changed-input/volatile-values.ts";
 import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import { recordToError } from "../effects/outcome/thrown-error.ts";
 import { readInput } from "../effects/replay/effect-input.ts";

@@ -5,7 +5,7 @@
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { unsettled } from "../core/index.ts";
-import { type StepBegin, withoutTransient } from "../effects/guesses/transient-values.ts";
+import { type StepBegin, withoutTransient } from "../effects/replay/changed-input/volatile-values.ts";
 import type { EffectRecorder, StepOutcome } from "../ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Dispatch } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { watchTransientValues } from "../effects/guesses/transient-values.ts";
+import { watchTransientValues } from "../effects/replay/changed-input/volatile-values.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
 import type { KeptSteps } from "../steps/kept-steps.ts";
 import { StepRunner } from "../steps/step-runner.ts";

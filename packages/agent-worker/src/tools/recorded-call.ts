@@ -2,7 +2,7 @@
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { addDoubt } from "../effects/outcome/uncertain-outcome.ts";
+import { addDoubt } from "../effects/outcome/unknown-outcome.ts";
 import { isServerCall } from "../effects/retry/outages.ts";
 import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { createCallLimiter } from "./call-limits.ts";

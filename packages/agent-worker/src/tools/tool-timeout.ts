@@ -1,7 +1,7 @@
 /** A tool's time limit, and the error of a call that got no answer. */
 
 import type { Tool } from "../authoring/turn.ts";
-import { isUncertain, OutcomeUnknown } from "../effects/outcome/uncertain-outcome.ts";
+import { isUncertain, OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
 import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { findQuestionPromise } from "./tool-question.ts";
 import { digestUse, type ToolPorts, type ToolUse } from "./tool-use.ts";

@@ -11,7 +11,7 @@ import {
   enclosingTool,
   skillTools,
 } from "../effects/journal/enclosing-tool.ts";
-import { OutcomeUnknown } from "../effects/outcome/uncertain-outcome.ts";
+import { OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
 import { serializeInput } from "../effects/replay/input-digest.ts";
 import { ToolRefused } from "./approval.ts";
 import { digestCall } from "./equal-calls.ts";

@@ -16,7 +16,7 @@ import type { Turn } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
 import type { CommandRun, Workspace } from "../authoring/workspace-types.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { within } from "../effects/journal/within.ts";
+import { within } from "../effects/journal/running-call.ts";
 import { encodingOf } from "../files/text-encoding.ts";
 import { pageOf } from "../files/text-page.ts";
 import { getPageBytes, readPage } from "../models/file-reader.ts";

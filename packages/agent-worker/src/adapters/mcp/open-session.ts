@@ -15,7 +15,7 @@ import {
 } from "@modelcontextprotocol/client";
 import { loginOf, parsedJson } from "@triad/protocol";
 import { z } from "zod";
-import { neverArrived } from "../../effects/outcome/uncertain-outcome.ts";
+import { neverArrived } from "../../effects/outcome/unknown-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
 import { RunningCalls, type ServerRequest } from "./running-calls.ts";
 

@@ -6,7 +6,7 @@
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, LoadAPIKeyError, UnsupportedFunctionalityError } from "ai";
 import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
-import { mayHaveHappened } from "../../effects/outcome/uncertain-outcome.ts";
+import { mayHaveHappened } from "../../effects/outcome/unknown-outcome.ts";
 import { readRetryAfter } from "../../effects/retry/retry-after.ts";
 import type { CutShort } from "../../model.ts";
 import { adapterTry } from "../../models/reductions.ts";

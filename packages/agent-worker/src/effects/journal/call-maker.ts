@@ -24,7 +24,7 @@ import {
 } from "../outcome/call-outcome.ts";
 import { invokeCall } from "../outcome/invocation.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
-import { OutcomeUnknown } from "../outcome/uncertain-outcome.ts";
+import { OutcomeUnknown } from "../outcome/unknown-outcome.ts";
 import { decideRepeat } from "../replay/decide-call.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
 import { CallRetries } from "../retry/call-retries.ts";

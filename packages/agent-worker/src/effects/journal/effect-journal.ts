@@ -29,7 +29,7 @@ import { type Defaults, type Dispatch, type EffectOutcome, TriadError } from "@t
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import type { CallOrigin } from "../edits/code-changes.ts";
+import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
 import {
   checkCall,
   type EffectCall,
@@ -39,7 +39,7 @@ import {
   PATCHED_NOTE,
   type StepJournal,
 } from "../effect-call.ts";
-import { checkWords } from "../garbled-words.ts";
+import { checkWords } from "./check-encoding.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";
 import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
@@ -61,7 +61,7 @@ import type { EffectLog } from "./effect-log.ts";
 import type { InputNotes } from "./input-notes.ts";
 import { OpenCalls } from "./open-calls.ts";
 import { StepStart } from "./step-start.ts";
-import { within } from "./within.ts";
+import { within } from "./running-call.ts";
 
 /** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
 const LONG_STEP_EFFECTS = 64;
@@ -214,7 +214,7 @@ export class EffectJournal implements StepJournal {
     return result;
   }
 
-  /** See edits/write-guard.ts. */
+  /** See replay/changed-code/write-guard.ts. */
   private async runDry({ call }: PendingCall, match: Match, goesOn: boolean): Promise<unknown> {
     if (goesOn && typeof match === "string")
       return call.order === undefined ? undefined : { output: "", facts: {} };

@@ -23,7 +23,7 @@ import type { EffectRecorder } from "../../ports.ts";
 import type { EffectCall } from "../effect-call.ts";
 import { type JournalRoom, toRefusalError } from "../outcome/effect-outcome.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
-import { isPinned } from "../replay/step-rules.ts";
+import { isPinned } from "../compat/unpinned-steps.ts";
 import { COMMAND_BYTES } from "../step-command.ts";
 import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";

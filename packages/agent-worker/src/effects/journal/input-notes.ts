@@ -17,7 +17,7 @@ import {
 } from "@triad/protocol/internal";
 import type { RecordedEffect, SoughtEffect } from "../../core/index.ts";
 import { sha256 } from "../../sha256.ts";
-import type { CodeChanges } from "../edits/code-changes.ts";
+import type { CodeChanges } from "../replay/changed-code/code-changes.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import { readInput } from "../replay/effect-input.ts";
 import type { EffectLog, Place } from "./effect-log.ts";

@@ -9,7 +9,7 @@
 
 /**
  * Why something waits, in the order of release. `match`: a call looks for its record among those
- * that are left. `write`: a new write of edited code is held (edits/write-guard.ts). `doubt`: a
+ * that are left. `write`: a new write of edited code is held (replay/changed-code/write-guard.ts). `doubt`: a
  * person is to say whether a call has happened. The others suspend the step, for a service, for an
  * answer or a sleep, and for a called agent.
  */

@@ -10,7 +10,7 @@ import {
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
 import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
-import { within } from "../journal/within.ts";
+import { within } from "../journal/running-call.ts";
 import { judgeOutlook } from "../retry/transient-errors.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { classifyAtMostOnce, type Evidence, isAtMostOnce } from "./at-most-once.ts";
@@ -25,7 +25,7 @@ import {
 import { nextMoment } from "./http-exchanges.ts";
 import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
-import { classifyError, neverArrived, OutcomeUnknown } from "./uncertain-outcome.ts";
+import { classifyError, neverArrived, OutcomeUnknown } from "./unknown-outcome.ts";
 
 interface InvocationPorts {
   readonly journal: StepJournal;

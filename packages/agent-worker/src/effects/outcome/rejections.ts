@@ -6,7 +6,7 @@
 
 import { toStepFailure } from "../step-failure.ts";
 import type { Exchange } from "./http-exchanges.ts";
-import { classifyError } from "./uncertain-outcome.ts";
+import { classifyError } from "./unknown-outcome.ts";
 
 /** A try that has thrown, with its HTTP requests. */
 export interface EndedTry {

@@ -12,7 +12,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
-import { within } from "../journal/within.ts";
+import { within } from "../journal/running-call.ts";
 import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
 
 const REPORT_MS = 2_000;

@@ -4,7 +4,7 @@
  */
 import { advanceSeq, type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
-import { getTimeRule } from "./step-rules.ts";
+import { getTimeRule } from "../compat/unpinned-steps.ts";
 
 export type Delivery = Pick<EffectDone, "seq" | "at">;
 

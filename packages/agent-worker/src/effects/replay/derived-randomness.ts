@@ -2,7 +2,7 @@
  * Random values that are the same in every start of a step. They are derived
  * from the step's key and from the path of effect calls that led to the current code. A plain
  * counter would not do: parallel branches run in any order, and one could get another's values. So
- * each effect call begins a new path. An edit may change the paths (edits/recorded-draws.ts).
+ * each effect call begins a new path. An edit may change the paths (replay/changed-code/recorded-draws.ts).
  */
 
 import { hash } from "node:crypto";

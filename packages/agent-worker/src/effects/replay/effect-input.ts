@@ -6,8 +6,8 @@ import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
 import { type SoughtEffect, settledLike } from "../../core/index.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
-import { likenessOf } from "../guesses/likeness.ts";
-import type { StepBegin } from "../guesses/transient-values.ts";
+import { likenessOf } from "./changed-input/fingerprint.ts";
+import type { StepBegin } from "./changed-input/volatile-values.ts";
 import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
 

@@ -7,7 +7,7 @@ import { cutWithMark, limits } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
 import { ASK_AGAIN } from "../effect-call.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
-import { mayHaveHappened } from "../outcome/uncertain-outcome.ts";
+import { mayHaveHappened } from "../outcome/unknown-outcome.ts";
 
 const SHOWN_LENGTH_MAX = 1_000;
 const OTHERS_MAX = 5;

@@ -17,7 +17,7 @@ import type { RetryOptions } from "../../authoring/retry-options.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import { isAtMostOnce } from "../outcome/at-most-once.ts";
 import { type CallFailure, isProvenRepeatable, needsProof } from "../outcome/call-outcome.ts";
-import { neverArrived } from "../outcome/uncertain-outcome.ts";
+import { neverArrived } from "../outcome/unknown-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
 
 const JITTER = 0.25;
@@ -142,6 +142,6 @@ function computePause(retry: RetryOptions, tries: number, askedMs: number): numb
   const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = limits.OUTAGE_BACKOFF_MS } = retry;
   if (tries >= attempts) return "spent";
   const pauseMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
-  // A draw of `Math.random` would count as one of the step's (guesses/randomness.ts).
+  // A draw of `Math.random` would count as one of the step's (replay/changed-input/random-values.ts).
   return Math.round(Math.max(pauseMs, askedMs) * (1 + JITTER * (performance.now() % 1)));
 }

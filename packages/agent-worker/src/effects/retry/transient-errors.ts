@@ -7,7 +7,7 @@ import {
   followsRejectedRead,
   isRejection,
 } from "../outcome/rejections.ts";
-import { classifyError } from "../outcome/uncertain-outcome.ts";
+import { classifyError } from "../outcome/unknown-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { readRetryAfter } from "./retry-after.ts";

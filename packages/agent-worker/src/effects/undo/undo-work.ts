@@ -27,7 +27,7 @@ import {
 } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
-import { isUncertain } from "../outcome/uncertain-outcome.ts";
+import { isUncertain } from "../outcome/unknown-outcome.ts";
 import { hashJson } from "../replay/input-digest.ts";
 import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";

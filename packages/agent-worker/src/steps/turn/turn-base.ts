@@ -24,8 +24,8 @@ import type {
 } from "../../authoring/turn.ts";
 import type { AgentTriple } from "../../core/index.ts";
 import type { EffectCall, JournalPorts } from "../../effects/effect-call.ts";
-import { drawnSoFar } from "../../effects/guesses/randomness.ts";
-import type { StepBegin } from "../../effects/guesses/transient-values.ts";
+import { drawnSoFar } from "../../effects/replay/changed-input/random-values.ts";
+import type { StepBegin } from "../../effects/replay/changed-input/volatile-values.ts";
 import { markKeyRead } from "../../effects/journal/call-marks.ts";
 import { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";

@@ -7,7 +7,7 @@ import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protoco
 import type { FileContent } from "../../authoring/file-types.ts";
 import { addOrReplaceFile, callMarks } from "../../effects/journal/call-marks.ts";
 import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
-import { within } from "../../effects/journal/within.ts";
+import { within } from "../../effects/journal/running-call.ts";
 import { orderFileFields } from "../event-order.ts";
 import type { StepFiles } from "../step-files.ts";
 

@@ -55,7 +55,7 @@ import type {
   Typed,
 } from "../../authoring/turn.ts";
 import { runChat } from "../../chat/run-chat.ts";
-import { isPinned } from "../../effects/replay/step-rules.ts";
+import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { ReadableFiles } from "../../models/shown-files.ts";
 import { callAgent, fanOut } from "../../tools/agent-calls.ts";
 import type { LinePorts } from "../../tools/call-limits.ts";

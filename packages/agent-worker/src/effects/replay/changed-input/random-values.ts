@@ -7,7 +7,7 @@
  */
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
-import { within } from "../journal/within.ts";
+import { within } from "../../journal/running-call.ts";
 
 /**
  * The least number of values to remember: more than a step draws before it passes one to an effect.

@@ -4,8 +4,8 @@
  * step has read nothing but its own files.
  */
 import { type Dispatch, TriadError } from "@triad/protocol";
-import { garbledAt, textsIn } from "../core/index.ts";
-import type { EffectCall } from "./effect-call.ts";
+import { garbledAt, textsIn } from "../../core/index.ts";
+import type { EffectCall } from "../effect-call.ts";
 
 /** Characters around the problem that the message shows. */
 const SHOWN = 20;

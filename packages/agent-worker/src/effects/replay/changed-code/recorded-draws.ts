@@ -11,12 +11,12 @@
  * - D4: If that does not help, or the values at a place are ambiguous, the step stops.
  */
 import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
-import type { RecordedEffect } from "../../core/index.ts";
-import type { Match } from "../replay/decide-call.ts";
-import type { DrawSource } from "../replay/derived-randomness.ts";
-import type { GivenResults } from "./given-results.ts";
-import type { Findings, PastFit } from "./past-fit.ts";
-import type { RecordedPast } from "./recorded-past.ts";
+import type { RecordedEffect } from "../../../core/index.ts";
+import type { Match } from "../decide-call.ts";
+import type { DrawSource } from "../derived-randomness.ts";
+import type { GivenResults } from "./result-positions.ts";
+import type { Findings, PastFit } from "./changed-calls.ts";
+import type { RecordedPast } from "./recorded-history.ts";
 
 /** Two for each effect that a step may make. The dispatch of a replay must hold them all. */
 const STEP_RUNS_MAX = 20_000;

@@ -5,7 +5,7 @@ import {
   type EffectMatcher,
   isSettled,
   type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
+} from "../../../core/effects/effect-matcher.ts";
 
 const WAITS: ReadonlySet<KindName | undefined> = new Set([
   "question",

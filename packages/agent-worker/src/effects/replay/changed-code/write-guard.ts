@@ -8,12 +8,12 @@
  * again, and the guard decides.
  */
 import { type Defaults, limits } from "@triad/protocol";
-import type { EffectMatcher, RecordedEffect } from "../../core/effects/effect-matcher.ts";
-import type { Match } from "../replay/decide-call.ts";
-import type { GivenResults } from "./given-results.ts";
+import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
+import type { Match } from "../decide-call.ts";
+import type { GivenResults } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import type { Findings, PastFit } from "./past-fit.ts";
-import { isUsable } from "./recorded-past.ts";
+import type { Findings, PastFit } from "./changed-calls.ts";
+import { isUsable } from "./recorded-history.ts";
 import { isWait, isWrite, type ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 

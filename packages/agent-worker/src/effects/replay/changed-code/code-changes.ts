@@ -10,17 +10,17 @@ import {
   hasSameInput,
   isSettled,
   type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
-import type { EffectMatcher } from "../../core/index.ts";
-import type { EffectCall, JournalPorts } from "../effect-call.ts";
-import type { Match } from "../replay/decide-call.ts";
-import type { DrawSource } from "../replay/derived-randomness.ts";
-import type { ReadInput } from "../replay/effect-input.ts";
-import { GivenResults } from "./given-results.ts";
+} from "../../../core/effects/effect-matcher.ts";
+import type { EffectMatcher } from "../../../core/index.ts";
+import type { EffectCall, JournalPorts } from "../../effect-call.ts";
+import type { Match } from "../decide-call.ts";
+import type { DrawSource } from "../derived-randomness.ts";
+import type { ReadInput } from "../effect-input.ts";
+import { GivenResults } from "./result-positions.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
-import { type Findings, PastFit } from "./past-fit.ts";
+import { type Findings, PastFit } from "./changed-calls.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
-import { isUsable, RecordedPast } from "./recorded-past.ts";
+import { isUsable, RecordedPast } from "./recorded-history.ts";
 import { ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";

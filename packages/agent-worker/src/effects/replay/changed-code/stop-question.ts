@@ -4,10 +4,10 @@ import {
   hasLikeDigest,
   listIdentities,
   type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
-import type { EffectCall } from "../effect-call.ts";
-import type { ReadInput } from "../replay/effect-input.ts";
-import { hashJson } from "../replay/input-digest.ts";
+} from "../../../core/effects/effect-matcher.ts";
+import type { EffectCall } from "../../effect-call.ts";
+import type { ReadInput } from "../effect-input.ts";
+import { hashJson } from "../input-digest.ts";
 
 const NAME = "code changed";
 const REDO_CALL =

@@ -6,10 +6,10 @@
 
 import type { Json } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
-import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
-import type { EffectCall, InputPart } from "../effect-call.ts";
-import { combineDigests, hashInputPart, hashJson, serializeInput } from "../replay/input-digest.ts";
-import { type StepBegin, withoutTransient } from "./transient-values.ts";
+import { likeOf, particularsOf, sketchOf } from "../../../core/index.ts";
+import type { EffectCall, InputPart } from "../../effect-call.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
+import { type StepBegin, withoutTransient } from "./volatile-values.ts";
 
 /** A sketch uses no more of a text's beginning, and of its end. */
 const SKETCHED_LENGTH = 8_192;

@@ -4,8 +4,8 @@
  * from elsewhere stay, because they distinguish calls.
  */
 import type { Json } from "@triad/protocol";
-import { wasDrawn, watchRandomness } from "./randomness.ts";
-import { timesWritten, watchWrittenTimes } from "./written-times.ts";
+import { wasDrawn, watchRandomness } from "./random-values.ts";
+import { timesWritten, watchWrittenTimes } from "./formatted-times.ts";
 
 /** Values made after this point belong to this start. */
 export interface StepBegin {

@@ -5,8 +5,8 @@
  * same. What it has decided for each call is recorded, so that it survives later deployments: a
  * skipped call gets a record of its own, and all other decisions go into notes.
  */
-import { textToValue } from "../../authoring/results/stored-value.ts";
-import { compareVersion, type RecordedEffect } from "../../core/effects/effect-matcher.ts";
+import { textToValue } from "../../../authoring/results/stored-value.ts";
+import { compareVersion, type RecordedEffect } from "../../../core/effects/effect-matcher.ts";
 import {
   type CurrentCall,
   identifyCall,

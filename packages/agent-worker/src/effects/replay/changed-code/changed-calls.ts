@@ -20,12 +20,12 @@ import {
   isSettled,
   listIdentities,
   type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
-import type { EffectCall } from "../effect-call.ts";
-import type { Match } from "../replay/decide-call.ts";
-import type { GivenResults } from "./given-results.ts";
+} from "../../../core/effects/effect-matcher.ts";
+import type { EffectCall } from "../../effect-call.ts";
+import type { Match } from "../decide-call.ts";
+import type { GivenResults } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import { follows, isUsable, type RecordedPast } from "./recorded-past.ts";
+import { follows, isUsable, type RecordedPast } from "./recorded-history.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 /** What earlier runs of this start have shown. It only grows, so the runs come to an end. */

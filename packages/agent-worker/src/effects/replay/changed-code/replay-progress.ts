@@ -17,10 +17,10 @@ import {
   hasSameVersion,
   isSettled,
   type RecordedEffect,
-} from "../../core/effects/effect-matcher.ts";
-import { ASK_AGAIN, type EffectCall } from "../effect-call.ts";
-import type { Match } from "../replay/decide-call.ts";
-import { isUsable } from "./recorded-past.ts";
+} from "../../../core/effects/effect-matcher.ts";
+import { ASK_AGAIN, type EffectCall } from "../../effect-call.ts";
+import type { Match } from "../decide-call.ts";
+import { isUsable } from "./recorded-history.ts";
 
 type CallOrRecord = Pick<RecordedEffect, "name" | "kind"> & Pick<EffectCall, "readOnly">;
 
