@@ -5,6 +5,7 @@
  */
 import { getDefaults } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
+import { WholeStepTimeout } from "../effects/compat/whole-step-timeout.ts";
 import type { StepTurn } from "./turn/turn.ts";
 
 /** The least time in which a step can record that its tool was cut off, and go on. */
@@ -50,7 +51,7 @@ export class StepDeadline {
     if (models?.clock.cutSilentRequests(this.timeoutMs) === true) return true;
     // A late model must not end a tool that runs beside it.
     if (this.timesEachCall) return calls?.hasRunningCalls === true;
-    const ranMs = calls?.cutTools();
+    const ranMs = calls instanceof WholeStepTimeout ? calls.cutOffTools() : undefined;
     if (ranMs !== undefined) this.countsFromMs += Math.max(ranMs, AFTER_CUT_MS_MIN);
     return ranMs !== undefined;
   }

@@ -3,7 +3,8 @@
  * yes. Tools ask for it in tool-call.ts, and all other calls here.
  */
 import { TriadError } from "@triad/protocol";
-import { checkCall, type EffectCall } from "../effects/effect-call.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { checkCall } from "../effects/journal/check-call.ts";
 import { EffectJournal } from "../effects/journal/effect-journal.ts";
 import { enclosingTool } from "../effects/journal/enclosing-tool.ts";
 import { serializeInput } from "../effects/replay/input-digest.ts";

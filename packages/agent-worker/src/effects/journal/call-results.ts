@@ -99,7 +99,7 @@ export class CallResults {
     call: EffectCall,
   ): unknown {
     const { log, phase, ports, matcher, lastRecordedNumber } = this.start;
-    const plain = createOutcome(call, value, marks, ports.defaults.allowsLargeValues);
+    const plain = createOutcome(call, value, marks, ports.defaults);
     const outcome = keyNotes && plain.kind === "returned" ? { ...plain, keyNotes } : plain;
     const delivery = this.numberDelivery(n, call);
     const { reached, failedModels, invalidCalls } = marks ?? {};

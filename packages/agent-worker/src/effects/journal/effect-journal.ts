@@ -31,7 +31,6 @@ import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
 import {
-  checkCall,
   type EffectCall,
   getCallKind,
   type JournalPorts,
@@ -53,6 +52,7 @@ import {
 import { RETRY_ADVICE } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";
 import type { UndoWork } from "../undo/undo-work.ts";
+import { checkCall } from "./check-call.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
 import { orderedCall } from "./call-order.ts";

@@ -1,9 +1,11 @@
 /** Converts the result of a call to an outcome within the log's size limits. */
 import {
   type CommandResult,
+  type Defaults,
   type EffectOutcome,
   errorFromBody,
   FACTS_ADVICE,
+  type FactsDelta,
   type JournalEntry,
   limits,
   type RecordedModelOutput,
@@ -15,6 +17,7 @@ import {
 } from "@triad/protocol";
 import { countFactBytes } from "../../authoring/results/step-result.ts";
 import { UnstorableValue, valueToText } from "../../authoring/results/stored-value.ts";
+import { type FactsSize, measureSmallFacts } from "../compat/small-values.ts";
 import type { EffectCall } from "../effect-call.ts";
 import type { CallMarks } from "../journal/call-marks.ts";
 
@@ -36,7 +39,7 @@ export function createOutcome(
   { name, facts: own }: Pick<EffectCall, "name" | "facts">,
   returned: unknown,
   marks?: CallMarks,
-  allowsLargeValues = false,
+  defaults?: Defaults,
 ): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
@@ -44,8 +47,9 @@ export function createOutcome(
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
     const facts = marks?.facts === undefined ? changes : { ...changes, ...marks.facts };
-    const factBytesMax = allowsLargeValues ? limits.FACTS_BYTES_MAX : limits.TOOL_FACT_BYTES_MAX;
-    const factBytes = facts && allowsLargeValues ? countFactBytes(facts, 0) : countJsonBytes(facts);
+    const { bytes: factBytes, bytesMax: factBytesMax } = defaults?.allowsLargeValues
+      ? measureFacts(facts)
+      : measureSmallFacts(facts);
     if (factBytes > factBytesMax) {
       const message = `${happened}: it changed more than ${factBytesMax} bytes of facts. ${FACTS_ADVICE}`;
       return {
@@ -79,6 +83,11 @@ export function createOutcome(
     };
   }
 }
+
+const measureFacts = (facts: FactsDelta | undefined): FactsSize => ({
+  bytes: facts === undefined ? 0 : countFactBytes(facts, 0),
+  bytesMax: limits.FACTS_BYTES_MAX,
+});
 
 const countJsonBytes = (value: object | undefined): number =>
   value === undefined ? 0 : utf8Length(JSON.stringify(value));

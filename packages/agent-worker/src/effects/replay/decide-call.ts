@@ -4,6 +4,7 @@
  */
 import type { EffectOutcome } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
+import { isUnmarkedFailure } from "../compat/old-records.ts";
 import type { EffectCall } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
 
@@ -46,7 +47,8 @@ export function decideCall(
   const isBetweenTries = match.retryAt !== undefined;
   if (outcome === undefined || isBetweenTries) return { kind: "callAgain", record: match };
   if (isUndoing) return { kind: "replay", record: match, outcome };
-  if (hasEndedAttempt(match, attempt)) return { kind: "callAgain", record: match };
+  const hasEndedAttempt = match.again === true || isUnmarkedFailure(match, attempt);
+  if (hasEndedAttempt) return { kind: "callAgain", record: match };
   const hasLostResult = wasMade(outcome) && match.attempt < attempt;
   if (!hasLostResult) return { kind: "replay", record: match, outcome };
 
@@ -56,16 +58,6 @@ export function decideCall(
   if (typeof question === "string") return { kind: "askPerson", candidates: [match] };
   if (question.outcome === undefined) return { kind: "callAgain", record: question };
   return { kind: "replay", record: question, outcome: question.outcome };
-}
-
-/**
- * Records of the first release do not say which call has ended an attempt, so there every failure
- * of an earlier attempt counts.
- */
-function hasEndedAttempt(record: RecordedEffect, attempt: number): boolean {
-  const isOfFirstRelease = record.like === undefined;
-  const hasFailedEarlier = record.outcome?.kind === "threw" && record.attempt < attempt;
-  return record.again === true || (isOfFirstRelease && hasFailedEarlier);
 }
 
 /** What a call needs before it is made again (J7). `failAsUnknown`: it is not made. */

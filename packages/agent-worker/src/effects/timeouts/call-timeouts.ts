@@ -8,7 +8,6 @@
  * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
  *   most, and is then made.
  */
-import type { Defaults } from "@triad/protocol";
 import { StepStorage } from "../../step-storage.ts";
 
 export class CallTimeout extends Error {
@@ -33,9 +32,8 @@ export interface DeadlineBoard {
   end(call: CallClock): void;
 }
 
-interface ClockPorts {
+export interface ClockPorts {
   readonly agentTimeoutMs: number;
-  readonly defaults: Defaults;
   /** The calls of this thread that were cut off and still run, by their identities. */
   readonly overdue: Map<string, Promise<unknown>>;
   readonly deadlines: DeadlineBoard | undefined;
@@ -50,11 +48,11 @@ export const BLOCKED_MS = 1_000;
 export const callClock: StepStorage<CallClock> = new StepStorage();
 
 export class CallClocks {
-  /** The `ownMs` of the step's last result. */
+  /** The step's `ownMs` at its last result. */
   progressAtMs: number = Number.NEGATIVE_INFINITY;
-  private readonly ports: ClockPorts;
+  protected readonly ports: ClockPorts;
+  protected readonly running: Set<CallClock> = new Set();
   private readonly cutOff = new WeakSet<CallClock>();
-  private readonly running = new Set<CallClock>();
   private isAbandoned = false;
 
   constructor(ports: ClockPorts) {
@@ -65,61 +63,58 @@ export class CallClocks {
     return this.running.size > 0;
   }
 
-  /** The signal of this step's call whose code runs here. An older team's tool has the step's. */
+  /** The signal of the call whose code runs in this async context, if it belongs to this step. */
   findSignal(): AbortSignal | undefined {
     const clock = callClock.getStore();
-    if (clock === undefined || !(this.running.has(clock) || this.cutOff.has(clock)))
-      return undefined;
-    return this.ports.defaults.timesEachCall || clock.call.kind === "effect" ? clock.signal : undefined;
+    const isOwn = clock !== undefined && (this.running.has(clock) || this.cutOff.has(clock));
+    return isOwn ? clock.signal : undefined;
   }
 
   noteProgress(): void {
     this.progressAtMs = this.ports.ownMs();
   }
 
-  /** Stops the clocks of the running calls and gives later calls none. No timer is left. */
+  /** Stops the timers of the running calls, and gives later calls none. */
   abandon(): void {
     this.isAbandoned = true;
     for (const clock of this.running) clock.stop();
   }
 
-  /** C2. Returns how long the oldest has run, or undefined if no tool runs. */
-  cutTools(): number | undefined {
-    const tools = [...this.running].filter(({ call }) => call.kind === "tool");
-    for (const tool of tools)
-      tool.cut(`did not end within its agent's ${this.ports.agentTimeoutMs} ms`);
-    return tools[0]?.ranMs;
-  }
-
   /** @throws CallTimeout, or what the code throws */
   run(call: TimedCall, code: (signal: AbortSignal) => unknown): Promise<unknown> {
     const { overdue } = this.ports;
-    const { timesEachCall } = this.ports.defaults;
     const earlier =
       overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
     const runCode = (): Promise<unknown> =>
       this.runTimed(call, (clock) => {
         const running = (async () => code(clock.signal))();
-        if (timesEachCall) clock.onAbort = () => this.keepOverdue(call, running);
+        clock.onAbort = () => this.keepOverdue(call, running);
         return running;
       });
     if (earlier.length === 0) return runCode();
-    // The wait has a clock, so that the step's time stands still. Its time-out only ends the wait.
+    // The wait for the earlier calls has a timer too, so that it doesn't use up the step's time. If
+    // that timer fires, only the wait ends.
     return Promise.allSettled([this.runTimed(call, () => Promise.all(earlier))]).then(() => {
       call.signal.throwIfAborted();
       return runCode();
     });
   }
 
+  protected getTimeoutMs(call: TimedCall): number | undefined {
+    return call.timeoutMs ?? this.ports.agentTimeoutMs;
+  }
+
+  /** Passes an abort of the step on to the call, until the returned function is called. */
+  protected forwardAbort(clock: CallClock): () => void {
+    return followSignal(clock.call.signal, clock);
+  }
+
   private async runTimed(
     call: TimedCall,
     work: (clock: CallClock) => Promise<unknown>,
   ): Promise<unknown> {
-    const { agentTimeoutMs } = this.ports;
-    const { timesEachCall } = this.ports.defaults;
-    const deadlines = timesEachCall ? this.ports.deadlines : undefined;
-    const limitMs = call.timeoutMs ?? (timesEachCall ? agentTimeoutMs : undefined);
-    const clock = new CallClock(call, this.isAbandoned ? undefined : limitMs);
+    const { deadlines } = this.ports;
+    const clock = new CallClock(call, this.isAbandoned ? undefined : this.getTimeoutMs(call));
     const stop = (): void => {
       clock.stop();
       deadlines?.end(clock);
@@ -129,19 +124,18 @@ export class CallClocks {
     };
     this.running.add(clock);
     void call.asked?.then(stop);
-    const stopFollowing = followSignal(call.signal, clock);
+    const stopForwarding = this.forwardAbort(clock);
     try {
       const begin = (): Promise<unknown> => callClock.run(clock, work, clock);
       return await Promise.race([clock.timeout, deadlines?.begin(clock, begin) ?? begin()]);
     } finally {
       stop();
-      // What the code has left running still ends with an older team's step.
-      if (timesEachCall) stopFollowing();
+      stopForwarding();
     }
   }
 
   /** C3. Code that has not ended after another time limit counts as dead. */
-  private keepOverdue(call: TimedCall, running: Promise<unknown>): void {
+  protected keepOverdue(call: TimedCall, running: Promise<unknown>): void {
     const { overdue } = this.ports;
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     const identities = call.listIdentities();

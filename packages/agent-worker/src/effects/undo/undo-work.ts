@@ -14,10 +14,11 @@
  * - U5: If an operator answers "retry", the coordinator reopens the record of the failed undo, so
  *   the next start runs it again with the same key (failed-undos.ts there).
  */
-import { cutWithMark, type Dispatch, limits, TriadError } from "@triad/protocol";
+import { cutWithMark, type Defaults, type Dispatch, limits, TriadError } from "@triad/protocol";
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
-import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import type { RecordedEffect } from "../../core/index.ts";
+import { hasUnmarkedUnknownOutcome } from "../compat/old-records.ts";
+import { addUnrecordedRetries } from "../compat/undo-retries.ts";
 import {
   createEffectKey,
   type EffectCall,
@@ -26,10 +27,7 @@ import {
   type StepJournal,
 } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
-import { recordToError } from "../outcome/thrown-error.ts";
-import { isUncertain } from "../outcome/unknown-outcome.ts";
 import { hashJson } from "../replay/input-digest.ts";
-import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";
 
 /** A call that the replay has reached. */
@@ -64,11 +62,10 @@ export class UndoWork {
   /** What the replay has thrown. */
   private replayError: string | undefined;
   private hasBegun = false;
-  /** With default tries, the journal makes and records them all (call-retries.ts). */
-  private readonly unrecordedTries: number;
+  private readonly defaults: Defaults;
 
   constructor(dispatch: Dispatch, { defaults }: JournalPorts) {
-    this.unrecordedTries = defaults.retriesInPlace ? 1 : UNDO_TRIES;
+    this.defaults = defaults;
     const { effects = [], openEffects = [] } = dispatch;
     this.dispatch = dispatch;
     this.records = [...effects, ...openEffects].sort((a, b) => b.n - a.n);
@@ -197,12 +194,12 @@ export class UndoWork {
       return "it may have happened, and has no result";
     const callKey = record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0);
     const limitMs = Math.max(timeoutMs, call.timeoutMs ?? 0);
-    const tries = this.unrecordedTries;
+    const runTry = addUnrecordedRetries((code) => runWithTimeout(code, limitMs), this.defaults);
     let known: { readonly result: unknown } | undefined = delivered;
     const undoOnce = async (key: string): Promise<null> => {
-      known ??= { result: await runWithRetries(() => invoke(callKey), limitMs, tries) };
+      known ??= { result: await runTry(() => invoke(callKey)) };
       const { result } = known;
-      await runWithRetries(() => undo(result as never, key), limitMs, tries);
+      await runTry(() => undo(result as never, key));
       return null;
     };
     const defaultTries = { of: "undo", callKey } as const;
@@ -229,10 +226,9 @@ export class UndoWork {
     // An edit may have added the `undo`.
     if (outcome.kind === "returned")
       return undo === true || (call?.undo !== undefined && again !== true);
-    // Earlier releases did not record the doubt.
     return (
       undo === true &&
-      (doubt === true || (call !== undefined && isUncertain(call, recordToError(outcome.error))))
+      (doubt === true || (call !== undefined && hasUnmarkedUnknownOutcome(call, outcome.error)))
     );
   }
 }
@@ -286,26 +282,12 @@ async function awaitProblem(
   }
 }
 
-/** U3 */
-async function runWithRetries(
-  call: () => unknown,
-  timeoutMs: number,
-  tries: number,
-): Promise<unknown> {
-  for (let left = tries; ; ) {
-    try {
-      using limit = startTimer(timeoutMs);
-      const late = limit.over.then(() =>
-        Promise.reject(
-          new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`),
-        ),
-      );
-      return await Promise.race([call(), late]);
-    } catch (error) {
-      if (--left === 0 || isNonRetryable(error)) throw error;
-      await startTimer(UNDO_PAUSE_MS).over;
-    }
-  }
+async function runWithTimeout(call: () => unknown, timeoutMs: number): Promise<unknown> {
+  using limit = startTimer(timeoutMs);
+  const late = limit.over.then(() =>
+    Promise.reject(new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`)),
+  );
+  return await Promise.race([call(), late]);
 }
 
 function startTimer(ms: number): Disposable & { readonly over: Promise<void> } {

@@ -23,6 +23,7 @@ import type {
   WaitForOptions,
 } from "../../authoring/turn.ts";
 import type { AgentTriple } from "../../core/index.ts";
+import { WholeStepTimeout } from "../../effects/compat/whole-step-timeout.ts";
 import type { EffectCall, JournalPorts } from "../../effects/effect-call.ts";
 import { drawnSoFar } from "../../effects/replay/changed-input/random-values.ts";
 import type { StepBegin } from "../../effects/replay/changed-input/volatile-values.ts";
@@ -233,9 +234,9 @@ export abstract class TurnBase {
 
   protected get callClocks(): CallClocks {
     const { definition, surroundings } = this;
-    this.callClocksSoFar ??= new CallClocks({
+    const Timeouts = getDefaults(definition).timesEachCall ? CallClocks : WholeStepTimeout;
+    this.callClocksSoFar ??= new Timeouts({
       agentTimeoutMs: definition.timeoutMs,
-      defaults: getDefaults(definition),
       overdue: surroundings.overdueCalls,
       deadlines: surroundings.deadlines,
       ownMs: () => surroundings.nowMs() - this.pausedMs,

@@ -12,6 +12,7 @@ import {
   type RecordedEffect,
 } from "../../../core/effects/effect-matcher.ts";
 import type { EffectMatcher } from "../../../core/index.ts";
+import { LenientWriteGuard } from "../../compat/lenient-write-guard.ts";
 import type { EffectCall, JournalPorts } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
@@ -96,10 +97,8 @@ export class CodeChanges {
     this.past = past;
     this.fit = fit;
     this.progress = progress;
-    this.guard =
-      past.isEdited && !isUndoing
-        ? new WriteGuard({ ...parts, fit, progress, defaults: ports.defaults })
-        : undefined;
+    const Guard = ports.defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
+    this.guard = past.isEdited && !isUndoing ? new Guard({ ...parts, fit, progress }) : undefined;
     this.draws = new RecordedDraws(records, { past, given, findings, fit });
     this.held = past.isEdited ? [] : undefined;
   }

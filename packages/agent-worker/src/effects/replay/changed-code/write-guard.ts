@@ -7,8 +7,9 @@
  * goes on in a dry run, in which new effects return `undefined` and nothing is called. Then it runs
  * again, and the guard decides.
  */
-import { type Defaults, limits } from "@triad/protocol";
+import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
+import type { EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
 import type { GivenResults } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
@@ -17,14 +18,13 @@ import { isUsable } from "./recorded-history.ts";
 import { isWait, isWrite, type ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
-interface GuardParts {
+export interface GuardParts {
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
   readonly fit: PastFit;
   readonly given: GivenResults;
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
-  readonly defaults: Defaults;
 }
 
 /** A call that has no record. */
@@ -34,6 +34,8 @@ export interface NewCall extends CurrentCall {
   readonly isBeforeSuspension: boolean;
 }
 
+export type Objection = Pick<Stop, "reason" | "recorded">;
+
 const WAITING_POINT = "the point where this task was waiting";
 
 export class WriteGuard {
@@ -41,7 +43,7 @@ export class WriteGuard {
   private dryRunCalls: number | undefined;
   /** A write was skipped or made on an operator's answer, and the code has not caught up since. */
   private hasUsedAnswer = false;
-  private readonly parts: GuardParts;
+  protected readonly parts: GuardParts;
 
   constructor(parts: GuardParts) {
     this.parts = parts;
@@ -51,9 +53,9 @@ export class WriteGuard {
     return this.dryRunCalls !== undefined;
   }
 
-  /** The recorded write for which a new write after the wait would stop the step. */
+  /** The recorded write that the code has left out, and because of which a new write would stop. */
   get blockingWrite(): RecordedEffect | undefined {
-    return this.parts.defaults.stopsAtNewWrites ? this.findUnclaimed() : undefined;
+    return this.findUnclaimed();
   }
 
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
@@ -111,13 +113,10 @@ export class WriteGuard {
   /** The step's code has returned. */
   checkEnd(isHandoff: boolean): void {
     const { progress, answers, fit, findings } = this.parts;
-    const { stopsAtNewWrites } = this.parts.defaults;
     if (this.isInDryRun) findings.dryRun = "returned";
     if (fit.misfit !== undefined || answers.allowsEnd) return;
 
-    const ahead = progress.findAhead((record) =>
-      record.isVoid ? stopsAtNewWrites : isWrite(record) || isAwaited(record),
-    );
+    const ahead = progress.findAhead((record) => this.mustBeReached(record));
     if (ahead !== undefined || progress.hasOnlyOldResults) {
       fit.stopDespiteRedo({
         reason: `it ends before ${WAITING_POINT}`,
@@ -128,7 +127,7 @@ export class WriteGuard {
     }
 
     this.dismissAnsweredWrites();
-    const recorded = isHandoff && stopsAtNewWrites ? this.findUnclaimed() : undefined;
+    const recorded = isHandoff ? this.blockingWrite : undefined;
     if (recorded === undefined) return;
     const reason = `it hands off, and no longer makes the recorded "${recorded.name}"`;
     fit.stopDespiteRedo({ reason, recorded, end: "result" });
@@ -145,26 +144,32 @@ export class WriteGuard {
     answers.dismiss(progress.listUnclaimed().filter(isWrite));
   }
 
-  private findObjection(current: NewCall): Pick<Stop, "reason" | "recorded"> | undefined {
-    const { progress } = this.parts;
-    const { stopsAtNewWrites } = this.parts.defaults;
-    const { call, input, found, isBeforeSuspension } = current;
+  /** Whether the step must not end while this record lies ahead. */
+  protected mustBeReached(record: RecordedEffect): boolean {
+    return record.isVoid === true || isWrite(record) || isAwaited(record);
+  }
+
+  /** Says why the write must not run, or returns undefined if it may. */
+  private findObjection(current: NewCall): Objection | undefined {
+    const { call, input, found } = current;
     if (found === "unsure" && !input.sought.isWorded) {
-      const recorded = progress.findUnclaimedWrite(({ name }) => name === call.name);
+      const recorded = this.parts.progress.findUnclaimedWrite(({ name }) => name === call.name);
       const reason = `it calls "${call.name}" with another input than the recorded one`;
       if (recorded !== undefined) return { reason, recorded };
     }
 
     this.dismissAnsweredWrites();
-    if (stopsAtNewWrites && this.isInPast(current))
-      return { reason: `it makes the new call "${call.name}" before ${WAITING_POINT}` };
+    return this.findObjectionToNewWrite(current);
+  }
 
-    const isBeforeWait = (): boolean =>
-      isBeforeSuspension || progress.findAhead(isAwaited, call) !== undefined;
-    const recorded = stopsAtNewWrites ? this.findUnclaimed() : this.findRemoved();
-    if (recorded === undefined || !(stopsAtNewWrites || isBeforeWait())) return undefined;
-    const reason = `it makes the new call "${call.name}", and has not made the recorded "${recorded.name}"`;
-    return { reason, recorded };
+  /** The same for a write that is not just a recorded one with another input. */
+  protected findObjectionToNewWrite(current: NewCall): Objection | undefined {
+    const { call } = current;
+    if (this.isInPast(current)) {
+      return { reason: `it makes the new call "${call.name}" before ${WAITING_POINT}` };
+    }
+    const recorded = this.findUnclaimed();
+    return recorded && describeOmittedWrite(call, recorded);
   }
 
   private isInPast({ call, isBeforeSuspension }: Omit<NewCall, "found">): boolean {
@@ -177,7 +182,7 @@ export class WriteGuard {
   }
 
   /** An unclaimed write that no later call is known to claim. */
-  private findRemoved(): RecordedEffect | undefined {
+  protected findRemoved(): RecordedEffect | undefined {
     const { progress, answers, findings } = this.parts;
     return progress.findUnclaimedWrite(
       (record) => !findings.owned.has(record.n) && !answers.isDismissed(record),
@@ -219,5 +224,10 @@ export class WriteGuard {
   }
 }
 
+export function describeOmittedWrite(call: EffectCall, recorded: RecordedEffect): Objection {
+  const reason = `it makes the new call "${call.name}", and has not made the recorded "${recorded.name}"`;
+  return { reason, recorded };
+}
+
 /** A wait, or a call that is made again because it failed or was cut off. */
-const isAwaited = (record: RecordedEffect): boolean => isWait(record) || !isUsable(record);
+export const isAwaited = (record: RecordedEffect): boolean => isWait(record) || !isUsable(record);
