@@ -63,7 +63,7 @@ export class ReplayJournal extends EffectJournal {
       facts: { keep: own.keep, takeChanges: () => found ?? own.takeChanges() },
     };
     const answer: Invoke = async (key) => {
-      // A call whose failure leaves a doubt is made twice.
+      // A call with an unknown outcome is made twice.
       found ??= await this.find(call);
       if (found === undefined) return this.unrecorded(call, () => invoke(key));
       if (!hasEnded(found))
@@ -75,19 +75,19 @@ export class ReplayJournal extends EffectJournal {
       }
       return textToValue(found.value ?? "");
     };
-    const doubt = {
+    const recordedFailure = {
       // With `ask`, the record has what a person has said since.
-      wasInDoubt: () => found?.doubt === true && call.onDoubt !== "ask",
+      wasOutcomeUnknown: () => found?.doubt === true && call.onDoubt !== "ask",
       ...(call.onDoubt === "ask" && { certain: () => true }),
       // The recorded error says it already.
-      addDoubt: (error: unknown) => error,
+      prefixUnknownOutcome: (error: unknown) => error,
       readKeyNotes: () => found?.keyNotes ?? [],
       // The record has only the last try.
       retry: call.retry && { attempts: 1 },
-      defaultTries: undefined,
+      defaultRetries: undefined,
     };
     return super.run(
-      { ...call, ...facts, ...doubt, place: undefined, undo: undo && (() => undefined) },
+      { ...call, ...facts, ...recordedFailure, acquireSlot: undefined, undo: undo && (() => undefined) },
       answer,
       undoing,
     );

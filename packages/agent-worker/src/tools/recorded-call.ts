@@ -2,7 +2,7 @@
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { addDoubt } from "../effects/outcome/unknown-outcome.ts";
+import { prefixUnknownOutcome } from "../effects/outcome/unknown-outcome.ts";
 import { isServerCall } from "../effects/retry/outages.ts";
 import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { createCallLimiter } from "./call-limits.ts";
@@ -30,7 +30,7 @@ export async function callAsEffect(
   const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
   const common = { ...describeEffect(use, ports), facts };
   const explain = (error: unknown): never => {
-    const isReported = error instanceof CallTimeout ? !tool.readOnly : reportsDoubt(tool, ports);
+    const isReported = error instanceof CallTimeout ? !tool.readOnly : reportsUnknownOutcome(tool, ports);
     const isForModel = isReported && !ports.signal().aborted && !endsStep(error, ports);
     throw isForModel ? explainUnknownOutcome(tool, error) : error;
   };
@@ -79,7 +79,7 @@ async function runAndPublish(
 }
 
 /** Whether the model reads that a call without an answer has an unknown outcome. */
-function reportsDoubt(tool: Tool, { defaults }: ToolPorts): boolean {
+function reportsUnknownOutcome(tool: Tool, { defaults }: ToolPorts): boolean {
   // Most tools were written before Triad, and don't pass their key on.
   const isDefault = !defaults.retriesUnansweredTool && !isServerCall(tool.execute);
   return (
@@ -91,15 +91,15 @@ function reportsDoubt(tool: Tool, { defaults }: ToolPorts): boolean {
 function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input"> {
   const { name, tool, toolCallId } = use;
   const chosenPolicy = tool.onDoubt ?? use.onDoubt;
-  const isSingleTry = reportsDoubt(tool, ports) && chosenPolicy === undefined;
+  const isSingleTry = reportsUnknownOutcome(tool, ports) && chosenPolicy === undefined;
   return {
     kind: "tool",
     name: `${TOOL_PREFIX}${name}`,
     onDoubt: chosenPolicy ?? "sameKey",
     toolCall: toolCallId,
     certain: (error) => tool.certain?.(error),
-    addDoubt: (error) =>
-      tool.onError === "fail" || endsStep(error, ports) ? error : addDoubt(error),
+    prefixUnknownOutcome: (error) =>
+      tool.onError === "fail" || endsStep(error, ports) ? error : prefixUnknownOutcome(error),
     isSingleTry,
     retry: tool.retry,
     retryForMs: tool.retryForMs,

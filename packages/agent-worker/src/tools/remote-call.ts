@@ -198,8 +198,8 @@ export class RemoteCall {
   ): Promise<T> {
     const { address, deadlineMs = Number.POSITIVE_INFINITY } = this.order;
     const until = Math.min(this.endAt, Date.now() + deadlineMs);
-    const defaultTries = { of: "remoteCall", address: address.href, until } as const;
-    return this.ports.journal.run({ ...call, onDoubt: "sameKey", defaultTries }, async (key) =>
+    const defaultRetries = { of: "remoteCall", address: address.href, until } as const;
+    return this.ports.journal.run({ ...call, onDoubt: "sameKey", defaultRetries }, async (key) =>
       run(await this.agent(), key),
     ) as Promise<T>;
   }

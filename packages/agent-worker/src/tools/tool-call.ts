@@ -167,7 +167,7 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   if (use.ordered !== undefined) await use.ordered.awaitStart();
   try {
     const result = await runUnrecorded(use, () => call(""), {
-      reportsDoubt: !ports.defaults.retriesUnansweredTool && tool.readOnly !== true,
+      reportsUnknownOutcome: !ports.defaults.retriesUnansweredTool && tool.readOnly !== true,
       secondApproval: createSecondApproval(use, ports),
       endsStep: (error) => endsStep(error, ports),
     });

@@ -1,7 +1,7 @@
 /** A tool's time limit, and the error of a call that got no answer. */
 
 import type { Tool } from "../authoring/turn.ts";
-import { isUncertain, OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
+import { isOutcomeUnknown, OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
 import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { findQuestionPromise } from "./tool-question.ts";
 import { digestUse, type ToolPorts, type ToolUse } from "./tool-use.ts";
@@ -26,6 +26,6 @@ export function runWithinLimit(
 export function explainUnknownOutcome(tool: Tool, error: unknown): unknown {
   const isUnknown =
     error instanceof CallTimeout ||
-    isUncertain({ certain: (thrown) => tool.certain?.(thrown) }, error);
+    isOutcomeUnknown({ certain: (thrown) => tool.certain?.(thrown) }, error);
   return isUnknown ? new OutcomeUnknown(error) : error;
 }

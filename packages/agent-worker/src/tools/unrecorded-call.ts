@@ -21,7 +21,7 @@ import { describeApproval, type SecondApproval, type ToolUse } from "./tool-use.
 interface InnerRules {
   readonly secondApproval: SecondApproval | undefined;
   /** A call without an answer is told as unknown. */
-  readonly reportsDoubt: boolean;
+  readonly reportsUnknownOutcome: boolean;
   endsStep(error: unknown): boolean;
 }
 
@@ -31,7 +31,7 @@ const RESULT_LENGTH_MAX = 16_000;
 export async function runUnrecorded(
   use: ToolUse,
   execute: () => Promise<unknown>,
-  { reportsDoubt, secondApproval, endsStep }: InnerRules,
+  { reportsUnknownOutcome, secondApproval, endsStep }: InnerRules,
 ): Promise<unknown> {
   const { name, tool, input, known = input, toolCallId, edit, onKeyNotes } = use;
   // The effects of a nested tool count for the outermost one.
@@ -45,7 +45,7 @@ export async function runUnrecorded(
     digest: tool.needsApproval ? digestCall(name, known) : undefined,
     callsSkill: skillTools.has(tool),
     isReadOnly: tool.readOnly === true,
-    isInDoubt: false,
+    hasUnknownOutcome: false,
     applyRules(own, hasPolicy) {
       const approval = describeApproval(use, hasPolicy || own.readOnly === true);
       const call = { ...own, approval, onKeyNotes };
@@ -67,7 +67,7 @@ export async function runUnrecorded(
     return await enclosingTool.run(enclosing, execute);
   } catch (error) {
     const isExplained = error instanceof ToolRefused || endsStep(error);
-    throw reportsDoubt && enclosing.isInDoubt && !isExplained ? new OutcomeUnknown(error) : error;
+    throw reportsUnknownOutcome && enclosing.hasUnknownOutcome && !isExplained ? new OutcomeUnknown(error) : error;
   }
 }
 

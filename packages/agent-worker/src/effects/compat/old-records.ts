@@ -6,7 +6,7 @@ import type { TaskError } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectCall } from "../effect-call.ts";
 import { recordToError } from "../outcome/thrown-error.ts";
-import { isUncertain } from "../outcome/unknown-outcome.ts";
+import { isOutcomeUnknown } from "../outcome/unknown-outcome.ts";
 
 /**
  * Records of the first release have no `like`, and no `again` that says which failure has ended an
@@ -21,5 +21,5 @@ export function isUnmarkedFailure(record: RecordedEffect, attempt: number): bool
  * see whether the call may have happened.
  */
 export function hasUnmarkedUnknownOutcome(call: EffectCall, error: TaskError): boolean {
-  return isUncertain(call, recordToError(error));
+  return isOutcomeUnknown(call, recordToError(error));
 }

@@ -5,7 +5,7 @@
  */
 import type { Defaults } from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
-import { UNDO_PAUSE_MS, UNDO_TRIES } from "../retry/call-retries.ts";
+import { UNDO_BACKOFF_MS, UNDO_TRIES } from "../retry/call-retries.ts";
 
 type RunTry = (code: () => unknown) => Promise<unknown>;
 
@@ -18,7 +18,7 @@ export function addUnrecordedRetries(runTry: RunTry, defaults: Defaults): RunTry
         return await runTry(code);
       } catch (error) {
         if (tries === UNDO_TRIES || isNonRetryable(error)) throw error;
-        await new Promise((resolve) => setTimeout(resolve, UNDO_PAUSE_MS));
+        await new Promise((resolve) => setTimeout(resolve, UNDO_BACKOFF_MS));
       }
     }
   };

@@ -71,7 +71,7 @@ export class CallMaker {
   /** The calls whose code runs, the oldest first. */
   readonly running: Set<EffectCall> = new Set();
   /** Why failed effects got no default tries, by their numbers. */
-  readonly missingTries: Map<number, string> = new Map();
+  readonly missingRetries: Map<number, string> = new Map();
   private readonly retries: CallRetries;
   private readonly start: StepStart;
   private readonly results: CallResults;
@@ -124,9 +124,9 @@ export class CallMaker {
   /** J3: all calls that wait here are asked about together. */
   private untilTimeToAsk(): Promise<void> {
     const { activity, asksWhileRunning } = this.start;
-    if (!asksWhileRunning) return activity.untilIdle("doubt");
+    if (!asksWhileRunning) return activity.untilIdle("unknownOutcome");
     activity.ignoreBackoffs();
-    this.timeToAsk ??= activity.untilIdle("doubt").then(() => {
+    this.timeToAsk ??= activity.untilIdle("unknownOutcome").then(() => {
       this.timeToAsk = undefined;
     });
     return this.timeToAsk;
@@ -164,9 +164,9 @@ export class CallMaker {
     retryAt: number | undefined,
   ): Promise<CallOutcome | undefined> {
     const { call } = pending;
-    let pauseMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
+    let backoffMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
     for (;;) {
-      if (pauseMs !== undefined && !(await this.pause(pauseMs, progress))) return undefined;
+      if (backoffMs !== undefined && !(await this.waitForBackoff(backoffMs, progress))) return undefined;
       const ended = await this.makeTry(pending, progress);
       if (ended === undefined) return undefined;
       if (ended.state === "succeeded") {
@@ -186,10 +186,10 @@ export class CallMaker {
         return { ...ended, ifUncaught, retryUntil };
       }
 
-      pauseMs = decision;
+      backoffMs = decision;
       progress.lastFailure = ended;
-      this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs });
-      call.ordered?.notePause();
+      this.results.recordTry(n, { ...ended, retryUntil }, { failedTries, pauseMs: backoffMs });
+      call.ordered?.noteBackoff();
       progress.hasUnknownTry ||= ended.state === "unknown";
       progress.earlier = { ...progress.earlier, failedTries };
       progress.mayAsk = false;
@@ -231,7 +231,7 @@ export class CallMaker {
   }
 
   /** Returns false if the start has ended. The next one then goes on with the call. */
-  private async pause(ms: number, progress: CallProgress): Promise<boolean> {
+  private async waitForBackoff(ms: number, progress: CallProgress): Promise<boolean> {
     const { phase, activity, log, ports } = this.start;
     if (phase.isOver) return false;
     const wait = async (over: AbortSignal): Promise<() => void> => {
@@ -251,19 +251,19 @@ export class CallMaker {
     n: number,
     call: EffectCall,
     failure: CallFailure,
-    retries: "spent" | "none",
+    retries: "exhausted" | "none",
   ): UncaughtRule | undefined {
-    const hasUsedSafeRetries = retries === "spent" && isProvenRepeatable(failure);
+    const hasUsedSafeRetries = retries === "exhausted" && isProvenRepeatable(failure);
     if (lacksProof(failure) && !hasUsedSafeRetries) return "askFirst";
     if (needsProof(failure)) return "final";
     // The step may catch a NonRetryableError and throw an error of its own, so the call is marked.
-    if (retries === "spent" || isNonRetryable(failure.error)) return "exhausted";
+    if (retries === "exhausted" || isNonRetryable(failure.error)) return "exhausted";
     if (this.retries.isUnrecognized(call, failure)) return "unrecognized";
 
-    const reason = this.retries.explainMissingTries(call, failure);
+    const reason = this.retries.explainMissingRetries(call, failure);
     if (reason !== undefined) {
-      if (this.missingTries.size === 0) this.start.ports.warn(reason);
-      this.missingTries.set(n, reason);
+      if (this.missingRetries.size === 0) this.start.ports.warn(reason);
+      this.missingRetries.set(n, reason);
     }
     return undefined;
   }
@@ -301,7 +301,7 @@ export class CallMaker {
     const isAuthorsCode = (call.kind === "tool" || call.kind === "effect") && !call.isServerCall;
     const judgesRequests = isAuthorsCode && !call.readOnly && !call.isUnwatched && !isDuplicate;
     const hasUnknownWrite = progress.hasUnknownTry && call.readOnly !== true;
-    const { callKey } = call.defaultTries ?? {};
+    const { callKey } = call.defaultRetries ?? {};
     const keys = callKey === undefined ? [key] : [key, callKey];
     progress.isDuplicate = isDuplicate;
     const { lastFailure } = progress;

@@ -109,7 +109,7 @@ export class OrderedCall {
   }
 
   /** O6: it has given up its place for a pause, and its next try reads the facts anew. */
-  notePause(): void {
+  noteBackoff(): void {
     if (this.stage === "reading") this.enter(this.tool.isReadOnly ? "aside" : "starting");
   }
 

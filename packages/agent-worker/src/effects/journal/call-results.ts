@@ -30,12 +30,12 @@ import { canWaitForService, decideFailure } from "../outcome/decide-failure.ts";
 import { createOutcome, readUsage, wasMade } from "../outcome/effect-outcome.ts";
 import { errorToRecord, rebuildError, recordToError } from "../outcome/thrown-error.ts";
 import type { Delivery } from "../replay/delivered-results.ts";
-import { lacksRetry } from "../retry/call-retries.ts";
+import { hasOnlyDefaultRetries } from "../retry/call-retries.ts";
 import { RepeatedEffects } from "../retry/repeated-effects.ts";
 import { readFrames } from "../step-failure.ts";
 import { AttachedFiles } from "./attached-files.ts";
 import { markPrivate, pickedModelErrors } from "./call-marks.ts";
-import { noteDoubtInTool } from "./enclosing-tool.ts";
+import { noteUnknownOutcomeInTool } from "./enclosing-tool.ts";
 import type { StepStart } from "./step-start.ts";
 
 type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
@@ -44,7 +44,7 @@ export class CallResults {
   readonly files: AttachedFiles = new AttachedFiles();
   readonly repeats: RepeatedEffects = new RepeatedEffects();
   /** Numbers of the calls that have had their own tries, like the failed tasks of agents. */
-  readonly spentCalls: Set<number> = new Set();
+  readonly exhaustedCalls: Set<number> = new Set();
   /** By the numbers of failed calls. */
   readonly errorKinds: Map<number, ErrorKind> = new Map();
   /** The names of failed effects that `retry` would have retried, by their numbers. */
@@ -78,11 +78,11 @@ export class CallResults {
     this.start.edits.given.add(n, record.seq ?? 0, true);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
-      if (record.doubt) noteDoubtInTool(call);
+      if (record.doubt) noteUnknownOutcomeInTool(call);
       if (isFailure) attemptEnd.noteFailure(n, error, call);
       if (isFailure) this.repeats.noteFailure(n, call);
       const hasAgentFailed = call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED";
-      if (hasAgentFailed || record.isSpent) this.spentCalls.add(n);
+      if (hasAgentFailed || record.isSpent) this.exhaustedCalls.add(n);
       else if (isFailure) this.noteUnretried(n, call, error);
       if (outcome.keyNotes !== undefined) call.onKeyNotes?.(outcome.keyNotes);
       return this.deliverError(error);
@@ -195,7 +195,7 @@ export class CallResults {
   }
 
   private noteUnretried(n: number, call: EffectCall, error: unknown): void {
-    if (lacksRetry(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
+    if (hasOnlyDefaultRetries(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
   }
 
   /** Set if the step is to wait for the call's service (J6). */
@@ -267,8 +267,8 @@ export class CallResults {
       attemptEnd.noteLateFailure(n);
       return never();
     }
-    if (failure.state === "unknown" || failure.followsUnknownTry) noteDoubtInTool(call);
-    if (allowsNoAttempt(failure)) this.spentCalls.add(n);
+    if (failure.state === "unknown" || failure.followsUnknownTry) noteUnknownOutcomeInTool(call);
+    if (allowsNoAttempt(failure)) this.exhaustedCalls.add(n);
     else this.noteUnretried(n, call, error);
     if (recorded.keyNotes !== undefined) call.onKeyNotes?.(recorded.keyNotes);
     this.repeats.noteFailure(n, call);

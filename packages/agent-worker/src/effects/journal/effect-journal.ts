@@ -47,7 +47,7 @@ import { markSettled, readInput } from "../replay/effect-input.ts";
 import {
   describeCompensatedFailure,
   describeUnreachedCalls,
-  writeDoubtQuestion,
+  writeWasItMadeQuestion,
 } from "../replay/journal-messages.ts";
 import { RETRY_ADVICE } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";
@@ -303,7 +303,7 @@ export class EffectJournal implements StepJournal {
     { call, input }: PendingCall,
     candidates: readonly RecordedEffect[],
   ): Promise<unknown> {
-    const question = writeDoubtQuestion(call.name, input.shown(), candidates);
+    const question = writeWasItMadeQuestion(call.name, input.shown(), candidates);
     this.start.ports.warn(
       `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
     );
@@ -529,9 +529,9 @@ export class EffectJournal implements StepJournal {
    * A called agent had its own attempts. Another attempt of this step would open a new task, which
    * repeats what the failed one had done. A call that was tried again in place had its own too.
    */
-  includesSpentCall(effects: readonly number[]): boolean {
+  includesExhaustedCall(effects: readonly number[]): boolean {
     const repeated = this.listRepeated(effects);
-    return (repeated.length > 0 ? repeated : effects).some((n) => this.results.spentCalls.has(n));
+    return (repeated.length > 0 ? repeated : effects).some((n) => this.results.exhaustedCalls.has(n));
   }
 
   /** Each further attempt repeats all of these calls, so all of their errors must allow that. */
@@ -547,8 +547,8 @@ export class EffectJournal implements StepJournal {
   }
 
   /** Explains why one of these failed effects got no default retries, if a request was the reason. */
-  explainMissingTries(effects: readonly number[]): string | undefined {
-    const [reason] = effects.flatMap((n) => this.maker.missingTries.get(n) ?? []);
+  explainMissingRetries(effects: readonly number[]): string | undefined {
+    const [reason] = effects.flatMap((n) => this.maker.missingRetries.get(n) ?? []);
     return reason && ` (${reason})`;
   }
 

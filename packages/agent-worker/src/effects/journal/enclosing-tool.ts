@@ -18,7 +18,7 @@ export interface EnclosingTool {
   /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
   applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
   /** An effect inside it has failed, and may have happened. */
-  isInDoubt: boolean;
+  hasUnknownOutcome: boolean;
 }
 
 export const enclosingTool: StepStorage<EnclosingTool> = new StepStorage();
@@ -56,7 +56,7 @@ export function describeEnclosingTool({
 }
 
 /** The code is about to get the error of a call that may have happened. */
-export function noteDoubtInTool({ kind, readOnly }: EffectCall): void {
+export function noteUnknownOutcomeInTool({ kind, readOnly }: EffectCall): void {
   const tool = enclosingTool.getStore();
-  if (tool !== undefined && kind === "effect" && readOnly !== true) tool.isInDoubt = true;
+  if (tool !== undefined && kind === "effect" && readOnly !== true) tool.hasUnknownOutcome = true;
 }

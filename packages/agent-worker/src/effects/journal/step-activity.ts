@@ -13,8 +13,8 @@
  * person is to say whether a call has happened. The others suspend the step, for a service, for an
  * answer or a sleep, and for a called agent.
  */
-export type Rank = "match" | "write" | "outage" | "doubt" | "question" | "subagent";
-const RANKS: readonly Rank[] = ["match", "write", "outage", "doubt", "question", "subagent"];
+export type Rank = "match" | "write" | "outage" | "unknownOutcome" | "question" | "subagent";
+const RANKS: readonly Rank[] = ["match", "write", "outage", "unknownOutcome", "question", "subagent"];
 /**
  * Iterations of the event loop without a call. By then, pending promises and pipes have done their
  * work.
@@ -119,7 +119,7 @@ export class StepActivity {
       const { moves } = this;
       for (let i = 0; i < ITERATIONS; i++) await new Promise((resolve) => setImmediate(resolve));
       const next = this.findNextWaiter();
-      if ((next?.rank === "doubt" || next?.rank === "question") && this.moves === moves)
+      if ((next?.rank === "unknownOutcome" || next?.rank === "question") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
       // The branch that was released last may have begun a call before `moves` was read.
       if (this.moves !== moves || this.isBusy || next === undefined) continue;

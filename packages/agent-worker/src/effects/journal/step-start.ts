@@ -185,13 +185,13 @@ export class StepStart {
     // The step's open questions stay, also those that this code does not reach.
     const { openEffects = [] } = this.dispatch;
     const open = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
-    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askStaff(misfit)];
+    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askOperator(misfit)];
     this.ports.halt("waits", [...new Set(asks)]);
     return never();
   }
 
   /** Returns the number of the question. If it is open already, nobody is asked again. */
-  private async askStaff(stop: Stop): Promise<number> {
+  private async askOperator(stop: Stop): Promise<number> {
     const call = toStopQuestion(stop);
     const input = readInput(call, this.ports.begin);
     const open = this.edits.answers.stops.find(
@@ -226,12 +226,12 @@ export class StepStart {
 }
 
 function listRecords({ effects = [], openEffects = [], undoes }: Dispatch): RecordedEffect[] {
-  const ended = effects.map(undoes === true ? settleFailure : classifyRecord);
+  const ended = effects.map(undoes === true ? keepFailureFinal : classifyRecord);
   return [...ended, ...openEffects];
 }
 
 /** An undo makes no failed call again. But the code has never got the error of a mere try. */
-function settleFailure(entry: JournalEntry): RecordedEffect {
-  const { again: _, ...settled } = entry;
-  return entry.retryAt === undefined ? settled : entry;
+function keepFailureFinal(entry: JournalEntry): RecordedEffect {
+  const { again: _, ...final } = entry;
+  return entry.retryAt === undefined ? final : entry;
 }

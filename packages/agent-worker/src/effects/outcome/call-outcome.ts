@@ -5,7 +5,7 @@
 import type { EffectDone } from "@triad/protocol";
 import type { ErrorKind, KeyNote, KeyUse } from "@triad/protocol/internal";
 import type { CallMarks } from "../journal/call-marks.ts";
-import type { RetryOutlook } from "../retry/transient-errors.ts";
+import type { RetryAssessment } from "../retry/transient-errors.ts";
 
 /**
  * Every try ends in exactly one of five states. "At most once" refers to the calls of
@@ -94,7 +94,7 @@ export interface FailureDetails {
   readonly keyReport: KeyReport;
   readonly keyNotes?: readonly KeyNote[];
   /** Whether the error is transient and a retry is safe. Set only for a call that has retries. */
-  readonly outlook?: RetryOutlook | undefined;
+  readonly assessment?: RetryAssessment | undefined;
   /** Set after the last try, unless the ordinary rules for attempts apply. */
   readonly ifUncaught?: UncaughtRule | undefined;
   /** The time at which the call's `retryForMs` ends. */

@@ -11,7 +11,7 @@ import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
 import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
 import { within } from "../journal/running-call.ts";
-import { judgeOutlook } from "../retry/transient-errors.ts";
+import { assessRetry } from "../retry/transient-errors.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { classifyAtMostOnce, type Evidence, isAtMostOnce } from "./at-most-once.ts";
 import {
@@ -106,8 +106,8 @@ async function tryOnce(
     if (!ports.hasRetries) return { ...failure, serviceMs };
     const isReadOnly = call.readOnly === true || call.kind === "poll";
     const keepsKey = call.onDoubt === "sameKey";
-    const outlook = judgeOutlook({ ...ended, isReadOnly, keepsKey, followsUnknownTry });
-    return { ...failure, serviceMs, outlook };
+    const assessment = assessRetry({ ...ended, isReadOnly, keepsKey, followsUnknownTry });
+    return { ...failure, serviceMs, assessment };
   }
 }
 
@@ -160,7 +160,7 @@ function classifyFailure(
     ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : ordinary),
     followsUnknownTry,
     ownError: error instanceof OutcomeUnknown && error.cause instanceof Error ? error.cause : error,
-    error: needsPrefix && call.addDoubt !== undefined ? call.addDoubt(error) : error,
+    error: needsPrefix && call.prefixUnknownOutcome !== undefined ? call.prefixUnknownOutcome(error) : error,
     keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
   };
 }
@@ -171,7 +171,7 @@ function readEvidence(call: EffectCall, failed: FailedTry): Evidence {
   const isErrorConclusive = failed.certain ?? failed.error !== "unanswered";
   if (!isErrorConclusive) return { unknownShownBy: "error", isDeclaredFailed };
 
-  const hasUnclearWrite = call.wasInDoubt?.() ?? hasUnclearRequest(failed);
+  const hasUnclearWrite = call.wasOutcomeUnknown?.() ?? hasUnclearRequest(failed);
   return { unknownShownBy: hasUnclearWrite ? "requests" : undefined, isDeclaredFailed };
 }
 
@@ -193,7 +193,7 @@ function joinFailures(first: CallFailure, second: CallFailure): CallFailure {
     error: neverArrived(second.error) ? first.error : second.error,
     lastError: second.error,
     serviceMs: second.serviceMs,
-    outlook: first.outlook,
+    assessment: first.assessment,
     state: "unknown",
     shownBy: "error",
     proof: "notNeeded",

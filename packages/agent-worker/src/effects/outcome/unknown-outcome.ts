@@ -60,7 +60,7 @@ const UNCONNECTED_MESSAGE = /^connection terminated due to connection timeout$/i
 const DEPTH_MAX = 8;
 
 /** The author's `certain` decides. Without it, the error does. */
-export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
+export function isOutcomeUnknown({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
   if (error instanceof OutcomeUnknown) return true;
   return !(certain?.(error) ?? !mayHaveHappened(error));
 }
@@ -143,5 +143,5 @@ export class OutcomeUnknown extends Error {
 }
 
 /** The tool's own error, for a call whose request got no clear answer. */
-export const addDoubt = (error: unknown): Error =>
+export const prefixUnknownOutcome = (error: unknown): Error =>
   prefixError("The outcome is unknown. The call may have happened despite this error: ", error);

@@ -13,7 +13,7 @@ const SHOWN_LENGTH_MAX = 1_000;
 const OTHERS_MAX = 5;
 const SHOWN_SHORT = 200;
 
-export function writeDoubtQuestion(
+export function writeWasItMadeQuestion(
   name: string,
   input: string,
   others: readonly RecordedEffect[],

@@ -22,18 +22,18 @@ import { toStepFailure } from "../step-failure.ts";
 
 const JITTER = 0.25;
 /** A backoff keeps the step's slot. Only a call's own `retry` waits longer for `Retry-After`. */
-const DEFAULT_PAUSE_MS_MAX = 60_000;
+const DEFAULT_BACKOFF_MS_MAX = 60_000;
 export const UNDO_TRIES = 3;
-export const UNDO_PAUSE_MS = 500;
+export const UNDO_BACKOFF_MS = 500;
 
 /** The backoff before the next try. `spent`: it had its tries. `none`: this error gets none. */
-type RetryDecision = number | "spent" | "none";
+type RetryDecision = number | "exhausted" | "none";
 
 export class CallRetries {
   /** Undefined for an older team. */
-  private readonly defaults: RetryOptions | undefined;
-  private readonly isPatient: boolean;
-  private readonly spentNames = new Set<string>();
+  private readonly defaultOptions: RetryOptions | undefined;
+  private readonly retriesUnrecognizedErrors: boolean;
+  private readonly exhaustedServices = new Set<string>();
 
   constructor({ defaults, agentRetry = {} }: JournalPorts) {
     const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
@@ -44,22 +44,22 @@ export class CallRetries {
       attempts: Math.max(attempts, limits.OUTAGE_ATTEMPTS),
       backoffMs: Math.max(backoffMs, limits.OUTAGE_BACKOFF_MS),
     };
-    this.defaults = defaultRetry && (wantsFewer ? defaultRetry : raised);
-    this.isPatient = defaults.handlesUnknownErrors && !wantsFewer;
+    this.defaultOptions = defaultRetry && (wantsFewer ? defaultRetry : raised);
+    this.retriesUnrecognizedErrors = defaults.handlesUnknownErrors && !wantsFewer;
   }
 
-  appliesTo({ retry, defaultTries }: EffectCall): boolean {
-    return retry !== undefined || (defaultTries !== undefined && this.defaults !== undefined);
+  appliesTo({ retry, defaultRetries }: EffectCall): boolean {
+    return retry !== undefined || (defaultRetries !== undefined && this.defaultOptions !== undefined);
   }
 
   /** Whether these tries take the place of the single repeat of a call without an answer. */
   replacesRepeat(call: EffectCall, failure: CallFailure): boolean {
     if (call.retry !== undefined) return true;
-    return this.hasDefaultTries(call, failure) && this.defaults?.attempts !== 1;
+    return this.hasDefaultRetries(call, failure) && this.defaultOptions?.attempts !== 1;
   }
 
   noteSuccess(call: EffectCall): void {
-    this.spentNames.delete(getServiceName(call));
+    this.exhaustedServices.delete(getServiceName(call));
   }
 
   /**
@@ -69,20 +69,20 @@ export class CallRetries {
   decide(call: EffectCall, failure: CallFailure, tries: number, until?: number): RetryDecision {
     const decision = this.decideByError(call, failure, tries);
     const nextAt = Date.now() + (typeof decision === "number" ? decision : 0);
-    const end = until ?? call.defaultTries?.until ?? Number.POSITIVE_INFINITY;
+    const end = until ?? call.defaultRetries?.until ?? Number.POSITIVE_INFINITY;
     const isLimited = typeof decision === "number" || until !== undefined;
-    return isLimited && nextAt >= end ? "spent" : decision;
+    return isLimited && nextAt >= end ? "exhausted" : decision;
   }
 
   /** R4 */
-  isUnrecognized(call: EffectCall, { outlook }: CallFailure): boolean {
-    return this.isPatient && lacksRetry(call) && outlook?.deservesPatience === true;
+  isUnrecognized(call: EffectCall, { assessment }: CallFailure): boolean {
+    return this.retriesUnrecognizedErrors && hasOnlyDefaultRetries(call) && assessment?.mayBeTransient === true;
   }
 
   /** Says which request has kept an effect from its default retries, if one has. */
-  explainMissingTries(call: EffectCall, failure: CallFailure): string | undefined {
-    const { unsafeWrite } = failure.outlook ?? {};
-    if (unsafeWrite === undefined || !lacksRetry(call) || call.onDoubt !== "sameKey")
+  explainMissingRetries(call: EffectCall, failure: CallFailure): string | undefined {
+    const { unsafeWrite } = failure.assessment ?? {};
+    if (unsafeWrite === undefined || !hasOnlyDefaultRetries(call) || call.onDoubt !== "sameKey")
       return undefined;
     return `"${call.name}" got no default retries, because ${unsafeWrite} did not have its idempotency key; ${RETRY_ADVICE}`;
   }
@@ -90,42 +90,42 @@ export class CallRetries {
   private decideByError(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
     if (!this.appliesTo(call) || !mayRepeat(call, failure)) return "none";
     if (call.retry !== undefined) {
-      const askedMs = Math.min(failure.outlook?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
-      return computePause(call.retry, tries, askedMs);
+      const askedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, limits.RETRY_AFTER_MS_MAX);
+      return computeBackoff(call.retry, tries, askedMs);
     }
 
     const decision = this.decideByDefault(call, failure, tries);
-    const hasUndoTries = call.defaultTries?.of === "undo" && tries < UNDO_TRIES;
-    return typeof decision !== "number" && hasUndoTries ? UNDO_PAUSE_MS : decision;
+    const hasUndoRetries = call.defaultRetries?.of === "undo" && tries < UNDO_TRIES;
+    return typeof decision !== "number" && hasUndoRetries ? UNDO_BACKOFF_MS : decision;
   }
 
   private decideByDefault(call: EffectCall, failure: CallFailure, tries: number): RetryDecision {
-    if (!this.hasDefaultTries(call, failure)) return "none";
+    if (!this.hasDefaultRetries(call, failure)) return "none";
     const name = getServiceName(call);
-    const { of } = call.defaultTries ?? {};
-    if (of !== "effect" && this.spentNames.has(name) && (tries === 1 || of === "undo"))
-      return "spent";
+    const { of } = call.defaultRetries ?? {};
+    if (of !== "effect" && this.exhaustedServices.has(name) && (tries === 1 || of === "undo"))
+      return "exhausted";
 
-    const askedMs = Math.min(failure.outlook?.retryAfterMs ?? 0, DEFAULT_PAUSE_MS_MAX);
-    const pause = computePause(this.defaults ?? {}, tries, askedMs);
-    if (pause === "spent" && of !== "effect") this.spentNames.add(name);
-    return pause;
+    const askedMs = Math.min(failure.assessment?.retryAfterMs ?? 0, DEFAULT_BACKOFF_MS_MAX);
+    const backoff = computeBackoff(this.defaultOptions ?? {}, tries, askedMs);
+    if (backoff === "exhausted" && of !== "effect") this.exhaustedServices.add(name);
+    return backoff;
   }
 
-  private hasDefaultTries(call: EffectCall, { outlook }: CallFailure): boolean {
+  private hasDefaultRetries(call: EffectCall, { assessment }: CallFailure): boolean {
     if (!this.appliesTo(call) || isAtMostOnce(call)) return false;
-    return outlook?.mayPass === true && outlook.unsafeWrite === undefined;
+    return assessment?.isTransient === true && assessment.unsafeWrite === undefined;
   }
 }
 
 export const RETRY_ADVICE = "if a repeat is safe, give the effect `retry`";
 
 /** Whether the call is an effect of a step that could have `retry`, and has only the default retries. */
-export const lacksRetry = (call: EffectCall): boolean =>
-  call.defaultTries?.of === "effect" && call.retry === undefined && !isAtMostOnce(call);
+export const hasOnlyDefaultRetries = (call: EffectCall): boolean =>
+  call.defaultRetries?.of === "effect" && call.retry === undefined && !isAtMostOnce(call);
 
-const getServiceName = ({ name, defaultTries }: EffectCall): string =>
-  defaultTries?.address ?? name;
+const getServiceName = ({ name, defaultRetries }: EffectCall): string =>
+  defaultRetries?.address ?? name;
 
 /** R1, R3 */
 function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
@@ -138,10 +138,10 @@ function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
   return keyReport.keyUse !== "used";
 }
 
-function computePause(retry: RetryOptions, tries: number, askedMs: number): number | "spent" {
+function computeBackoff(retry: RetryOptions, tries: number, askedMs: number): number | "exhausted" {
   const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = limits.OUTAGE_BACKOFF_MS } = retry;
-  if (tries >= attempts) return "spent";
-  const pauseMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
+  if (tries >= attempts) return "exhausted";
+  const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
   // A draw of `Math.random` would count as one of the step's (replay/changed-input/random-values.ts).
-  return Math.round(Math.max(pauseMs, askedMs) * (1 + JITTER * (performance.now() % 1)));
+  return Math.round(Math.max(exponentialMs, askedMs) * (1 + JITTER * (performance.now() % 1)));
 }

@@ -20,7 +20,7 @@ const STORE_OUTAGE: MarkedOutage = {
 
 const marked = new WeakMap<object, MarkedOutage>();
 /** The past waits whose call has ended. A start has several OutageWaits. */
-const settled = new WeakSet<object>();
+const endedWaits = new WeakSet<object>();
 const serverCalls = new WeakSet<object>();
 
 /** Says that this error passes when a service is back. Returns the same error. */
@@ -66,7 +66,7 @@ export class OutageWaits {
 
   findSuspicion(service: string): Suspicion {
     const suspicions =
-      this.past === undefined || settled.has(this.past) ? [] : this.past.suspicions;
+      this.past === undefined || endedWaits.has(this.past) ? [] : this.past.suspicions;
     return (
       suspicions?.find((one) => one.service === service) ?? {
         service,
@@ -79,7 +79,7 @@ export class OutageWaits {
 
   /** The awaited call has ended. The step's next call must not inherit its strikes. */
   endSuspicions(): void {
-    if (this.past !== undefined) settled.add(this.past);
+    if (this.past !== undefined) endedWaits.add(this.past);
   }
 
   get hasExpired(): boolean {

@@ -12,14 +12,14 @@ import { toStepFailure } from "../step-failure.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { readRetryAfter } from "./retry-after.ts";
 
-export interface RetryOutlook {
-  readonly mayPass: boolean;
+export interface RetryAssessment {
+  readonly isTransient: boolean;
   /** If a service has failed: the label of a write that a repeat could make twice. */
   readonly unsafeWrite: string | undefined;
   /** The pause that a service has asked for, or 0. */
   readonly retryAfterMs: number;
   /** Nothing shows that the error is permanent, or that a repeat would write twice. */
-  readonly deservesPatience: boolean;
+  readonly mayBeTransient: boolean;
 }
 
 interface RetriedTry extends EndedTry {
@@ -37,7 +37,7 @@ const isUnreachable = (error: unknown): boolean =>
   UNREACHABLE.test(`${Object(error).code} ${toStepFailure(error).error.message}`);
 
 /** The service has not begun the work. 529 is the status of an overloaded model provider. */
-const isTurnedAway = (status: unknown): boolean =>
+const isOverloaded = (status: unknown): boolean =>
   status === 429 || status === 503 || status === 529;
 
 /** `fetch` throws a TypeError too, but with a cause. */
@@ -47,20 +47,20 @@ const isBug = (error: unknown): boolean =>
   );
 
 const isSafeToRepeat = ({ answer, isWrite, hasKey, status }: Exchange, keepsKey = true): boolean =>
-  !isWrite || (hasKey && keepsKey) || answer === "unsent" || isTurnedAway(status);
+  !isWrite || (hasKey && keepsKey) || answer === "unsent" || isOverloaded(status);
 
-export function judgeOutlook(ended: RetriedTry): RetryOutlook {
+export function assessRetry(ended: RetriedTry): RetryAssessment {
   const { exchanges, isReadOnly, followsUnknownTry } = ended;
-  const failures = exchanges.filter((exchange) => hasPassingFault(exchange, followsUnknownTry));
-  const mayPass = isPassingError(ended, failures);
-  const checksWrites = !isReadOnly && (mayPass || failures.length > 0);
+  const failures = exchanges.filter((exchange) => hasTransientFault(exchange, followsUnknownTry));
+  const isTransient = isTransientError(ended, failures);
+  const checksWrites = !isReadOnly && (isTransient || failures.length > 0);
   const unsafe = checksWrites ? exchanges.find((one) => !isSafeToRepeat(one)) : undefined;
   const { retryAfter = "0" } = failures.findLast((one) => one.retryAfter !== undefined) ?? {};
   const retryAfterMs = readRetryAfter({ "retry-after": retryAfter }, Date.now()) ?? 0;
-  const deservesPatience =
+  const mayBeTransient =
     !isPermanent(ended) &&
     (isReadOnly || exchanges.every((one) => isSafeToRepeat(one, ended.keepsKey)));
-  return { mayPass, unsafeWrite: unsafe?.label, retryAfterMs, deservesPatience };
+  return { isTransient, unsafeWrite: unsafe?.label, retryAfterMs, mayBeTransient };
 }
 
 /** The effect's own timeout counts, because each further try would take as long. */
@@ -70,14 +70,14 @@ function isPermanent(ended: EndedTry): boolean {
   return isOwnFault || isRejection(ended) || followsRejectedRead(ended);
 }
 
-function hasPassingFault({ answer, status = 0, error }: Exchange, followsUnknownTry: boolean): boolean {
+function hasTransientFault({ answer, status = 0, error }: Exchange, followsUnknownTry: boolean): boolean {
   if (answer === "unsent") return isUnreachable(error);
   if (status < 400) return answer === "unanswered";
   // With 409, a service says that the earlier try with this key still runs.
   return status === 408 || status === 429 || status >= 500 || (status === 409 && followsUnknownTry);
 }
 
-function isPassingError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
+function isTransientError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
   const { error, exchanges, isReadOnly } = ended;
   const { status, code } = Object(error);
   // The time limit of the call itself, or of an undo.
@@ -88,7 +88,7 @@ function isPassingError(ended: RetriedTry, failures: readonly Exchange[]): boole
   if (errorKind === "unanswered" && isReadOnly) return true;
 
   // A test's stand-in sends no request.
-  if (exchanges.length === 0) return isTurnedAway(status);
+  if (exchanges.length === 0) return isOverloaded(status);
   if (status !== undefined && failures.some((one) => one.status === status)) return true;
   const last = findLastRequest(ended, errorKind === "unanswered");
   return last !== undefined && failures.includes(last);

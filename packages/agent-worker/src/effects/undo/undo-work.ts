@@ -202,8 +202,8 @@ export class UndoWork {
       await runTry(() => undo(result as never, key));
       return null;
     };
-    const defaultTries = { of: "undo", callKey } as const;
-    const undone = run({ ...effect, place: call.place, defaultTries }, undoOnce);
+    const defaultRetries = { of: "undo", callKey } as const;
+    const undone = run({ ...effect, place: call.place, defaultRetries }, undoOnce);
     const problem = await awaitProblem(undone, false);
     if (problem !== undefined) this.retryable.add(record.n);
     if (delivered === undefined)

@@ -385,7 +385,7 @@ export abstract class TurnBase {
       retry,
       retryForMs: options.retryForMs,
       // A model reads the error of its tool at once.
-      defaultTries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
+      defaultRetries: enclosingTool.getStore() === undefined ? { of: "effect" } : undefined,
       ...(id === undefined ? {} : { id }),
     };
     const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
