@@ -3,7 +3,7 @@
  * still because an endpoint was overloaded.
  */
 
-import { callClock } from "../effects/timeouts/call-timeouts.ts";
+import { callTimer } from "../effects/timeouts/call-timeouts.ts";
 
 /** If a call took this share of the step's time, another attempt is not expected to be faster. */
 const NEARLY_ALL = 0.8;
@@ -45,7 +45,7 @@ export class ModelClock {
    */
   pause(): () => void {
     if (this.pauses++ === 0) this.pausedAtMs = this.nowMs();
-    const resumeCall = callClock.getStore()?.pause();
+    const resumeCall = callTimer.getStore()?.pause();
     return () => {
       resumeCall?.();
       if (--this.pauses === 0) this.pausedForMs += this.nowMs() - this.pausedAtMs;

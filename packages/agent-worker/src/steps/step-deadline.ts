@@ -35,7 +35,7 @@ export class StepDeadline {
   }
 
   private get progressAtMs(): number {
-    const { callClocksSoFar: calls, modelsSoFar: models } = this.turn;
+    const { callTimeoutsSoFar: calls, modelsSoFar: models } = this.turn;
     const resultAtMs = calls?.hasRunningCalls ? Infinity : (calls?.progressAtMs ?? -Infinity);
     return Math.min(resultAtMs, models?.clock.waitsSinceMs ?? Infinity);
   }
@@ -47,7 +47,7 @@ export class StepDeadline {
 
   /** Call this when the time is over. Cuts off what is late, and returns whether the step goes on. */
   tryToGoOn(): boolean {
-    const { callClocksSoFar: calls, modelsSoFar: models } = this.turn;
+    const { callTimeoutsSoFar: calls, modelsSoFar: models } = this.turn;
     if (models?.clock.cutSilentRequests(this.timeoutMs) === true) return true;
     // A late model must not end a tool that runs beside it.
     if (this.timesEachCall) return calls?.hasRunningCalls === true;

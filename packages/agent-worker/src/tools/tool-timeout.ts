@@ -20,7 +20,7 @@ export function runWithinLimit(
   const { timeoutMs } = tool;
   const asked = findQuestionPromise();
   const call = { name, timeoutMs, listIdentities, signal, asked };
-  return ports.callClocks.run({ kind: "tool", ...call }, run);
+  return ports.callTimeouts.run({ kind: "tool", ...call }, run);
 }
 
 export function explainUnknownOutcome(tool: Tool, error: unknown): unknown {

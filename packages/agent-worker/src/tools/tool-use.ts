@@ -4,7 +4,7 @@ import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import type { CallOrder, OrderedCall } from "../effects/journal/call-order.ts";
-import type { CallClocks } from "../effects/timeouts/call-timeouts.ts";
+import type { CallTimeouts } from "../effects/timeouts/call-timeouts.ts";
 import { requestAnotherTry, ToolRefused, type WantedCall } from "./approval.ts";
 import type { LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
@@ -15,7 +15,7 @@ import type { ToolFacts } from "./tool-facts.ts";
 
 export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly effects: StepJournal;
-  readonly callClocks: CallClocks;
+  readonly callTimeouts: CallTimeouts;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
   /** The staff tries a step again, so each tool without `readOnly` asks them first. */

@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { describe, expect, test, vi } from "vitest";
-import type { CallClock } from "../../src/effects/timeouts/call-timeouts.ts";
+import type { CallTimer } from "../../src/effects/timeouts/call-timeouts.ts";
 import { CallDeadlines } from "../../src/process/threads/call-deadlines.ts";
 import { FrameChannel, type FromThread, type ToThread } from "../../src/process/threads/frames.ts";
 import { ThreadSlot } from "../../src/process/threads/thread-slot.ts";
@@ -95,10 +95,10 @@ describe("the slot of a thread", () => {
     b.advance(60_000);
     const deadlines = new CallDeadlines(b.threads[0]?.begun.buffer as SharedArrayBuffer);
     const kill = vi.spyOn(b.slot, "kill");
-    deadlines.begin({ leftMs: 3_600_000 } as CallClock, () => b.slot.watch());
+    deadlines.begin({ leftMs: 3_600_000 } as CallTimer, () => b.slot.watch());
     b.slot.watch(); // after its first await
     expect(kill).not.toHaveBeenCalled();
-    deadlines.begin({ leftMs: -2_000 } as CallClock, () => b.slot.watch());
+    deadlines.begin({ leftMs: -2_000 } as CallTimer, () => b.slot.watch());
     expect(kill).toHaveBeenCalledOnce();
     await b.slot.close();
   });
@@ -113,7 +113,7 @@ describe("the slot of a thread", () => {
     b.advance(5_000);
     const deadlines = new CallDeadlines(b.threads[0]?.begun.buffer as SharedArrayBuffer);
     const kill = vi.spyOn(b.slot, "kill");
-    deadlines.begin({ leftMs: -2_000 } as CallClock, () => undefined);
+    deadlines.begin({ leftMs: -2_000 } as CallTimer, () => undefined);
     b.slot.watch();
     expect(kill).toHaveBeenCalledOnce();
     await b.slot.close();

@@ -3,10 +3,10 @@
  * a call has a timer only if it has its own `timeoutMs`. When the step's time is over,
  * steps/step-deadline.ts cuts off the tools that still run.
  */
-import { type CallClock, CallClocks, type ClockPorts, callClock, type TimedCall } from "../timeouts/call-timeouts.ts";
+import { type CallTimer, CallTimeouts, type TimeoutPorts, callTimer, type TimedCall } from "../timeouts/call-timeouts.ts";
 
-export class WholeStepTimeout extends CallClocks {
-  constructor(ports: ClockPorts) {
+export class WholeStepTimeout extends CallTimeouts {
+  constructor(ports: TimeoutPorts) {
     // The thread's watchdog knows only the deadline of the step.
     super({ ...ports, deadlines: undefined });
   }
@@ -15,14 +15,14 @@ export class WholeStepTimeout extends CallClocks {
   cutOffTools(): number | undefined {
     const tools = [...this.running].filter(({ call }) => call.kind === "tool");
     for (const tool of tools) {
-      tool.cut(`did not end within its agent's ${this.ports.agentTimeoutMs} ms`);
+      tool.expire(`did not end within its agent's ${this.ports.agentTimeoutMs} ms`);
     }
     return tools[0]?.ranMs;
   }
 
   /** Only an effect has a signal of its own. Inside a tool, `turn.signal` is that of the step. */
   override findSignal(): AbortSignal | undefined {
-    return callClock.getStore()?.call.kind === "effect" ? super.findSignal() : undefined;
+    return callTimer.getStore()?.call.kind === "effect" ? super.findSignal() : undefined;
   }
 
   protected override getTimeoutMs(call: TimedCall): number | undefined {
@@ -30,8 +30,8 @@ export class WholeStepTimeout extends CallClocks {
   }
 
   /** Work that a call has left running after its end is still aborted with the step. */
-  protected override forwardAbort(clock: CallClock): () => void {
-    super.forwardAbort(clock);
+  protected override forwardAbort(timer: CallTimer): () => void {
+    super.forwardAbort(timer);
     return () => undefined;
   }
 

@@ -329,7 +329,7 @@ export class CallMaker {
           this.retries.replacesRepeat(call, failure) ||
           (progress.isLaterAttempt && this.retries.isUnrecognized(call, failure)) ||
           isOverdue(progress),
-        pauseClock: ports.pauses.pause,
+        pauseStepTimeout: ports.pauses.pause,
         nowMs: () => ports.nowMs(),
         isAborted: () => phase.isAborted,
       });

@@ -18,18 +18,18 @@ const READING_METHODS: ReadonlySet<string> = new Set([
 const LONG_SEGMENT = /[^/]{20,}/g;
 
 /** Counts the beginnings and answers of requests, to tell what came first. */
-let moment = 0;
+let logicalTime = 0;
 
-export const nextMoment = (): number => ++moment;
+export const nextLogicalTime = (): number => ++logicalTime;
 
 /** A request, and what has come of it so far. */
 export class Exchange {
-  readonly begunAt: number = nextMoment();
+  readonly begunAt: number = nextLogicalTime();
   readonly isWrite: boolean;
   /** When its status came, or it broke. */
   answeredAt: number | undefined;
   hasKey = false;
-  hasLeft = false;
+  wasSent = false;
   status: number | undefined;
   end: "whole" | "broken" | undefined;
   error: unknown;
@@ -56,9 +56,9 @@ export class Exchange {
 
   get answer(): WritingRequest["answer"] {
     this.refresh?.();
-    const { hasLeft, status, end } = this;
+    const { wasSent, status, end } = this;
     // A request that still waits for its connection may leave after the error.
-    if (status === undefined) return !hasLeft && end === "broken" ? "unsent" : "unanswered";
+    if (status === undefined) return !wasSent && end === "broken" ? "unsent" : "unanswered";
     // Most code throws at an error's status, and never reads its body.
     return end === "whole" || (end === undefined && status >= 400) ? status : "unanswered";
   }
@@ -73,7 +73,7 @@ export class Exchange {
   }
 
   noteResponse(status: number | undefined, retryAfter: unknown): void {
-    this.answeredAt = nextMoment();
+    this.answeredAt = nextLogicalTime();
     this.status = status;
     this.retryAfter = retryAfter?.toString();
   }
@@ -81,7 +81,7 @@ export class Exchange {
   noteBreak(error?: unknown): void {
     this.error ??= error;
     if (this.end === "broken") return;
-    this.answeredAt = nextMoment();
+    this.answeredAt = nextLogicalTime();
     this.end = "broken";
   }
 }
@@ -126,8 +126,8 @@ function followUndici(begin: Begin): void {
       if (exchange !== undefined && exchange.end === undefined)
         update(exchange, message as UndiciMessage);
     });
-  on("undici:client:sendHeaders", (open) => Object.assign(open, { hasLeft: true }));
-  on("undici:request:bodySent", (open) => Object.assign(open, { hasLeft: true }));
+  on("undici:client:sendHeaders", (open) => Object.assign(open, { wasSent: true }));
+  on("undici:request:bodySent", (open) => Object.assign(open, { wasSent: true }));
   on("undici:request:headers", (open, { response: { statusCode, headers } }) =>
     open.noteResponse(statusCode, statusCode < 400 ? undefined : findRetryAfter(headers)),
   );
@@ -156,13 +156,13 @@ function followHttp(begin: Begin): void {
     const exchange = begin({ method: request.method, host: request.host, path: request.path });
     if (exchange === undefined) return;
     exchanges.set(request, exchange);
-    const leave = (): void => {
-      exchange.hasLeft = true;
+    const markSent = (): void => {
+      exchange.wasSent = true;
     };
     request.once("socket", (socket) => {
       if (socket.connecting)
-        socket.once("encrypted" in socket ? "secureConnect" : "connect", leave);
-      else if (!socket.destroyed) leave();
+        socket.once("encrypted" in socket ? "secureConnect" : "connect", markSent);
+      else if (!socket.destroyed) markSent();
     });
     refreshUntilClose(exchange, request, () => {
       exchange.noteHeaders(Object.values(request.getHeaders()));
@@ -198,7 +198,7 @@ function followHttp2(begin: Begin): void {
       exchange.noteResponse(Number(answer[":status"]), answer["retry-after"]);
     });
     refreshUntilClose(exchange, stream, () => {
-      exchange.hasLeft = stream.id !== undefined;
+      exchange.wasSent = stream.id !== undefined;
       const hasEnded = stream.closed || stream.readableEnded || stream.endAfterHeaders;
       if (!hasEnded && !stream.destroyed) return;
       if (stream.rstCode) exchange.noteBreak(stream.errored);

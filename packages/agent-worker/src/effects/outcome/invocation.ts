@@ -22,7 +22,7 @@ import {
   isUnknownByError,
   type KeyReport,
 } from "./call-outcome.ts";
-import { nextMoment } from "./http-exchanges.ts";
+import { nextLogicalTime } from "./http-exchanges.ts";
 import type { EndedTry } from "./rejections.ts";
 import { RequestWatch, type SeenRequests } from "./request-watch.ts";
 import { classifyError, neverArrived, OutcomeUnknown } from "./unknown-outcome.ts";
@@ -44,7 +44,7 @@ interface InvocationPorts {
   readonly isDuplicate: boolean;
   isRetriedLater(failure: CallFailure): boolean;
   /** Stops the step's clock until the returned function is called. */
-  pauseClock(): () => void;
+  pauseStepTimeout(): () => void;
   nowMs(): number;
   /** The step was ended from outside, so the call stays in doubt. */
   isAborted(): boolean;
@@ -86,19 +86,19 @@ async function tryOnce(
     const keyReport = hasWritten ? createKeyReport("used", seen.successes) : {};
     return { state: "succeeded", value, marks, serviceMs: measureMs(), keyReport };
   } catch (error) {
-    const [threwAt, serviceMs] = [nextMoment(), measureMs()];
+    const [threwAt, serviceMs] = [nextLogicalTime(), measureMs()];
     if (watch !== undefined && judgesRequests && !isAborted()) {
-      if (waitsForReports(call, error, watch)) {
-        await watch.awaitReports().finally(ports.pauseClock());
+      if (waitsForErrorReports(call, error, watch)) {
+        await watch.awaitErrorReports().finally(ports.pauseStepTimeout());
       }
-      if (call.onDoubt === "ask") watch.adoptStrays();
+      if (call.onDoubt === "ask") watch.adoptUnattributed();
     }
-    const strays = watch?.listStrays() ?? [];
+    const unattributed = watch?.listUnattributed() ?? [];
     const seen = watch?.close();
     if (isAborted()) throw error;
 
     addKeyNotes(ports, seen, marks);
-    const ended = { error, exchanges: seen?.exchanges ?? [], strays, threwAt };
+    const ended = { error, exchanges: seen?.exchanges ?? [], unattributed, threwAt };
     const failure = classifyFailure(call, ended, judgesRequests ? seen : undefined, {
       followsUnknownTry,
       isDuplicate: ports.isDuplicate,
@@ -112,9 +112,9 @@ async function tryOnce(
 }
 
 /** No answer could help if the error itself leaves a doubt. */
-function waitsForReports(call: EffectCall, error: unknown, watch: RequestWatch): boolean {
+function waitsForErrorReports(call: EffectCall, error: unknown, watch: RequestWatch): boolean {
   if (error instanceof OutcomeUnknown || classifyError(error) === "unanswered") return false;
-  return watch.hasOnlyOpenReports(call.onDoubt === "ask" || call.approval !== undefined);
+  return watch.hasOnlyOpenErrorReports(call.onDoubt === "ask" || call.approval !== undefined);
 }
 
 function addKeyNotes(

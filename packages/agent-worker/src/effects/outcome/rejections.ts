@@ -13,7 +13,7 @@ export interface EndedTry {
   readonly error: unknown;
   readonly exchanges: readonly Exchange[];
   /** Writes that were sent during the try outside of any call, for example by a client's queue. */
-  readonly strays: readonly Exchange[];
+  readonly unattributed: readonly Exchange[];
   /** The moment of the error. Reports may have been answered since. */
   readonly threwAt: number;
 }
@@ -25,7 +25,7 @@ const isRejectionStatus = (status: unknown): boolean =>
 
 /** Whether a rejected write explains the error, or the error itself has such a status. */
 export function isRejection(ended: EndedTry): boolean {
-  const { error, exchanges, strays } = ended;
+  const { error, exchanges, unattributed } = ended;
   const causes = listCauses(error);
   const status = causes.map(readStatus).find((one) => one !== undefined);
   if (status !== undefined) return isRejectionStatus(status);
@@ -36,10 +36,10 @@ export function isRejection(ended: EndedTry): boolean {
   if (last?.isWrite === true && isRejected(last)) return true;
 
   // The code may have reported the rejection before it threw, or a queue may have sent the request.
-  const writes = [...exchanges, ...strays].filter(({ isWrite }) => isWrite);
+  const writes = [...exchanges, ...unattributed].filter(({ isWrite }) => isWrite);
   const numbers = toStepFailure(error).error.message.split(/[^\w.-]+|\.(?!\w)/);
   if (writes.some((one) => isRejected(one) && numbers.includes(String(one.status)))) return true;
-  return strays.length > 0 && writes.every(isRejected) && isBareError(error);
+  return unattributed.length > 0 && writes.every(isRejected) && isBareError(error);
 }
 
 /**
@@ -79,12 +79,12 @@ export function findLastRequest(
   { exchanges, threwAt }: EndedTry,
   lacksAnswer: boolean,
 ): Exchange | undefined {
-  const readMoment = ({ answeredAt = threwAt, begunAt, hasKey, isWrite }: Exchange): number => {
+  const readTime = ({ answeredAt = threwAt, begunAt, hasKey, isWrite }: Exchange): number => {
     if (answeredAt < threwAt) return answeredAt;
     return hasKey || !isWrite || lacksAnswer ? begunAt : 0;
   };
-  const last = exchanges.toSorted((a, b) => readMoment(a) - readMoment(b)).at(-1);
-  if (last === undefined || readMoment(last) === 0) return undefined;
+  const last = exchanges.toSorted((a, b) => readTime(a) - readTime(b)).at(-1);
+  if (last === undefined || readTime(last) === 0) return undefined;
   const isOnlyUnread = last.isOpen && last.status !== undefined && !lacksAnswer;
   return isOnlyUnread ? undefined : last;
 }

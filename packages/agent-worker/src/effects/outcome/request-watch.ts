@@ -13,12 +13,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
 import { within } from "../journal/running-call.ts";
-import { Exchange, followRequests, nextMoment, type Target } from "./http-exchanges.ts";
+import { Exchange, followRequests, nextLogicalTime, type Target } from "./http-exchanges.ts";
 
 const REPORT_MS = 2_000;
 const POLL_MS = 20;
 const READS_KEPT = 64;
-const STRAYS_KEPT = 1_024;
+const UNATTRIBUTED_KEPT = 1_024;
 
 export interface SeenRequests {
   readonly requests: readonly WritingRequest[];
@@ -31,26 +31,26 @@ export interface SeenRequests {
 const watches = new AsyncLocalStorage<RequestWatch>();
 
 /** W3: a list of the thread's stray writes, oldest first. */
-interface StrayList {
-  next?: { readonly stray: Exchange; readonly rest: StrayList };
+interface UnattributedList {
+  next?: { readonly write: Exchange; readonly rest: UnattributedList };
 }
 
 /**
  * Only a watch refers to the strays that follow its start. So they are freed when no call needs
  * them, and a user's name in an address does not stay in memory.
  */
-let endOfStrays: StrayList = {};
+let endOfUnattributed: UnattributedList = {};
 let isFollowing = false;
 
 export class RequestWatch {
-  private readonly begunAt = nextMoment();
+  private readonly begunAt = nextLogicalTime();
   private readonly keys: string[];
   private readonly outer: RequestWatch | undefined = watches.getStore();
   private readonly writes: Exchange[] = [];
   private readonly reads: Exchange[] = [];
   /** The writes that have followed a refused read in this iteration of the event loop. */
   private readonly justBegun: Exchange[] = [];
-  private strays: StrayList = endOfStrays;
+  private unattributed: UnattributedList = endOfUnattributed;
   private isOpen = true;
 
   /** @param keys the call's idempotency keys */
@@ -71,8 +71,8 @@ export class RequestWatch {
     if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
     // Triad's own calls, such as those of models, have no watch.
     if (watch === undefined && within.getStore() !== undefined) return undefined;
-    const stray = new Exchange(target, []);
-    return stray.isWrite ? addStray(stray) : undefined;
+    const write = new Exchange(target, []);
+    return write.isWrite ? addUnattributed(write) : undefined;
   }
 
   run<T>(call: () => T): T {
@@ -91,10 +91,10 @@ export class RequestWatch {
   }
 
   /** W1, W2: whether the call has open writes, and all of them may be reports. */
-  hasOnlyOpenReports(doesPersonDecide: boolean): boolean {
+  hasOnlyOpenErrorReports(doesPersonDecide: boolean): boolean {
     const open = this.writes.filter(({ isOpen }) => isOpen);
     const mayBeReport = (write: Exchange): boolean =>
-      !write.hasKey && (!doesPersonDecide || this.followsRefusal(write));
+      !write.hasKey && (!doesPersonDecide || this.followsRejection(write));
     return open.length > 0 && open.every(mayBeReport);
   }
 
@@ -102,16 +102,16 @@ export class RequestWatch {
    * A request to the refused address is another try. A refused read may only have shown that the
    * payment is still due, so it counts only if no timer can have fired since.
    */
-  private followsRefusal(write: Exchange): boolean {
-    const refused = this.writes.filter(
+  private followsRejection(write: Exchange): boolean {
+    const rejected = this.writes.filter(
       (earlier) => isRefusal(earlier) && (earlier.answeredAt ?? 0) < write.begunAt,
     );
-    if (refused.length === 0) return this.justBegun.includes(write);
-    return refused.every(({ label }) => label !== write.label);
+    if (rejected.length === 0) return this.justBegun.includes(write);
+    return rejected.every(({ label }) => label !== write.label);
   }
 
   /** W1 */
-  async awaitReports(): Promise<void> {
+  async awaitErrorReports(): Promise<void> {
     this.stopAdding();
     for (let waitedMs = 0; waitedMs < REPORT_MS; waitedMs += POLL_MS) {
       if (!this.writes.some(({ isOpen }) => isOpen)) return;
@@ -120,24 +120,24 @@ export class RequestWatch {
   }
 
   /** W3: unless a refusal explains the call's error, the strays with an unclear end count for it. */
-  adoptStrays(): void {
+  adoptUnattributed(): void {
     if (this.writes.some(isRefusal)) return;
-    this.writes.push(...this.listStrays().filter((one) => !one.isOpen && isUnclear(one)));
+    this.writes.push(...this.listUnattributed().filter((one) => !one.isOpen && isUnclear(one)));
   }
 
   /** W3: the stray writes that have begun during the call. Call this before `close`. */
-  listStrays(): readonly Exchange[] {
-    const strays: Exchange[] = [];
-    for (let { next } = this.strays; next !== undefined; next = next.rest.next)
-      strays.push(next.stray);
-    return strays
-      .slice(-STRAYS_KEPT)
-      .filter((stray) => stray.begunAt > this.begunAt && !this.writes.includes(stray));
+  listUnattributed(): readonly Exchange[] {
+    const unattributed: Exchange[] = [];
+    for (let { next } = this.unattributed; next !== undefined; next = next.rest.next)
+      unattributed.push(next.write);
+    return unattributed
+      .slice(-UNATTRIBUTED_KEPT)
+      .filter((write) => write.begunAt > this.begunAt && !this.writes.includes(write));
   }
 
   close(): SeenRequests {
     this.stopAdding();
-    this.strays = {};
+    this.unattributed = {};
     const writes = this.writes.splice(0);
     const successes = writes.filter(({ status }) => status !== undefined && status < 400);
     return {
@@ -152,16 +152,16 @@ export class RequestWatch {
     if (!this.isOpen) return;
     this.isOpen = false;
     for (const write of this.writes) {
-      if (write.isOpen && !write.hasKey) addStray(write);
+      if (write.isOpen && !write.hasKey) addUnattributed(write);
     }
   }
 }
 
-function addStray(stray: Exchange): Exchange {
-  const rest: StrayList = {};
-  endOfStrays.next = { stray, rest };
-  endOfStrays = rest;
-  return stray;
+function addUnattributed(write: Exchange): Exchange {
+  const rest: UnattributedList = {};
+  endOfUnattributed.next = { write, rest };
+  endOfUnattributed = rest;
+  return write;
 }
 
 function keepLatest(list: Exchange[], exchange: Exchange, countMax: number): Exchange {

@@ -28,11 +28,11 @@ export interface TimedCall {
 
 /** Shows the limits of the running calls to the thread's watchdog. */
 export interface DeadlineBoard {
-  begin<T>(call: CallClock, runUntilAwait: () => T): T;
-  end(call: CallClock): void;
+  begin<T>(call: CallTimer, runUntilAwait: () => T): T;
+  end(call: CallTimer): void;
 }
 
-export interface ClockPorts {
+export interface TimeoutPorts {
   readonly agentTimeoutMs: number;
   /** The calls of this thread that were cut off and still run, by their identities. */
   readonly overdue: Map<string, Promise<unknown>>;
@@ -45,17 +45,17 @@ export interface ClockPorts {
 export const BLOCKED_MS = 1_000;
 
 /** The clock of the call whose code runs here. */
-export const callClock: StepStorage<CallClock> = new StepStorage();
+export const callTimer: StepStorage<CallTimer> = new StepStorage();
 
-export class CallClocks {
+export class CallTimeouts {
   /** The step's `ownMs` at its last result. */
   progressAtMs: number = Number.NEGATIVE_INFINITY;
-  protected readonly ports: ClockPorts;
-  protected readonly running: Set<CallClock> = new Set();
-  private readonly cutOff = new WeakSet<CallClock>();
+  protected readonly ports: TimeoutPorts;
+  protected readonly running: Set<CallTimer> = new Set();
+  private readonly cutOff = new WeakSet<CallTimer>();
   private isAbandoned = false;
 
-  constructor(ports: ClockPorts) {
+  constructor(ports: TimeoutPorts) {
     this.ports = ports;
   }
 
@@ -65,9 +65,9 @@ export class CallClocks {
 
   /** The signal of the call whose code runs in this async context, if it belongs to this step. */
   findSignal(): AbortSignal | undefined {
-    const clock = callClock.getStore();
-    const isOwn = clock !== undefined && (this.running.has(clock) || this.cutOff.has(clock));
-    return isOwn ? clock.signal : undefined;
+    const timer = callTimer.getStore();
+    const isOwn = timer !== undefined && (this.running.has(timer) || this.cutOff.has(timer));
+    return isOwn ? timer.signal : undefined;
   }
 
   noteProgress(): void {
@@ -77,7 +77,7 @@ export class CallClocks {
   /** Stops the timers of the running calls, and gives later calls none. */
   abandon(): void {
     this.isAbandoned = true;
-    for (const clock of this.running) clock.stop();
+    for (const timer of this.running) timer.stop();
   }
 
   /** @throws CallTimeout, or what the code throws */
@@ -86,9 +86,9 @@ export class CallClocks {
     const earlier =
       overdue.size === 0 ? [] : call.listIdentities().flatMap((id) => overdue.get(id) ?? []);
     const runCode = (): Promise<unknown> =>
-      this.runTimed(call, (clock) => {
-        const running = (async () => code(clock.signal))();
-        clock.onAbort = () => this.keepOverdue(call, running);
+      this.runTimed(call, (timer) => {
+        const running = (async () => code(timer.signal))();
+        timer.onAbort = () => this.keepOverdue(call, running);
         return running;
       });
     if (earlier.length === 0) return runCode();
@@ -105,29 +105,29 @@ export class CallClocks {
   }
 
   /** Passes an abort of the step on to the call, until the returned function is called. */
-  protected forwardAbort(clock: CallClock): () => void {
-    return followSignal(clock.call.signal, clock);
+  protected forwardAbort(timer: CallTimer): () => void {
+    return followSignal(timer.call.signal, timer);
   }
 
   private async runTimed(
     call: TimedCall,
-    work: (clock: CallClock) => Promise<unknown>,
+    work: (timer: CallTimer) => Promise<unknown>,
   ): Promise<unknown> {
     const { deadlines } = this.ports;
-    const clock = new CallClock(call, this.isAbandoned ? undefined : this.getTimeoutMs(call));
+    const timer = new CallTimer(call, this.isAbandoned ? undefined : this.getTimeoutMs(call));
     const stop = (): void => {
-      clock.stop();
-      deadlines?.end(clock);
-      this.running.delete(clock);
-      if (clock.signal.aborted) this.cutOff.add(clock);
+      timer.stop();
+      deadlines?.end(timer);
+      this.running.delete(timer);
+      if (timer.signal.aborted) this.cutOff.add(timer);
       this.noteProgress();
     };
-    this.running.add(clock);
+    this.running.add(timer);
     void call.asked?.then(stop);
-    const stopForwarding = this.forwardAbort(clock);
+    const stopForwarding = this.forwardAbort(timer);
     try {
-      const begin = (): Promise<unknown> => callClock.run(clock, work, clock);
-      return await Promise.race([clock.timeout, deadlines?.begin(clock, begin) ?? begin()]);
+      const begin = (): Promise<unknown> => callTimer.run(timer, work, timer);
+      return await Promise.race([timer.timeout, deadlines?.begin(timer, begin) ?? begin()]);
     } finally {
       stop();
       stopForwarding();
@@ -140,11 +140,11 @@ export class CallClocks {
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     const identities = call.listIdentities();
     const release = (): void => {
-      clearTimeout(timer);
+      clearTimeout(handle);
       for (const id of identities) if (overdue.get(id) === ended) overdue.delete(id);
       resolve();
     };
-    const timer = setTimeout(release, call.timeoutMs ?? this.ports.agentTimeoutMs).unref();
+    const handle = setTimeout(release, call.timeoutMs ?? this.ports.agentTimeoutMs).unref();
     for (const id of identities) overdue.set(id, ended);
     // Its late result or error counts for nothing: the call has a recorded outcome.
     Promise.race([running, call.asked ?? running]).then(release, release);
@@ -152,20 +152,20 @@ export class CallClocks {
 }
 
 /** One listener serves all calls of a signal. Adding each of 10,000 would scan those before it. */
-const followers = new WeakMap<AbortSignal, Set<CallClock>>();
+const followers = new WeakMap<AbortSignal, Set<CallTimer>>();
 
-function followSignal(signal: AbortSignal, clock: CallClock): () => void {
-  const clocks = followers.get(signal) ?? new Set();
+function followSignal(signal: AbortSignal, timer: CallTimer): () => void {
+  const timers = followers.get(signal) ?? new Set();
   if (!followers.has(signal))
     signal.addEventListener("abort", () => {
-      for (const one of clocks) one.abort(signal.reason);
+      for (const one of timers) one.abort(signal.reason);
     });
-  followers.set(signal, clocks.add(clock));
-  if (signal.aborted) clock.abort(signal.reason);
-  return () => clocks.delete(clock);
+  followers.set(signal, timers.add(timer));
+  if (signal.aborted) timer.abort(signal.reason);
+  return () => timers.delete(timer);
 }
 
-export class CallClock {
+export class CallTimer {
   readonly call: TimedCall;
   onAbort: (() => void) | undefined;
   private readonly controller = new AbortController();
@@ -173,7 +173,7 @@ export class CallClock {
   private readonly startedAtMs = performance.now();
   private readonly limitMs: number | undefined;
   private dueAtMs = 0;
-  private timer: NodeJS.Timeout | undefined;
+  private handle: NodeJS.Timeout | undefined;
   private pauses = 0;
   private leftAtPauseMs = 0;
   private wasBlocked = false;
@@ -204,7 +204,7 @@ export class CallClock {
   pause(): () => void {
     this.leftAtPauseMs = this.leftMs;
     this.pauses++;
-    clearTimeout(this.timer);
+    clearTimeout(this.handle);
     return () => {
       if (--this.pauses === 0) this.startTimer(this.leftAtPauseMs);
     };
@@ -215,7 +215,7 @@ export class CallClock {
     this.onAbort = undefined;
   }
 
-  cut(problem: string): void {
+  expire(problem: string): void {
     // A model reads the error of a tool, and an author that of an effect.
     const error = new CallTimeout(
       this.call.kind === "tool"
@@ -236,11 +236,11 @@ export class CallClock {
     const { limitMs } = this;
     if (limitMs === undefined) return;
     this.dueAtMs = performance.now() + leftMs;
-    this.timer = setTimeout(
+    this.handle = setTimeout(
       () => {
         // Its answer may have come while another call blocked the thread. It gets that time, once.
         const lateMs = -this.leftMs;
-        if (lateMs < BLOCKED_MS || this.wasBlocked) this.cut(`did not end within ${limitMs} ms`);
+        if (lateMs < BLOCKED_MS || this.wasBlocked) this.expire(`did not end within ${limitMs} ms`);
         else this.startTimer(Math.min(lateMs, limitMs));
         this.wasBlocked = true;
       },

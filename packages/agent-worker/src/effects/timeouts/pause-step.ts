@@ -14,13 +14,13 @@ export const sleepOnTimer: Sleep = (ms, signal) => sleepFor(ms, undefined, { sig
 /** Waits while the step's clock stands still. @throws the reason of the step's signal */
 export async function pauseStep(ms: number, ports: PausePorts): Promise<void> {
   const { sleep = sleepOnTimer } = ports;
-  const resumeClock = ports.pause();
+  const resumeTimeout = ports.pause();
   const signal = ports.signal();
   try {
     await sleep(ms, signal);
   } catch (error) {
     throw signal.aborted ? signal.reason : error;
   } finally {
-    resumeClock();
+    resumeTimeout();
   }
 }

@@ -4,7 +4,7 @@
  *
  * Before its first `await`, a call is known to be the one that runs. After that, it may be any.
  */
-import type { CallClock, DeadlineBoard } from "../../effects/timeouts/call-timeouts.ts";
+import type { CallTimer, DeadlineBoard } from "../../effects/timeouts/call-timeouts.ts";
 
 /** The thread's shared memory begins with two other numbers (frames.ts). */
 const UNTIL = 1;
@@ -31,14 +31,14 @@ export function readCallDeadline(shared: ArrayBufferLike): CallDeadline {
 
 export class CallDeadlines implements DeadlineBoard {
   private readonly cells: BigInt64Array;
-  private readonly running = new Set<CallClock>();
+  private readonly running = new Set<CallTimer>();
   private latestMs = 0;
 
   constructor(shared: SharedArrayBuffer) {
     this.cells = new BigInt64Array(shared);
   }
 
-  begin<T>(call: CallClock, runUntilAwait: () => T): T {
+  begin<T>(call: CallTimer, runUntilAwait: () => T): T {
     const untilMs = Date.now() + call.leftMs;
     this.running.add(call);
     this.latestMs = Math.max(this.latestMs, untilMs);
@@ -50,7 +50,7 @@ export class CallDeadlines implements DeadlineBoard {
     }
   }
 
-  end(call: CallClock): void {
+  end(call: CallTimer): void {
     if (this.running.delete(call) && this.running.size < FEW_CALLS) this.refresh();
   }
 

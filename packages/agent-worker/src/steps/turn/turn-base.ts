@@ -33,7 +33,7 @@ import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
 import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
 import { hashJson, serializeInput } from "../../effects/replay/input-digest.ts";
 import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";
-import { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
+import { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { sha256 } from "../../sha256.ts";
 import { invalid } from "../../tools/arguments.ts";
 import { askPerson } from "../../tools/ask-person.ts";
@@ -56,7 +56,7 @@ export abstract class TurnBase {
   readonly conversation: string;
   readonly user: string | undefined;
   /** Undefined before the step's first call. */
-  callClocksSoFar: CallClocks | undefined;
+  callTimeoutsSoFar: CallTimeouts | undefined;
   protected readonly dispatch: Dispatch;
   protected readonly definition: AgentDefinition;
   protected readonly triple: AgentTriple;
@@ -194,7 +194,7 @@ export abstract class TurnBase {
 
   /** Inside a call, it also fires at that call's time limit. */
   get signal(): AbortSignal {
-    return this.callClocksSoFar?.findSignal() ?? this.stepSignal;
+    return this.callTimeoutsSoFar?.findSignal() ?? this.stepSignal;
   }
 
   protected get stepSignal(): AbortSignal {
@@ -232,16 +232,16 @@ export abstract class TurnBase {
   /** How long the step's clock has stood still, as for a rate limit. */
   abstract get pausedMs(): number;
 
-  protected get callClocks(): CallClocks {
+  protected get callTimeouts(): CallTimeouts {
     const { definition, surroundings } = this;
-    const Timeouts = getDefaults(definition).timesEachCall ? CallClocks : WholeStepTimeout;
-    this.callClocksSoFar ??= new Timeouts({
+    const Timeouts = getDefaults(definition).timesEachCall ? CallTimeouts : WholeStepTimeout;
+    this.callTimeoutsSoFar ??= new Timeouts({
       agentTimeoutMs: definition.timeoutMs,
       overdue: surroundings.overdueCalls,
       deadlines: surroundings.deadlines,
       ownMs: () => surroundings.nowMs() - this.pausedMs,
     });
-    return this.callClocksSoFar;
+    return this.callTimeoutsSoFar;
   }
 
   /** The journal of effects. Undefined if the step has not called any. */
@@ -309,7 +309,7 @@ export abstract class TurnBase {
       stops: this.stopRule,
       hasReadAttempt: () => this.hasReadAttempt,
       modelCallsMax: this.definition.modelCallsMax ?? defaults.modelCallsMax,
-      onResult: () => this.callClocks.noteProgress(),
+      onResult: () => this.callTimeouts.noteProgress(),
       defaults,
       agentRetry: this.definition.retryAsked,
       pauses: {
@@ -396,7 +396,7 @@ export abstract class TurnBase {
       ];
       if (run.length > 0) markKeyRead();
       const timed = { name, timeoutMs, listIdentities, signal: this.stepSignal };
-      return this.callClocks.run({ kind: "effect", ...timed }, () => run(key));
+      return this.callTimeouts.run({ kind: "effect", ...timed }, () => run(key));
     };
     return (await this.effects.run(inTool ?? call, runTimed)) as T;
   }

@@ -28,7 +28,7 @@ import { prefixError } from "../../effects/outcome/thrown-error.ts";
 import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { OutageWaits } from "../../effects/retry/outages.ts";
 import { isCancelled } from "../../effects/step-failure.ts";
-import type { CallClocks } from "../../effects/timeouts/call-timeouts.ts";
+import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
@@ -82,7 +82,7 @@ export interface TurnModelsPorts {
   readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly stepTurn: Turn;
   readonly outages: OutageWaits;
-  readonly callClocks: CallClocks;
+  readonly callTimeouts: CallTimeouts;
   readonly recorder: EffectRecorder;
   readonly reader: TranscriptReader;
   readonly wholeFile: ShownFiles["whole"];
@@ -308,7 +308,7 @@ export class TurnModels {
     const { dispatch, definition, turnAtModel } = ports;
     return {
       effects: ports.effects(),
-      callClocks: ports.callClocks,
+      callTimeouts: ports.callTimeouts,
       toolFacts: this.toolFacts,
       equalCalls: this.equalCalls,
       observeCall: createCallObserver(ports),

@@ -269,7 +269,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       stepTurn: this,
       outages: this.outages,
       reader: surroundings.memory.reader,
-      callClocks: this.callClocks,
+      callTimeouts: this.callTimeouts,
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,
