@@ -4,7 +4,7 @@ import { digestOf, manifestOf } from "../authoring/manifest.ts";
 import { checkTasks, type TaskForecast } from "../check/check-tasks.ts";
 import { createClusterReader, type ReadForStep } from "../check/cluster-reader.ts";
 import type { DryStartPorts } from "../check/dry-start.ts";
-import { watchTransientValues } from "../effects/replay/changed-input/volatile-values.ts";
+import { watchVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
 import { loadTeam } from "../process/threads/load-team.ts";
 import { CodeKeeper, versionOf } from "../process/threads/team-code.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
@@ -18,7 +18,7 @@ export interface TeamCheck {
 
 /** Loads the team as a worker's thread does. @throws TriadError if it can't be loaded */
 export async function loadForCheck(teamUrl: string, read: ReadForStep): Promise<TeamCheck> {
-  watchTransientValues();
+  watchVolatileValues();
   const keeper = new CodeKeeper(undefined);
   const team = await loadTeam(teamUrl);
   // The matcher tells by the version which records other code has made.

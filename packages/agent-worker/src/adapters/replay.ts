@@ -3,7 +3,7 @@
  * entry of `triad deploy --check`.
  */
 import type { TeamDefinition } from "../authoring/define.ts";
-import { watchTransientValues } from "../effects/replay/changed-input/volatile-values.ts";
+import { watchVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
 import { ProjectLoader } from "../process/loading/project-loader.ts";
 import { loadTeam } from "../process/threads/load-team.ts";
 import type { ReplaySetup } from "../replay/allowance.ts";
@@ -28,7 +28,7 @@ export { loadForCheck } from "./deploy-check.ts";
 export async function loadForReplay(
   teamUrl: string,
 ): Promise<{ readonly team: TeamDefinition } & Pick<ReplaySetup, "models" | "sdk">> {
-  watchTransientValues();
+  watchVolatileValues();
   new ProjectLoader();
   const models = new TeamModels({ teamUrl, env: process.env });
   return {

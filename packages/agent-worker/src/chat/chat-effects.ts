@@ -5,7 +5,7 @@
  */
 import { createUnofferedError } from "../authoring/chat-agent.ts";
 import type { EffectOptions } from "../authoring/turn.ts";
-import { within } from "../effects/journal/running-call.ts";
+import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import { hashJson } from "../effects/replay/input-digest.ts";
 import type { ChatPorts } from "./chat-ports.ts";
 
@@ -29,7 +29,7 @@ export class ChatEffects {
       throw fail(createUnofferedError('effects with `undo` or `onDoubt: "ask"`'));
     }
     // The journal explains the mistake in both cases.
-    if (within.getStore() === journal || typeof run !== "function") {
+    if (journalOfRunningCall.getStore() === journal || typeof run !== "function") {
       return turn.effect(name, input, run, options);
     }
 

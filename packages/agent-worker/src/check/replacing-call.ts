@@ -5,7 +5,7 @@
  * only if each of them leads to that stop.
  */
 import type { Dispatch, EffectIntended } from "@triad/protocol";
-import { isSettled } from "../core/effects/effect-matcher.ts";
+import { isPossibleRepeat } from "../core/effects/effect-matcher.ts";
 import { type DryResult, DryStart, type DryStartPorts } from "./dry-start.ts";
 import { SampleAnswer } from "./sample-answers.ts";
 
@@ -19,7 +19,7 @@ export async function followReplacingCall(
 ): Promise<DryResult> {
   const call = findOnlyIntent(first);
   // The matcher marks a new call that may replace a recorded one.
-  if (call?.kind !== "model" || !isSettled(call.like)) return first;
+  if (call?.kind !== "model" || !isPossibleRepeat(call.like)) return first;
 
   let stopped = first;
   for (let index = 0, count = 1; index < count; index++) {

@@ -15,16 +15,16 @@ export { deepFreeze } from "./deep-freeze.ts";
 export {
   EffectMatcher,
   hasSameInput,
-  hasSameLikeness,
+  hasSameStableInput,
   hasSameVersion,
   isIdentified,
-  likeOf,
+  encodeLike,
   type RecordedEffect,
   type SoughtEffect,
-  settledLike,
-  unsettled,
+  addRepeatMark,
+  withoutRepeatMark,
 } from "./effects/effect-matcher.ts";
-export { particularsOf } from "./effects/names-and-numbers.ts";
+export { extractNamesAndNumbers } from "./effects/names-and-numbers.ts";
 export { type DueResult, ResultOrder } from "./effects/result-order.ts";
 export { sketchOf } from "./effects/text-sketch.ts";
 export { parseTemplate } from "./template/parse-template.ts";

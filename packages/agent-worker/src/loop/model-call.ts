@@ -73,7 +73,7 @@ export async function callRoundModel(
     name: "generate",
     id: memberRound === undefined ? "round" : `round ${memberRound}`,
     input,
-    lasting: null,
+    stableInput: null,
     onDoubt: "sameKey",
     providerTools: listProviderTools(tools),
     request: () => sent,

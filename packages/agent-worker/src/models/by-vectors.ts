@@ -9,7 +9,7 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import { computeTokenCost } from "../authoring/models/price.ts";
 import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
-import { within } from "../effects/journal/running-call.ts";
+import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import type { Embed, Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
 import { requireEmbedder } from "./embed.ts";
@@ -74,7 +74,7 @@ export function createVectorComparer(
       onDoubt: "sameKey",
     } as const;
     // Inside a tool or another effect, the record of that effect is enough.
-    const ended = (await (within.getStore() === ports.effects
+    const ended = (await (journalOfRunningCall.getStore() === ports.effects
       ? counted()
       : ports.effects.run(call, counted))) as Compared<T> & Spent;
     ports.spend(ended);

@@ -24,7 +24,7 @@ import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import { drawnSoFar } from "../effects/replay/changed-input/random-values.ts";
-import { type StepBegin, watchTransientValues } from "../effects/replay/changed-input/volatile-values.ts";
+import { type StepBegin, watchVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
 import type { StepOutcome } from "../ports.ts";
 import { givenStep } from "./given-transcript.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
@@ -57,7 +57,7 @@ export async function runStepWith(
     const message = `test the chat agent "${agent}" with \`testConversation\`; \`runStep\` is for an agent of \`defineAgent\``;
     return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", message)) };
   }
-  watchTransientValues();
+  watchVolatileValues();
   const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
   const { cluster, standIns, warnings } = attempt.test;
   placeStep(cluster.leader, givenStep(definition, given));

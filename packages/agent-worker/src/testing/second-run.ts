@@ -4,8 +4,8 @@
  * Here the author is told which call it is.
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
-import { unsettled } from "../core/index.ts";
-import { type StepBegin, withoutTransient } from "../effects/replay/changed-input/volatile-values.ts";
+import { withoutRepeatMark } from "../core/index.ts";
+import { type StepBegin, withoutVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
 import type { EffectRecorder, StepOutcome } from "../ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 
@@ -42,7 +42,7 @@ export async function replayed(
     },
   };
   const start = cluster.startApart(
-    { ...dispatch, start: dispatch.start + 1, effects: effects.map(unsettled) },
+    { ...dispatch, start: dispatch.start + 1, effects: effects.map(withoutRepeatMark) },
     closed,
   );
   return Promise.race([problem.promise, start.outcome]);
@@ -60,7 +60,7 @@ export function differenceOf(
 }
 
 function summaryOf(outcome: StepOutcome, begin: StepBegin): string {
-  const clean = (value: Json): string => JSON.stringify(withoutTransient(value, begin));
+  const clean = (value: Json): string => JSON.stringify(withoutVolatileValues(value, begin));
   switch (outcome.kind) {
     case "finished": {
       const { next, output, facts } = outcome;

@@ -2,7 +2,7 @@
 
 import type { Dispatch } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { watchTransientValues } from "../effects/replay/changed-input/volatile-values.ts";
+import { watchVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
 import type { KeptSteps } from "../steps/kept-steps.ts";
 import { StepRunner } from "../steps/step-runner.ts";
@@ -27,7 +27,7 @@ export function startStep(
   given: StartSurroundings,
   kept?: KeptSteps,
 ): StepStart {
-  watchTransientValues();
+  watchVolatileValues();
   let ending = Promise.withResolvers<StepOutcome>();
   const timers = new Set<NodeJS.Timeout>();
   const cancel = (timer: NodeJS.Timeout): void => {

@@ -27,7 +27,7 @@ export function createCallLimiter(
   name: string,
   given: unknown,
   ports: LinePorts,
-): EffectCall["place"] {
+): EffectCall["acquireSlot"] {
   const { key, ...limits } = validateLimits(name, given);
   const { turn } = ports;
   if (turn === undefined) return undefined;

@@ -46,7 +46,7 @@ export class EqualCalls {
   enqueue<T>(queue: string, work: () => Promise<T>): Promise<T> {
     const earlier = this.queues.get(queue);
     // The earlier work may wait for a person.
-    if (earlier !== undefined) orderedCall.getStore()?.stepAside();
+    if (earlier !== undefined) orderedCall.getStore()?.stopBlocking();
     const running = Promise.allSettled([earlier]).then(work);
     this.queues.set(queue, running);
     return running;

@@ -117,7 +117,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     readOnly: tool.readOnly,
     isServerCall: isServerCall(tool.execute),
     undo: createUndo(tool, ports.stepTurn),
-    place: createLimiter(use, ports),
+    acquireSlot: createLimiter(use, ports),
     modelOutput: use.modelOutput,
     ordered: use.ordered,
   };
@@ -145,7 +145,7 @@ function describeEquality(use: ToolUse): EffectCall["equality"] {
 function createLimiter(
   { name, tool: { limits: given }, input }: ToolUse,
   ports: ToolPorts,
-): EffectCall["place"] {
+): EffectCall["acquireSlot"] {
   if (given === undefined) return undefined;
   const { facts, user } = ports.stepTurn;
   return createCallLimiter(

@@ -21,14 +21,14 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
       : `until ${until.text}`;
   const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
   const input = until === undefined ? { ms: withinMs } : { until: until.text };
-  // "In ten minutes" gives another time whenever the step starts. `lasting: null` makes it match
+  // "In ten minutes" gives another time whenever the step starts. `stableInput: null` makes it match
   // the recorded sleep.
   await journal.run(
     {
       kind: "sleep",
       name: limits.SLEEP,
       input,
-      lasting: null,
+      stableInput: null,
       question: `sleeps ${words}`,
       answer,
       onDoubt: "ask",

@@ -9,7 +9,7 @@
  */
 
 import { ASKED } from "@triad/protocol";
-import { hasSameLikeness, hasSameVersion } from "../core/index.ts";
+import { hasSameStableInput, hasSameVersion } from "../core/index.ts";
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
 import { StepStorage } from "../step-storage.ts";
 
@@ -62,7 +62,7 @@ function findToolsAnswer(asked: EffectCall, like: string): GivenAnswer | undefin
   const isSame = ({ question, like: before }: GivenAnswer): boolean =>
     asked.id !== undefined && question.id !== undefined
       ? asked.id === question.id
-      : question.words === asked.words || hasSameLikeness(before, like);
+      : question.words === asked.words || hasSameStableInput(before, like);
   return answers.find(isSame) ?? answers.find((one) => hasSameVersion(one.like, like));
 }
 

@@ -16,7 +16,7 @@ import type { Turn } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
 import type { CommandRun, Workspace } from "../authoring/workspace-types.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { within } from "../effects/journal/running-call.ts";
+import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import { encodingOf } from "../files/text-encoding.ts";
 import { pageOf } from "../files/text-page.ts";
 import { getPageBytes, readPage } from "../models/file-reader.ts";
@@ -65,7 +65,7 @@ export class StepWorkspace implements Workspace {
     kind: EffectCall["kind"] = "note",
   ): Promise<T> {
     const effects = this.ports.effects();
-    if (within.getStore() === effects) return work();
+    if (journalOfRunningCall.getStore() === effects) return work();
     // Nobody must be asked whether a file was read or written, because doing it again does no harm.
     const call = {
       kind,

@@ -11,7 +11,7 @@ const SENTENCE_BEGINS = /(?:^|[.!?:\n"“„»(])\s*$/u;
 const LOOK_BACK = 8;
 
 /** @param countsFirstWords whether the first word of a sentence can be a name */
-export function particularsOf(text: string, countsFirstWords = false): string {
+export function extractNamesAndNumbers(text: string, countsFirstWords = false): string {
   const found: string[] = [];
   for (const { 0: word, index } of text.matchAll(CANDIDATE)) {
     const isNumber = /\p{N}/u.test(word);

@@ -18,12 +18,12 @@ export interface DueResult {
 
 export class ResultOrder {
   /** Recorded results in their order, by the number of their effect. */
-  private readonly places: ReadonlyMap<number, number>;
+  private readonly positions: ReadonlyMap<number, number>;
   private readonly seqs: ReadonlyMap<number, number>;
   /** Recorded calls that this start has not made yet. */
-  private readonly unmade: Set<number>;
+  private readonly unreached: Set<number>;
   /** Two stacks of them, the earliest on top: by their results, and by the result before each. */
-  private readonly byPlace: RecordedEffect[];
+  private readonly byPosition: RecordedEffect[];
   private readonly byAfter: RecordedEffect[];
   /** Calls that ended the attempt before, and have no new result yet. */
   private readonly repeated: Set<number>;
@@ -31,10 +31,10 @@ export class ResultOrder {
   /** @param records in the order of their results */
   constructor(records: readonly RecordedEffect[]) {
     const known = records.filter(({ outcome, again }) => outcome !== undefined && again !== true);
-    this.places = new Map(known.map(({ n }, place) => [n, place]));
+    this.positions = new Map(known.map(({ n }, position) => [n, position]));
     this.seqs = new Map(known.map(({ n, seq = 0 }) => [n, seq]));
-    this.unmade = new Set(records.map(({ n }) => n));
-    this.byPlace = known.toReversed();
+    this.unreached = new Set(records.map(({ n }) => n));
+    this.byPosition = known.toReversed();
     this.byAfter = records
       .filter(({ after }) => after !== undefined)
       .sort((a, b) => (b.after ?? 0) - (a.after ?? 0));
@@ -42,21 +42,21 @@ export class ResultOrder {
   }
 
   /** This start has made the recorded call. */
-  made(n: number): void {
-    this.unmade.delete(n);
+  noteReached(n: number): void {
+    this.unreached.delete(n);
   }
 
-  told(n: number): void {
+  noteDelivered(n: number): void {
     this.repeated.delete(n);
   }
 
   /** Where a result belongs among the due ones, which are in their order. New ones come last. */
   findPosition(due: readonly DueResult[], result: DueResult): number {
-    const place = this.placeOf(result);
+    const position = this.positionOf(result);
     let [low, high] = [0, due.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.placeOf(due[middle] as DueResult) <= place) low = middle + 1;
+      if (this.positionOf(due[middle] as DueResult) <= position) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -70,25 +70,25 @@ export class ResultOrder {
   }
 
   /** O2 */
-  leaveOut(): void {
-    this.unmade.clear();
+  stopWaitingForCalls(): void {
+    this.unreached.clear();
   }
 
-  private placeOf({ n, isNew }: DueResult): number {
-    return isNew ? Number.MAX_SAFE_INTEGER : (this.places.get(n) ?? 0);
+  private positionOf({ n, isNew }: DueResult): number {
+    return isNew ? Number.MAX_SAFE_INTEGER : (this.positions.get(n) ?? 0);
   }
 
   private isEarly(result: DueResult): boolean {
-    if (result.isNew) return this.unmade.size > 0;
-    const place = this.placeOf(result);
+    if (result.isNew) return this.unreached.size > 0;
+    const position = this.positionOf(result);
     const seq = this.seqs.get(result.n) ?? 0;
-    const { after = seq } = this.peekUnmade(this.byAfter) ?? {};
-    const { n = 0 } = this.peekUnmade(this.byPlace) ?? {};
-    return after < seq || (this.places.get(n) ?? place) < place;
+    const { after = seq } = this.peekUnreached(this.byAfter) ?? {};
+    const { n = 0 } = this.peekUnreached(this.byPosition) ?? {};
+    return after < seq || (this.positions.get(n) ?? position) < position;
   }
 
-  private peekUnmade(stack: RecordedEffect[]): RecordedEffect | undefined {
-    stack.length = stack.findLastIndex(({ n }) => this.unmade.has(n)) + 1;
+  private peekUnreached(stack: RecordedEffect[]): RecordedEffect | undefined {
+    stack.length = stack.findLastIndex(({ n }) => this.unreached.has(n)) + 1;
     return stack.at(-1);
   }
 }

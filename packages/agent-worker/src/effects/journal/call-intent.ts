@@ -4,11 +4,11 @@ import type { EffectCall } from "../effect-call.ts";
 import { toRefusalError } from "../outcome/effect-outcome.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
 import { checkCount } from "./effect-count.ts";
-import type { Place } from "./effect-log.ts";
+import type { RecordRef } from "./effect-log.ts";
 import type { StepStart } from "./step-start.ts";
 
 export interface Intent {
-  readonly place: Place;
+  readonly ref: RecordRef;
   readonly call: EffectCall;
   readonly input: ReadInput;
   /** For a wait, and for a call that may become one: the other branches go on, so nothing is parked. */
@@ -20,15 +20,15 @@ export interface Intent {
 /** J1. Returns the cluster's reply, or undefined if the step now waits for a person. */
 export async function recordIntent(
   start: StepStart,
-  { place, call, input, keepsRunning, earlier }: Intent,
+  { ref, call, input, keepsRunning, earlier }: Intent,
 ): Promise<CommandResult | undefined> {
   const { dispatch, phase, log, agentCalls, delivered, waits } = start;
   phase.throwIfAborted();
   if (log.broken !== undefined) throw log.broken;
-  if (call.order !== undefined) agentCalls.add(place.n);
-  checkCount(place.n - start.inputNotes.count, dispatch, delivered);
+  if (call.order !== undefined) agentCalls.add(ref.n);
+  checkCount(ref.n - start.inputNotes.count, dispatch, delivered);
 
-  const proposal = log.propose(place, call, input, {
+  const proposal = log.propose(ref, call, input, {
     after: delivered.lastSeq,
     // The cluster needs these only if the intent can park the step.
     asks: keepsRunning || call.order !== undefined ? [] : waits.asks,

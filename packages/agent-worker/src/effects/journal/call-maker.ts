@@ -33,7 +33,7 @@ import { pauseStep } from "../timeouts/pause-step.ts";
 import { type Intent, recordIntent, recordIntentAlone } from "./call-intent.ts";
 import { orderedCall } from "./call-order.ts";
 import type { CallResults } from "./call-results.ts";
-import type { Place } from "./effect-log.ts";
+import type { RecordRef } from "./effect-log.ts";
 import { awaitEndOfSleep } from "./sleep-end.ts";
 import type { StepStart } from "./step-start.ts";
 
@@ -48,7 +48,7 @@ export interface PendingCall {
 /** What a call carries from one try to the next. */
 interface CallProgress {
   /** Undefined until a new call's first try begins. */
-  place: Place | undefined;
+  ref: RecordRef | undefined;
   earlier: Intent["earlier"];
   /** The cluster may answer its intent with a question to a person. */
   mayAsk: boolean;
@@ -96,28 +96,28 @@ export class CallMaker {
     const needsDecision = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
     const mayAsk = needsDecision === true && call.onDoubt === "ask";
     if (mayAsk) {
-      orderedCall.getStore()?.stepAside();
+      orderedCall.getStore()?.stopBlocking();
       await this.untilTimeToAsk();
     } else if (call.ordered !== undefined) await phase.unlessAborted(call.ordered.awaitStart());
     if (phase.isOver) return never();
 
     const progress = this.createProgress(pending, record, mayAsk);
     const last = await this.makeTries(pending, progress, record?.retryAt);
-    const { place } = progress;
-    if (last === undefined || place === undefined) return never();
+    const { ref } = progress;
+    if (last === undefined || ref === undefined) return never();
     const ended = attachKeyNotes(call, last, progress);
 
     if (phase.is === "returned" && !phase.isAborted)
       ports.warn(
         `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
       );
-    await queue.awaitDelivery(place.n, true);
+    await queue.awaitDelivery(ref.n, true);
     const result =
       ended.state === "succeeded"
-        ? results.recordResult(place.n, ended, call)
-        : results.recordFailure(place.n, ended, call);
+        ? results.recordResult(ref.n, ended, call)
+        : results.recordFailure(ref.n, ended, call);
     // The tool's call never ends now, and the start can't end while other calls wait for it.
-    if (phase.isOver) call.ordered?.stepAside();
+    if (phase.isOver) call.ordered?.stopBlocking();
     return result;
   }
 
@@ -141,7 +141,7 @@ export class CallMaker {
     // A retry of the task removes `retryUntil`, so the call begins anew.
     const outcome = record?.retryUntil === undefined ? undefined : record.outcome;
     return {
-      place: record,
+      ref: record,
       earlier: repeats === undefined ? undefined : { repeats },
       mayAsk,
       failedTries: record?.failedTries ?? 0,
@@ -177,7 +177,7 @@ export class CallMaker {
       if (progress.isDuplicate) return ended;
       if (this.results.findOutage(call, ended) !== undefined) return ended;
 
-      const { n } = progress.place as Place;
+      const { n } = progress.ref as RecordRef;
       const failedTries = ++progress.failedTries;
       const { retryUntil } = progress;
       const decision = this.retries.decide(call, ended, failedTries, retryUntil);
@@ -203,27 +203,27 @@ export class CallMaker {
 
     // Before the intent, so that a crash leaves no doubt about a call that only waited.
     const releaseLimit =
-      call.place === undefined
+      call.acquireSlot === undefined
         ? () => undefined
-        : await activity.during(phase.waitForLimit(limitWait(call.place, progress)));
+        : await activity.during(phase.waitForLimit(limitWait(call.acquireSlot, progress)));
     if (releaseLimit === undefined) return undefined;
 
-    const isRepeat = progress.place !== undefined;
-    progress.place ??= start.createPlace(input.sought);
-    const { place, earlier, mayAsk } = progress;
-    log.noteRecord({ n: place.n }, call);
+    const isRepeat = progress.ref !== undefined;
+    progress.ref ??= start.allocateRecord(input.sought);
+    const { ref, earlier, mayAsk } = progress;
+    log.noteRecord({ n: ref.n }, call);
     if (call.retryForMs !== undefined) progress.retryUntil ??= Date.now() + call.retryForMs;
     activity.beginCall();
     try {
       const keepsRunning = mayAsk && start.asksWhileRunning;
       const record = mayAsk && !keepsRunning ? recordIntentAlone : recordIntent;
-      const reply = await record(start, { place, call, input, earlier, keepsRunning });
+      const reply = await record(start, { ref, call, input, earlier, keepsRunning });
       if (reply?.isAsked === true) {
-        void start.waits.awaitQuestion(place.n);
+        void start.waits.awaitQuestion(ref.n);
         return undefined;
       }
       if (isRepeat) call.onRepeat?.();
-      return reply && (await this.runCode(pending, place.n, reply, progress));
+      return reply && (await this.runCode(pending, ref.n, reply, progress));
     } finally {
       releaseLimit();
       activity.endCall();
@@ -345,13 +345,13 @@ export class CallMaker {
   ): Promise<unknown> {
     const { start, results } = this;
     const { phase, activity, log, queue, waits } = start;
-    const place = record ?? start.createPlace(input.sought);
+    const ref = record ?? start.allocateRecord(input.sought);
     const isAgentCall = getCallKind(call).endedBy === "task";
-    log.noteRecord(place, call);
+    log.noteRecord(ref, call);
     if (record?.isOpen !== true) {
       activity.beginCall();
       try {
-        await recordIntent(start, { place, call, input, keepsRunning: !isAgentCall });
+        await recordIntent(start, { ref, call, input, keepsRunning: !isAgentCall });
       } finally {
         activity.endCall();
       }
@@ -359,23 +359,23 @@ export class CallMaker {
 
     const isQuestion = !isAgentCall && call.kind !== "sleep";
     if (start.hasLevel9 && (isQuestion || call.signal !== undefined)) activity.ignoreBackoffs();
-    if (isQuestion) return waits.awaitQuestion(place.n);
+    if (isQuestion) return waits.awaitQuestion(ref.n);
     const answer = await (isAgentCall
-      ? waits.awaitAnswer(place.n)
-      : waits.awaitSleep(place.n, awaitEndOfSleep(call, record?.until)));
+      ? waits.awaitAnswer(ref.n)
+      : waits.awaitSleep(ref.n, awaitEndOfSleep(call, record?.until)));
     if (answer !== undefined) return results.replay(answer, answer.outcome, call);
 
     // The worker's own timer has ended the sleep.
     if (phase.isOver) return never();
-    await queue.awaitDelivery(place.n, true);
-    return results.recordResult(place.n, { state: "succeeded", value: undefined, serviceMs: 0 }, call);
+    await queue.awaitDelivery(ref.n, true);
+    return results.recordResult(ref.n, { state: "succeeded", value: undefined, serviceMs: 0 }, call);
   }
 }
 
 const isOverdue = ({ retryUntil }: CallProgress): boolean =>
   retryUntil !== undefined && Date.now() >= retryUntil;
 
-type SlotWait = NonNullable<EffectCall["place"]>;
+type SlotWait = NonNullable<EffectCall["acquireSlot"]>;
 
 /** A retry waits for a slot of its rate limit only until its `retryForMs` is over. */
 function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {

@@ -13,7 +13,7 @@
 import { StepStorage } from "../../step-storage.ts";
 
 /** `starting`: its intent is being recorded. `reading`: it runs, and has read the facts. */
-type Stage = "queued" | "starting" | "running" | "reading" | "aside" | "ended";
+type Stage = "queued" | "starting" | "running" | "reading" | "nonBlocking" | "ended";
 
 interface Wait {
   isHeldBy(other: OrderedCall): boolean;
@@ -48,7 +48,7 @@ export class CallOrder {
       this.waits.delete(changed);
     }
     if (this.waits.size === 0) return;
-    const holders = [...this.calls].filter(({ stage }) => stage !== "running" && stage !== "aside");
+    const holders = [...this.calls].filter(({ stage }) => stage !== "running" && stage !== "nonBlocking");
     // In the order of their waits, because a `readOnly` call may build on the one that ended before.
     for (const [call, wait] of this.waits) {
       if (holders.some((one) => one !== call && wait.isHeldBy(one))) continue;
@@ -72,7 +72,7 @@ export class OrderedCall {
     this.order = order;
     this.position = position;
     this.tool = tool;
-    this.stage = tool.isReadOnly ? "aside" : "queued";
+    this.stage = tool.isReadOnly ? "nonBlocking" : "queued";
   }
 
   /** O1, O2 */
@@ -97,7 +97,7 @@ export class OrderedCall {
   /** It has a recorded result. If that changes facts, the calls that once waited for it wait again. */
   noteReplay(changesFacts: boolean): void {
     if (!changesFacts) this.noteStart();
-    else if (this.stage === "aside") this.noteRead();
+    else if (this.stage === "nonBlocking") this.noteRead();
   }
 
   noteStart(): void {
@@ -110,13 +110,13 @@ export class OrderedCall {
 
   /** O6: it has given up its place for a pause, and its next try reads the facts anew. */
   noteBackoff(): void {
-    if (this.stage === "reading") this.enter(this.tool.isReadOnly ? "aside" : "starting");
+    if (this.stage === "reading") this.enter(this.tool.isReadOnly ? "nonBlocking" : "starting");
   }
 
   /** O3 */
-  stepAside(): void {
-    this.enter("aside");
-    this.outer?.stepAside();
+  stopBlocking(): void {
+    this.enter("nonBlocking");
+    this.outer?.stopBlocking();
   }
 
   end(): void {

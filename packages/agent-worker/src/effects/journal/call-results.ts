@@ -75,7 +75,7 @@ export class CallResults {
 
     this.undeliveredFailures.delete(n);
     delivered.deliver(record, call);
-    this.start.edits.given.add(n, record.seq ?? 0, true);
+    this.start.codeChanges.positions.add(n, record.seq ?? 0, true);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
       if (record.doubt) noteUnknownOutcomeInTool(call);
@@ -88,7 +88,7 @@ export class CallResults {
       return this.deliverError(error);
     }
     const whole = (await loading) ?? outcome;
-    matcher.isGiven(undefined);
+    matcher.noteDelivery(undefined);
     return this.deliverResult(n, record.seq ?? 0, call, whole);
   }
 
@@ -125,7 +125,7 @@ export class CallResults {
     }
 
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
-    if (n <= lastRecordedNumber) matcher.isGiven(n);
+    if (n <= lastRecordedNumber) matcher.noteDelivery(n);
     return this.deliverResult(n, delivery.seq, call, outcome);
   }
 
@@ -230,7 +230,7 @@ export class CallResults {
     const { delivered, phase } = this.start;
     const delivery = delivered.next();
     if (!phase.isOver) delivered.deliver(delivery, call);
-    this.start.edits.given.add(n, delivery.seq);
+    this.start.codeChanges.positions.add(n, delivery.seq);
     return delivery;
   }
 
@@ -281,7 +281,7 @@ export class CallResults {
 
   private deliverError(error: unknown): never {
     this.start.attemptEnd.noteDeliveredError(error);
-    this.start.matcher.isGiven(undefined);
+    this.start.matcher.noteDelivery(undefined);
     throw error;
   }
 

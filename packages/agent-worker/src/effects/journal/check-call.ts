@@ -2,7 +2,7 @@
 import { checkValueSize, type Defaults, limits, type OnDoubt, TriadError, utf8Length } from "@triad/protocol";
 import { isSmallQuestion } from "../compat/small-values.ts";
 import type { EffectCall, StepJournal } from "../effect-call.ts";
-import { within } from "./running-call.ts";
+import { journalOfRunningCall } from "./running-call.ts";
 
 const POLICIES: ReadonlySet<string> = new Set<OnDoubt>(["sameKey", "repeat", "ask"]);
 
@@ -29,7 +29,7 @@ export function checkCall(journal: StepJournal, { name, onDoubt, id, question }:
     );
   }
   if (question !== undefined) checkQuestion(question, journal.defaults);
-  if (within.getStore() === journal) {
+  if (journalOfRunningCall.getStore() === journal) {
     const advice =
       "call it before or after that one. If that one is a tool, give the tool `effect: false`";
     throw new TriadError(

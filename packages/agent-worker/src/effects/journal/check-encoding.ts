@@ -11,27 +11,27 @@ import type { EffectCall } from "../effect-call.ts";
 const SHOWN = 20;
 
 /**
- * @param hasHeard the step has got results of other calls.
+ * @param hasCallResults the step has got results of other calls.
  * @returns a warning
  * @throws TriadError TRIAD_STEP_INVALID
  */
-export function checkWords(
+export function checkEncoding(
   { name, words, messages }: EffectCall,
   dispatch: Dispatch,
-  hasHeard: boolean,
+  hasCallResults: boolean,
 ): string | undefined {
   const texts = textsIn(messages ?? words);
   const at = garbledAt(texts);
   if (at < 0) return undefined;
-  const place = texts
+  const ref = texts
     .slice(Math.max(0, at - SHOWN), at + SHOWN)
     .replaceAll("\0", "\\0")
     .replaceAll(/\s+/g, " ")
     .trim();
-  const message = `the text for "${name}" contains U+FFFD or a null character: "${place}"`;
+  const message = `the text for "${name}" contains U+FFFD or a null character: "${ref}"`;
   const { input, facts, events, eventsTotal } = dispatch;
   const known = [input, textsIn(facts), ...events.map(({ text }) => text)];
-  if (hasHeard || events.length < eventsTotal || known.some((text) => garbledAt(text) >= 0))
+  if (hasCallResults || events.length < eventsTotal || known.some((text) => garbledAt(text) >= 0))
     return `${message}; was it read as UTF-8?`;
   throw new TriadError(
     "TRIAD_STEP_INVALID",

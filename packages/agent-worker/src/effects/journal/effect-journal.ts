@@ -38,12 +38,12 @@ import {
   PATCHED_NOTE,
   type StepJournal,
 } from "../effect-call.ts";
-import { checkWords } from "./check-encoding.ts";
+import { checkEncoding } from "./check-encoding.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";
 import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
 import type { DrawSource } from "../replay/derived-randomness.ts";
-import { markSettled, readInput } from "../replay/effect-input.ts";
+import { markPossibleRepeat, readInput } from "../replay/effect-input.ts";
 import {
   describeCompensatedFailure,
   describeUnreachedCalls,
@@ -61,7 +61,7 @@ import type { EffectLog } from "./effect-log.ts";
 import type { InputNotes } from "./input-notes.ts";
 import { OpenCalls } from "./open-calls.ts";
 import { StepStart } from "./step-start.ts";
-import { within } from "./running-call.ts";
+import { journalOfRunningCall } from "./running-call.ts";
 
 /** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
 const LONG_STEP_EFFECTS = 64;
@@ -148,13 +148,13 @@ export class EffectJournal implements StepJournal {
     invoke: PendingCall["invoke"],
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { ports, phase, matcher, activity, edits } = this.start;
-    this.noteMove();
+    const { ports, phase, matcher, activity, codeChanges } = this.start;
+    this.noteActivity();
     checkCall(this, call);
     if (getCallKind(call).operation === "chat") this.root.countModelCall();
     if (call.order === undefined) this.otherEffects++;
     const read = readInput(call, ports.begin);
-    const origin = edits.readOrigin();
+    const origin = codeChanges.readOrigin();
     if (phase.isOver) return never();
     this.start.attemptEnd.noteNextCall(call);
     this.start.heldFailures.record();
@@ -167,19 +167,19 @@ export class EffectJournal implements StepJournal {
       // Other branches of the code take their own records first.
       await activity.untilIdle("match");
       if (phase.isOver) return never();
-      found = matcher.decide(sought, (record) => edits.mayGuess(record));
+      found = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
     }
     const isOfUndo = undoing === null && this.start.undoing !== undefined;
     const { match, input } = isOfUndo
       ? { match: found, input: read }
-      : edits.review(call, read, found, origin);
+      : codeChanges.review(call, read, found, origin);
     const pending = { call, input, invoke };
-    const { guard } = edits;
-    if (guard === undefined || typeof match !== "string" || this.start.hasMisfit)
+    const { guard } = codeChanges;
+    if (guard === undefined || typeof match !== "string" || this.start.hasMismatch)
       return this.runMatched(pending, match, origin, undoing);
 
     const current = { call, input, found: match, ...origin };
-    if (!guard.holds(current)) return this.runMatched(pending, match, origin, undoing);
+    if (!guard.mustHold(current)) return this.runMatched(pending, match, origin, undoing);
 
     await this.start.untilReplayIsIdle();
     if (phase.isOver) return never();
@@ -197,7 +197,7 @@ export class EffectJournal implements StepJournal {
     origin: CallOrigin,
     undoing: UndoWork | null,
   ): Promise<unknown> {
-    const { progress, guard } = this.start.edits;
+    const { progress, guard } = this.start.codeChanges;
     if (typeof match !== "string") progress.noteClaim(match);
     // A crash may have come between the intent of a skipped call and its outcome.
     const isSkipped =
@@ -205,7 +205,7 @@ export class EffectJournal implements StepJournal {
     const result =
       guard?.isInDryRun === true
         ? this.runDry(pending, match, guard.continueDryRun({ ...pending, ...origin }, match))
-        : this.runFitting(isSkipped ? toSkipped(pending) : pending, match, undoing);
+        : this.decideAndRun(isSkipped ? toSkipped(pending) : pending, match, undoing);
     if (!progress.hasOtherVersions) return result;
 
     const note = (): void => progress.noteResult(pending.call, match, origin.isBeforeSuspension);
@@ -225,25 +225,25 @@ export class EffectJournal implements StepJournal {
     }
     await this.start.untilReplayIsIdle();
     this.start.phase.throwIfAborted();
-    return this.start.leaveMisfit();
+    return this.start.exitOnMismatch();
   }
 
-  private async runFitting(
+  private async decideAndRun(
     pending: PendingCall,
     match: Match,
     undoing: UndoWork | null,
   ): Promise<unknown> {
     const { dispatch, matcher, activity, queue } = this.start;
     const { call, input, invoke } = pending;
-    if (this.start.hasMisfit) {
+    if (this.start.hasMismatch) {
       // Other branches first claim the records that were lent, so that one more run is enough.
       await activity.untilIdle("match");
-      return this.start.leaveMisfit();
+      return this.start.exitOnMismatch();
     }
 
-    activity.noteMove();
+    activity.noteActivity();
     if (undoing?.stopsAt(call, invoke, match) === true) {
-      orderedCall.getStore()?.stepAside();
+      orderedCall.getStore()?.stopBlocking();
       return never();
     }
 
@@ -267,15 +267,15 @@ export class EffectJournal implements StepJournal {
     const isForPerson = endedBy === "person" || decision.kind === "askPerson";
     const isOvertaken = endedBy !== "worker" && this.start.ports.defaults.overtakesWaitingCalls;
     if (isForPerson || isOvertaken || call.signal !== undefined) {
-      orderedCall.getStore()?.stepAside();
+      orderedCall.getStore()?.stopBlocking();
     }
     switch (decision.kind) {
       case "replay":
         return this.results.replay(decision.record, decision.outcome, call);
       case "call":
         if (decision.because === "reworded")
-          return this.maker.makeCall({ ...pending, input: markSettled(input) });
-        if (decision.because === "new") this.checkEncoding(call);
+          return this.maker.makeCall({ ...pending, input: markPossibleRepeat(input) });
+        if (decision.because === "new") this.warnOfBadEncoding(call);
         return this.maker.makeCall(pending);
       case "callAgain":
         return this.maker.repeatCall(pending, decision.record);
@@ -292,9 +292,9 @@ export class EffectJournal implements StepJournal {
     throw this.log.break(new TriadError("TRIAD_EFFECTS_TOO_MANY", message, { modelCallsMax }));
   }
 
-  private checkEncoding(call: EffectCall): void {
+  private warnOfBadEncoding(call: EffectCall): void {
     const { dispatch, ports, attemptEnd, lastRecordedNumber } = this.start;
-    const warning = checkWords(call, dispatch, attemptEnd.hasCalled || lastRecordedNumber > 0);
+    const warning = checkEncoding(call, dispatch, attemptEnd.hasCalled || lastRecordedNumber > 0);
     if (warning !== undefined) ports.warn(warning);
   }
 
@@ -309,7 +309,7 @@ export class EffectJournal implements StepJournal {
     );
     return this.maker.makeCall({
       call: { ...call, onDoubt: "ask", question },
-      input: markSettled(input),
+      input: markPossibleRepeat(input),
       invoke() {
         throw new Error("a question was run as a call");
       },
@@ -322,7 +322,7 @@ export class EffectJournal implements StepJournal {
    */
   note<T>(name: string, make: (after: number) => T, about: NoteFields = { kind: "note" }): T {
     const { ports, matcher, queue } = this.start;
-    this.noteMove();
+    this.noteActivity();
     const call = { name, input: null, ...about, onDoubt: "sameKey" } as const;
     const input = readInput(call, ports.begin);
     const match = matcher.find(input.sought);
@@ -332,11 +332,11 @@ export class EffectJournal implements StepJournal {
 
     const value = make(this.delivered.lastSeq);
     const outcome = createOutcome({ name }, value);
-    this.whenFitting(() => {
-      const place = record ?? this.start.createPlace(input.sought);
+    this.whenConfirmed(() => {
+      const ref = record ?? this.start.allocateRecord(input.sought);
       // The next call waits for both records (J1).
-      void this.log.propose(place, call, input);
-      this.log.record(place.n, outcome, 0);
+      void this.log.propose(ref, call, input);
+      this.log.record(ref.n, outcome, 0);
     });
     return value;
   }
@@ -353,12 +353,12 @@ export class EffectJournal implements StepJournal {
 
   /** For a name without a record. An undo only replays, so the task has passed every position. */
   protected decidePatch(_name: string): boolean {
-    return this.start.undoing === undefined && !this.start.edits.progress.isInPast;
+    return this.start.undoing === undefined && !this.start.codeChanges.progress.isInPast;
   }
 
   /** The function of a call does not run in a replay, so its random values need no record. */
   recallDraw(derived: DrawSource): DrawSource {
-    return within.getStore() === this ? derived : this.start.edits.draw(derived);
+    return journalOfRunningCall.getStore() === this ? derived : this.start.codeChanges.draw(derived);
   }
 
   readLike(call: EffectCall): string {
@@ -366,12 +366,12 @@ export class EffectJournal implements StepJournal {
   }
 
   /** See CodeChanges. */
-  whenFitting(show: () => void): void {
-    this.start.edits.whenFitting(show);
+  whenConfirmed(show: () => void): void {
+    this.start.codeChanges.whenConfirmed(show);
   }
 
   endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
-    this.noteMove();
+    this.noteActivity();
     if (this.start.undoing === undefined && !this.start.phase.isOver)
       this.log.recordToolEnd(toolCall, readOutcome);
   }
@@ -411,7 +411,7 @@ export class EffectJournal implements StepJournal {
 
   /** How far the replay has come, for `triad deploy --check`. */
   get replayPosition(): { readonly isInPast: boolean; readonly blockingWrite: string | undefined } {
-    const { progress, guard } = this.start.edits;
+    const { progress, guard } = this.start.codeChanges;
     return { isInPast: progress.isInPast, blockingWrite: guard?.blockingWrite?.name };
   }
 
@@ -431,25 +431,25 @@ export class EffectJournal implements StepJournal {
 
   /** Whether the suspended step is worth keeping. After a single call, one replay is cheaper. */
   get canBeKept(): boolean {
-    const { undoing, matcher, waits, agentCalls, isAtRest } = this.start;
+    const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.start;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
     const isWide = waits.hasCalls && agentCalls.size > 1;
     const isLong = waits.canResume && this.otherEffects + agentCalls.size >= LONG_STEP_EFFECTS;
-    return isAtRest && (isWide || isLong) && hasReplayedAll && !this.broken;
+    return isIdleSinceSuspension && (isWide || isLong) && hasReplayedAll && !this.broken;
   }
 
   /** Whether the suspended step has done all that it can with the results of its records. */
   get hasCaughtUp(): boolean {
-    const { ports, undoing, edits, isAtRest, hasLevel9 } = this.start;
+    const { ports, undoing, codeChanges, isIdleSinceSuspension, hasLevel9 } = this.start;
     const isStored = ports.stops !== undefined && hasLevel9;
-    return isStored && isAtRest && !undoing && edits.progress.findAhead() === undefined;
+    return isStored && isIdleSinceSuspension && !undoing && codeChanges.progress.findAhead() === undefined;
   }
 
   /** Gives a kept step the new answers. Returns false if it must be replayed instead. */
   resume(next: Dispatch): boolean {
-    const { phase, waits, isAtRest } = this.start;
-    if (!isAtRest || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
-    this.noteMove();
+    const { phase, waits, isIdleSinceSuspension } = this.start;
+    if (!isIdleSinceSuspension || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
+    this.noteActivity();
     phase.resume();
     this.delivered.resume(next.start);
     waits.deliver(next.effects ?? []);
@@ -457,8 +457,8 @@ export class EffectJournal implements StepJournal {
   }
 
   /** The code has moved. If the step is suspended, it was woken by something that no log has. */
-  noteMove(): void {
-    this.start.isAtRest = false;
+  noteActivity(): void {
+    this.start.isIdleSinceSuspension = false;
   }
 
   /** The step's code gets no more results or errors, as if its process had crashed. */
@@ -478,12 +478,12 @@ export class EffectJournal implements StepJournal {
    * result does not count then.
    */
   async closeAfterReturn(isHandoff = false): Promise<void> {
-    const { phase, heldFailures, queue, matcher, undoing, ports, edits } = this.start;
+    const { phase, heldFailures, queue, matcher, undoing, ports, codeChanges } = this.start;
     if (this.isAsking) await phase.gate;
-    edits.fit.check();
-    edits.guard?.checkEnd(isHandoff);
-    edits.check();
-    if (this.start.hasMisfit) return this.start.leaveMisfit();
+    codeChanges.changedCalls.check();
+    codeChanges.guard?.checkEnd(isHandoff);
+    codeChanges.check();
+    if (this.start.hasMismatch) return this.start.exitOnMismatch();
 
     this.start.recordDecisions();
     heldFailures.record();
@@ -498,7 +498,7 @@ export class EffectJournal implements StepJournal {
     const { phase, attemptEnd } = this.start;
     if (this.isAsking) await phase.gate;
     this.checkThrow(thrown);
-    if (this.start.hasMisfit) return this.start.leaveMisfit();
+    if (this.start.hasMismatch) return this.start.exitOnMismatch();
 
     this.start.recordDecisions();
     // The next attempt calls again what had failed, even if this one never got the failure.
@@ -508,11 +508,11 @@ export class EffectJournal implements StepJournal {
   }
 
   private checkThrow(thrown: unknown): void {
-    const { edits, attemptEnd } = this.start;
+    const { codeChanges, attemptEnd } = this.start;
     const { error } = toStepFailure(thrown);
     // The failure of a call takes its usual way, because another attempt may succeed.
-    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) edits.checkThrow(error);
-    edits.check();
+    if (!attemptEnd.hasJustFailed || isNonRetryable(thrown)) codeChanges.checkThrow(error);
+    codeChanges.check();
   }
 
   /** Ends the attempt. Returns the numbers of the effects that the next one calls again. */

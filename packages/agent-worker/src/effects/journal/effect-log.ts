@@ -30,7 +30,7 @@ import { recordPaid } from "./paid-call.ts";
 import { prepareRequestRecord } from "./recorded-request.ts";
 
 /** A call's number in the log, recorded or new. */
-export interface Place {
+export interface RecordRef {
   readonly n: number;
   readonly name: string;
   readonly inputDigest: string;
@@ -73,7 +73,7 @@ export class EffectLog {
   }
 
   propose(
-    { n, name, inputDigest }: Place,
+    { n, name, inputDigest }: RecordRef,
     call: EffectCall,
     { sought, shown, draws }: ReadInput,
     more: IntentOrder = {},
@@ -149,7 +149,7 @@ export class EffectLog {
     const { kept, bytes, isApart } =
       more.retry === undefined && more.staysOpen !== true
         ? this.room.take(this.room.addModelOutput(outcome, modelOutput), call?.kind === "listing")
-        : this.room.borrow(outcome);
+        : this.room.takeTemporarily(outcome);
     const sent = prepareRequestRecord(call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();

@@ -20,7 +20,7 @@ import { sha256 } from "../../sha256.ts";
 import type { CodeChanges } from "../replay/changed-code/code-changes.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import { readInput } from "../replay/effect-input.ts";
-import type { EffectLog, Place } from "./effect-log.ts";
+import type { EffectLog, RecordRef } from "./effect-log.ts";
 import type { Phase } from "./phase.ts";
 
 /** What this needs of a StepStart. */
@@ -28,12 +28,12 @@ interface Start {
   readonly dispatch: Dispatch;
   readonly ports: JournalPorts;
   readonly phase: Phase;
-  readonly edits: CodeChanges;
+  readonly codeChanges: CodeChanges;
   readonly log: EffectLog;
   readonly hasLevel9: boolean;
   readonly lastRecordedNumber: number;
-  createPlace(sought: SoughtEffect): Place;
-  leaveMisfit(): Promise<never>;
+  allocateRecord(sought: SoughtEffect): RecordRef;
+  exitOnMismatch(): Promise<never>;
 }
 
 export interface InputStop {
@@ -109,13 +109,13 @@ export class InputNotes {
 
   /** Stops the step, unless an operator has answered such a stop of this version. */
   async stop(stop: InputStop): Promise<"keep" | "redo"> {
-    const { edits } = this.start;
-    const answer = edits.answers.findInputAnswer();
+    const { codeChanges } = this.start;
+    const answer = codeChanges.answers.findInputAnswer();
     if (answer === "redo" || (answer === "keep" && stop.mayKeep)) return answer;
 
-    edits.fit.stopDespiteRedo({ ...stop, isAboutInput: true });
+    codeChanges.changedCalls.stopDespiteRedo({ ...stop, isAboutInput: true });
     this.start.phase.throwIfAborted();
-    return this.start.leaveMisfit();
+    return this.start.exitOnMismatch();
   }
 
   private write(name: string, about: object, value: string): number {
@@ -130,10 +130,10 @@ export class InputNotes {
 
     // A crash may have come between a note's intent and its outcome.
     const open = equal.find(({ outcome }) => outcome === undefined);
-    const place = open ?? this.start.createPlace(input.sought);
+    const ref = open ?? this.start.allocateRecord(input.sought);
     if (open === undefined) this.count++;
-    void log.propose(place, call, input);
-    log.record(place.n, { kind: "returned", value }, 0);
-    return place.n;
+    void log.propose(ref, call, input);
+    log.record(ref.n, { kind: "returned", value }, 0);
+    return ref.n;
   }
 }

@@ -87,13 +87,13 @@ export class OpenWaits {
     if (this.hasCalls) void this.suspendWhenIdle("subagent");
   }
 
-  private async suspendWhenIdle(rank: "question" | "subagent"): Promise<void> {
-    this.activity.noteMove();
-    if (this.watched.has(rank)) return;
-    this.watched.add(rank);
-    await this.activity.untilIdle(rank);
-    this.watched.delete(rank);
-    if ((rank === "question" ? this.questions : this.calls).size === 0) return;
+  private async suspendWhenIdle(reason: "question" | "subagent"): Promise<void> {
+    this.activity.noteActivity();
+    if (this.watched.has(reason)) return;
+    this.watched.add(reason);
+    await this.activity.untilIdle(reason);
+    this.watched.delete(reason);
+    if ((reason === "question" ? this.questions : this.calls).size === 0) return;
     this.isSuspended = true;
     this.suspend();
   }

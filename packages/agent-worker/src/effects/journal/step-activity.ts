@@ -13,8 +13,8 @@
  * person is to say whether a call has happened. The others suspend the step, for a service, for an
  * answer or a sleep, and for a called agent.
  */
-export type Rank = "match" | "write" | "outage" | "unknownOutcome" | "question" | "subagent";
-const RANKS: readonly Rank[] = ["match", "write", "outage", "unknownOutcome", "question", "subagent"];
+export type IdleReason = "match" | "write" | "outage" | "unknownOutcome" | "question" | "subagent";
+const RELEASE_ORDER: readonly IdleReason[] = ["match", "write", "outage", "unknownOutcome", "question", "subagent"];
 /**
  * Iterations of the event loop without a call. By then, pending promises and pipes have done their
  * work.
@@ -31,9 +31,9 @@ export class StepActivity {
   private runningCalls = 0;
   private readonly backoffs = new Set<{ readonly endsAt: number }>();
   private ignoresBackoffs = false;
-  private moves = 0;
+  private activityCount = 0;
   private isWatched = false;
-  private readonly waiting: { readonly rank: Rank; readonly release: () => void }[] = [];
+  private readonly waiting: { readonly reason: IdleReason; readonly release: () => void }[] = [];
   private readonly awaitingNoCalls: (() => void)[] = [];
 
   constructor(isDelivering: () => boolean = () => false) {
@@ -42,7 +42,7 @@ export class StepActivity {
 
   /** A call begins. It ends with `endCall`. */
   beginCall(): void {
-    this.moves++;
+    this.activityCount++;
     this.runningCalls++;
   }
 
@@ -56,14 +56,14 @@ export class StepActivity {
   }
 
   private noteEnd(): void {
-    this.moves++;
+    this.activityCount++;
     if (!this.isBusy) for (const release of this.awaitingNoCalls.splice(0)) release();
   }
 
   /** A call waits for its retry until the promise is settled, at about `endsAt`. */
   duringBackoff<T>(endsAt: number, promise: Promise<T>): Promise<T> {
     const backoff = { endsAt };
-    this.moves++;
+    this.activityCount++;
     this.backoffs.add(backoff);
     return promise.finally(() => {
       this.backoffs.delete(backoff);
@@ -91,8 +91,8 @@ export class StepActivity {
   }
 
   /** The step's code has made a call, whatever its result. */
-  noteMove(): void {
-    this.moves++;
+  noteActivity(): void {
+    this.activityCount++;
   }
 
   /** Resolves when no call is running. */
@@ -104,10 +104,10 @@ export class StepActivity {
    * Resolves when no call is running, no branch has moved for a while, and nothing of an earlier
    * rank waits.
    */
-  untilIdle(rank: Rank): Promise<void> {
-    this.moves++;
+  untilIdle(reason: IdleReason): Promise<void> {
+    this.activityCount++;
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.waiting.push({ rank, release: resolve });
+    this.waiting.push({ reason, release: resolve });
     if (!this.isWatched) void this.releaseWaiters();
     return promise;
   }
@@ -116,24 +116,24 @@ export class StepActivity {
     this.isWatched = true;
     while (this.waiting.length > 0) {
       await this.untilNoCalls();
-      const { moves } = this;
+      const { activityCount } = this;
       for (let i = 0; i < ITERATIONS; i++) await new Promise((resolve) => setImmediate(resolve));
       const next = this.findNextWaiter();
-      if ((next?.rank === "unknownOutcome" || next?.rank === "question") && this.moves === moves)
+      if ((next?.reason === "unknownOutcome" || next?.reason === "question") && this.activityCount === activityCount)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
       // The branch that was released last may have begun a call before `moves` was read.
-      if (this.moves !== moves || this.isBusy || next === undefined) continue;
-      if (next.rank !== "match" && this.isDelivering()) continue;
+      if (this.activityCount !== activityCount || this.isBusy || next === undefined) continue;
+      if (next.reason !== "match" && this.isDelivering()) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
-      this.moves++;
+      this.activityCount++;
       next.release();
     }
     this.isWatched = false;
   }
 
-  private findNextWaiter(): { readonly rank: Rank; readonly release: () => void } | undefined {
-    for (const rank of RANKS) {
-      const found = this.waiting.find((one) => one.rank === rank);
+  private findNextWaiter(): { readonly reason: IdleReason; readonly release: () => void } | undefined {
+    for (const reason of RELEASE_ORDER) {
+      const found = this.waiting.find((one) => one.reason === reason);
       if (found !== undefined) return found;
     }
     return undefined;

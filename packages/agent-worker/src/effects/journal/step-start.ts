@@ -20,7 +20,7 @@ import { ResultQueue } from "../replay/result-queue.ts";
 import { AttemptEnd } from "../retry/attempt-end.ts";
 import { HeldFailures } from "../retry/held-failures.ts";
 import { UndoWork } from "../undo/undo-work.ts";
-import { EffectLog, type Place } from "./effect-log.ts";
+import { EffectLog, type RecordRef } from "./effect-log.ts";
 import { InputNotes } from "./input-notes.ts";
 import { OpenWaits } from "./open-waits.ts";
 import { Phase } from "./phase.ts";
@@ -40,7 +40,7 @@ export class StepStart {
   readonly phase: Phase;
   readonly attemptEnd: AttemptEnd = new AttemptEnd();
   readonly matcher: EffectMatcher;
-  readonly edits: CodeChanges;
+  readonly codeChanges: CodeChanges;
   readonly log: EffectLog;
   readonly queue: ResultQueue;
   readonly delivered: DeliveredResults;
@@ -58,7 +58,7 @@ export class StepStart {
   private lastNumber: number;
   private replayIdle: Promise<void> | undefined;
   /** Set while the step is suspended, and its code stands where a replay would come to stand. */
-  isAtRest = false;
+  isIdleSinceSuspension = false;
 
   constructor(dispatch: Dispatch, ports: JournalPorts, parent?: ParentCall) {
     const { root } = parent ?? {};
@@ -74,9 +74,9 @@ export class StepStart {
     this.delivered = root?.delivered ?? new DeliveredResults(dispatch);
     this.undoing = dispatch.undoes === true ? new UndoWork(dispatch, ports) : undefined;
     this.matcher = new EffectMatcher(records);
-    this.edits = new CodeChanges(dispatch, withoutInputs, this.matcher, ports);
+    this.codeChanges = new CodeChanges(dispatch, withoutInputs, this.matcher, ports);
     this.queue = new ResultQueue(records, () => {
-      this.activity.noteMove();
+      this.activity.noteActivity();
       ports.onResult?.();
     });
     // Once the approved try has a result, no start reaches such a question again.
@@ -107,7 +107,7 @@ export class StepStart {
   }
 
   /** Gives a new call the next number. */
-  createPlace({ name, inputDigest }: SoughtEffect): Place {
+  allocateRecord({ name, inputDigest }: SoughtEffect): RecordRef {
     return { n: ++(this.parent?.root ?? this).lastNumber, name, inputDigest };
   }
 
@@ -126,7 +126,7 @@ export class StepStart {
    */
   recordDecisions(): void {
     this.inputNotes.flush();
-    const { answers, guard } = this.edits;
+    const { answers, guard } = this.codeChanges;
     if (guard === undefined) return;
     guard.dismissAnsweredWrites();
 
@@ -137,22 +137,22 @@ export class StepStart {
       const name = DECISIONS_NOTE;
       const call: EffectCall = { kind: "note", name, input: null, onDoubt: "sameKey" };
       const input = readInput(call, this.ports.begin);
-      const place = this.createPlace(input.sought);
-      void this.log.propose(place, call, input);
-      this.log.record(place.n, createOutcome(call, decisions), 0);
+      const ref = this.allocateRecord(input.sought);
+      void this.log.propose(ref, call, input);
+      this.log.record(ref.n, createOutcome(call, decisions), 0);
     }
   }
 
   /** Frees the worker. The cluster starts the step again when a wait has ended. */
   async suspend(outage?: Outage): Promise<never> {
     if (this.phase.isOver) return never();
-    if (outage === undefined) this.edits.check();
-    if (this.hasMisfit) return this.leaveMisfit();
+    if (outage === undefined) this.codeChanges.check();
+    if (this.hasMismatch) return this.exitOnMismatch();
 
     const wakeInMs = this.activity.getBackoffLeftMs();
     this.recordDecisions();
     this.phase.end("suspended");
-    this.isAtRest = outage === undefined && wakeInMs === undefined;
+    this.isIdleSinceSuspension = outage === undefined && wakeInMs === undefined;
     this.heldFailures.record();
     await this.log.allRecorded;
     this.ports.halt("waits", this.waits.asks, outage, wakeInMs);
@@ -160,22 +160,22 @@ export class StepStart {
   }
 
   /** The code does not fit its records, so it must not go on. */
-  get hasMisfit(): boolean {
-    return this.edits.fit.misfit !== undefined && !this.phase.isAborted;
+  get hasMismatch(): boolean {
+    return this.codeChanges.changedCalls.mismatch !== undefined && !this.phase.isAborted;
   }
 
   /** Once its running calls have ended, the code runs again, or the step stops. */
-  async leaveMisfit(): Promise<never> {
-    const { misfit } = this.edits.fit;
-    if (this.phase.isOver || misfit === undefined) return never();
+  async exitOnMismatch(): Promise<never> {
+    const { mismatch } = this.codeChanges.changedCalls;
+    if (this.phase.isOver || mismatch === undefined) return never();
 
-    if (misfit !== "rerun") this.recordDecisions();
+    if (mismatch !== "rerun") this.recordDecisions();
     this.phase.end("suspended");
     this.heldFailures.record();
     await this.endCalls();
     await this.log.allRecorded;
 
-    if (misfit === "rerun") {
+    if (mismatch === "rerun") {
       // After a write, the code needs a new dispatch. Only progress makes that free, so it can't loop.
       if (this.lastNumber > this.lastRecordedNumber) this.ports.halt("replay");
       else this.ports.halt(this.log.hasWritten ? "again" : "rerun");
@@ -185,7 +185,7 @@ export class StepStart {
     // The step's open questions stay, also those that this code does not reach.
     const { openEffects = [] } = this.dispatch;
     const open = openEffects.filter((one) => one.isOpen && !one.call && !isStop(one));
-    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askOperator(misfit)];
+    const asks = [...open.map(({ n }) => n), ...this.waits.asks, await this.askOperator(mismatch)];
     this.ports.halt("waits", [...new Set(asks)]);
     return never();
   }
@@ -194,14 +194,14 @@ export class StepStart {
   private async askOperator(stop: Stop): Promise<number> {
     const call = toStopQuestion(stop);
     const input = readInput(call, this.ports.begin);
-    const open = this.edits.answers.stops.find(
+    const open = this.codeChanges.answers.stops.find(
       ({ isOpen, like }) => isOpen && like === input.sought.like,
     );
     if (open !== undefined) return open.n;
 
-    const place = this.createPlace(input.sought);
-    await this.log.propose(place, call, input, { more: true, after: 0 });
-    return place.n;
+    const ref = this.allocateRecord(input.sought);
+    await this.log.propose(ref, call, input, { more: true, after: 0 });
+    return ref.n;
   }
 
   /**

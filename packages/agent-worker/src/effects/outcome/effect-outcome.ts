@@ -173,7 +173,7 @@ export class JournalRoom {
   }
 
   /** The same for a failed try, whose outcome the next try replaces. */
-  borrow(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
+  takeTemporarily(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
     const { bytes, count } = this;
     const taken = this.take(outcome);
     this.bytes = bytes;

@@ -10,7 +10,7 @@ import {
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { type EffectCall, getCallKind, type StepJournal } from "../effect-call.ts";
 import { type CallMarks, callMarks, createMarks } from "../journal/call-marks.ts";
-import { within } from "../journal/running-call.ts";
+import { journalOfRunningCall } from "../journal/running-call.ts";
 import { assessRetry } from "../retry/transient-errors.ts";
 import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { classifyAtMostOnce, type Evidence, isAtMostOnce } from "./at-most-once.ts";
@@ -79,7 +79,7 @@ async function tryOnce(
   const run = watch === undefined ? invoke : () => watch.run(invoke);
 
   try {
-    const value = await within.run(journal, () => callMarks.run(marks, run));
+    const value = await journalOfRunningCall.run(journal, () => callMarks.run(marks, run));
     const seen = watch?.close();
     addKeyNotes(ports, seen, marks);
     const hasWritten = judgesRequests && seen !== undefined && seen.requests.length > 0;

@@ -12,7 +12,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
-import { within } from "../journal/running-call.ts";
+import { journalOfRunningCall } from "../journal/running-call.ts";
 import { Exchange, followRequests, nextLogicalTime, type Target } from "./http-exchanges.ts";
 
 const REPORT_MS = 2_000;
@@ -70,7 +70,7 @@ export class RequestWatch {
     const watch = watches.getStore();
     if (watch?.isOpen) return watch.add(new Exchange(target, watch.keys));
     // Triad's own calls, such as those of models, have no watch.
-    if (watch === undefined && within.getStore() !== undefined) return undefined;
+    if (watch === undefined && journalOfRunningCall.getStore() !== undefined) return undefined;
     const write = new Exchange(target, []);
     return write.isWrite ? addUnattributed(write) : undefined;
   }

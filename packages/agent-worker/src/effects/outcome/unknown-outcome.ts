@@ -69,13 +69,13 @@ export function isOutcomeUnknown({ certain }: Pick<EffectCall, "certain">, error
 export function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt, isWatchDoubt } = entry;
   // Records before level 3 don't store their doubt.
-  const isVoid =
+  const didNotHappen =
     again === true &&
     doubt !== true &&
     isWatchDoubt !== true &&
     outcome.kind === "threw" &&
     !mayHaveHappened(recordToError(outcome.error));
-  return isVoid ? { ...entry, isVoid } : entry;
+  return didNotHappen ? { ...entry, didNotHappen } : entry;
 }
 
 export function mayHaveHappened(thrown: unknown): boolean {

@@ -4,9 +4,9 @@
  */
 import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
-import { type SoughtEffect, settledLike } from "../../core/index.ts";
+import { type SoughtEffect, addRepeatMark } from "../../core/index.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
-import { likenessOf } from "./changed-input/fingerprint.ts";
+import { createFingerprint } from "./changed-input/fingerprint.ts";
 import type { StepBegin } from "./changed-input/volatile-values.ts";
 import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
@@ -37,7 +37,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
     sought: {
       name,
       ...digests,
-      like: likenessOf(call, value, begin),
+      like: createFingerprint(call, value, begin),
       isWorded: words !== undefined || parts !== undefined,
       ...asks,
     },
@@ -52,8 +52,8 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
 }
 
 /** For a call that may be a recorded one with another input. */
-export function markSettled(input: ReadInput): ReadInput {
-  return { ...input, sought: { ...input.sought, like: settledLike(input.sought.like) } };
+export function markPossibleRepeat(input: ReadInput): ReadInput {
+  return { ...input, sought: { ...input.sought, like: addRepeatMark(input.sought.like) } };
 }
 
 /** Cuts a text to a number of bytes, without splitting a character. */

@@ -5,7 +5,7 @@
 import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/index.ts";
 
 /** How long a result waits for calls that once came before it. */
-const MOMENT_MS = 100;
+const LATE_CALL_MS = 100;
 
 interface Waiting extends DueResult {
   /** A stored result is loaded before it is delivered. */
@@ -37,7 +37,7 @@ export class ResultQueue {
 
   /** This start has reached a recorded call. */
   noteReached(n: number): void {
-    this.order.made(n);
+    this.order.noteReached(n);
     this.wake();
   }
 
@@ -105,12 +105,12 @@ export class ResultQueue {
       const next = this.order.next(this.waiting) as Waiting | undefined;
       if (next?.isReady === true) {
         this.waiting.shift();
-        this.order.told(next.n);
+        this.order.noteDelivered(next.n);
         this.onDelivery();
         this.prepareEnd();
         next.deliver();
       } else if (this.waiting.length > 0 && !(await this.awaitChange(next === undefined)))
-        this.order.leaveOut();
+        this.order.stopWaitingForCalls();
     }
     this.isRunning = false;
   }
@@ -118,7 +118,7 @@ export class ResultQueue {
   /** Waits until something changes. Returns false if nothing has, for a moment. */
   private async awaitChange(isLimited: boolean): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
-    const timer = isLimited ? setTimeout(() => resolve(false), MOMENT_MS) : undefined;
+    const timer = isLimited ? setTimeout(() => resolve(false), LATE_CALL_MS) : undefined;
     this.wake = () => resolve(true);
     const hasChanged = await promise;
     clearTimeout(timer);

@@ -203,7 +203,7 @@ export class UndoWork {
       return null;
     };
     const defaultRetries = { of: "undo", callKey } as const;
-    const undone = run({ ...effect, place: call.place, defaultRetries }, undoOnce);
+    const undone = run({ ...effect, acquireSlot: call.acquireSlot, defaultRetries }, undoOnce);
     const problem = await awaitProblem(undone, false);
     if (problem !== undefined) this.retryable.add(record.n);
     if (delivered === undefined)

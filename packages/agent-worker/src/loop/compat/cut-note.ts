@@ -23,8 +23,8 @@ export function omitCutNoteFromCall(call: EffectCall): EffectCall | undefined {
     return undefined;
   }
   const prompt = asked.prompt.replace(NOTE_IN_TEMPLATE, "");
-  const lasting = { ...Object(first?.lasting), prompt };
-  // Only the author's own key is lasting. The default one follows from the prompt.
-  const value = { ...asked, prompt, key: lasting.key ?? hash("sha256", prompt, "hex") };
-  return { ...call, parts: [{ ...first, value, lasting }, ...rounds] };
+  const stableInput = { ...Object(first?.stableInput), prompt };
+  // Only the author's own key is stable. The default one follows from the prompt.
+  const value = { ...asked, prompt, key: stableInput.key ?? hash("sha256", prompt, "hex") };
+  return { ...call, parts: [{ ...first, value, stableInput }, ...rounds] };
 }

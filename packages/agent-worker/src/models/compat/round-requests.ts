@@ -58,7 +58,7 @@ export class RoundRequests {
     this.allSpecs = toToolSpecs(options.tools ?? {});
     this.tokensMax = options.promptTokens ?? ports.contextTokens;
     const value = this.buildInput([], false);
-    this.parts = [{ value, lasting: this.omitDefaultKey(value), words: this.words }];
+    this.parts = [{ value, stableInput: this.omitDefaultKey(value), words: this.words }];
   }
 
   private get specs(): readonly ToolSpec[] {
@@ -140,7 +140,7 @@ export class RoundRequests {
   /** As levels 0 to 2 identify a call. It must never change. */
   private asWhole(
     toolsOver: boolean,
-  ): Pick<EffectCall, "input" | "lasting" | "words" | "messages"> {
+  ): Pick<EffectCall, "input" | "stableInput" | "words" | "messages"> {
     const { system, prompt, messages } = this.asked;
     this.identifyingTokens ??= Math.max(
       0,
@@ -152,7 +152,7 @@ export class RoundRequests {
     );
     return {
       input,
-      lasting: this.omitDefaultKey(input),
+      stableInput: this.omitDefaultKey(input),
       words: this.words,
       ...(messages === undefined ? {} : { messages: [system, messages] }),
     };
@@ -175,8 +175,8 @@ export class RoundRequests {
   }
 
   /** The default key is a hash of the prompt, and changes with every time or date in it. */
-  private omitDefaultKey({ key, ...lasting }: { readonly key: string }): object {
-    return this.options.key === undefined ? lasting : { ...lasting, key };
+  private omitDefaultKey({ key, ...stableInput }: { readonly key: string }): object {
+    return this.options.key === undefined ? stableInput : { ...stableInput, key };
   }
 
   private buildToolFields<T>(

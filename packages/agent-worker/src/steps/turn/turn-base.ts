@@ -370,7 +370,7 @@ export abstract class TurnBase {
     const problem = isTimeLimit(timeoutMs) ? findRetryProblem(options) : BAD_TIME_LIMIT;
     if (problem !== undefined)
       throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" has ${problem}`);
-    const place =
+    const acquireSlot =
       limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
     const call: EffectCall = {
       kind: "effect",
@@ -379,7 +379,7 @@ export abstract class TurnBase {
       onDoubt,
       certain,
       undo,
-      place,
+      acquireSlot,
       readOnly,
       timeoutMs,
       retry,

@@ -7,7 +7,7 @@ import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protoco
 import type { FileContent } from "../../authoring/file-types.ts";
 import { addOrReplaceFile, callMarks } from "../../effects/journal/call-marks.ts";
 import type { EffectJournal } from "../../effects/journal/effect-journal.ts";
-import { within } from "../../effects/journal/running-call.ts";
+import { journalOfRunningCall } from "../../effects/journal/running-call.ts";
 import { orderFileFields } from "../event-order.ts";
 import type { StepFiles } from "../step-files.ts";
 
@@ -28,7 +28,7 @@ export async function makeFile(
   const { dispatch, effects } = ports;
   const write = (): Promise<FileView> => storeFile(content, name, attach, ports);
   // Within a tool, the tool's own result is recorded.
-  if (within.getStore() === effects) return write();
+  if (journalOfRunningCall.getStore() === effects) return write();
   const note = { kind: "note", onDoubt: "sameKey" } as const;
   const file = (await effects.run({ ...note, name: NAME, input: { name } }, write)) as FileView;
   if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashContent(content)))

@@ -4,7 +4,7 @@ import type { Recalled, RecallOptions } from "../../authoring/file-types.ts";
 import type { ByVectors } from "../../authoring/routing/vector-types.ts";
 import type { StepJournal } from "../../effects/effect-call.ts";
 import { markPrivate } from "../../effects/journal/call-marks.ts";
-import { within } from "../../effects/journal/running-call.ts";
+import { journalOfRunningCall } from "../../effects/journal/running-call.ts";
 import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
@@ -72,7 +72,7 @@ async function recallOfUser(
   const effects = ports.effects();
   // Within a tool, the tool's own result is recorded.
   const places =
-    within.getStore() === effects
+    journalOfRunningCall.getStore() === effects
       ? search()
       : effects.run(
           { kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" },

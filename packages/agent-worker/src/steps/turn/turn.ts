@@ -344,7 +344,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
         const emit = (): void => surroundings.emit(dispatch.fence, ...piece);
         const journal = this.effectsOfPast;
         if (journal === undefined) emit();
-        else journal.whenFitting(emit);
+        else journal.whenConfirmed(emit);
       },
     });
     return this.liveMade;

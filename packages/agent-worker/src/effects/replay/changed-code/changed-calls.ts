@@ -17,15 +17,15 @@ import {
   type EffectMatcher,
   findReworded,
   isIdentified,
-  isSettled,
+  isPossibleRepeat,
   listIdentities,
   type RecordedEffect,
 } from "../../../core/effects/effect-matcher.ts";
 import type { EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
-import type { GivenResults } from "./result-positions.ts";
+import type { ResultPositions } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import { follows, isUsable, type RecordedPast } from "./recorded-history.ts";
+import { follows, isUsable, type RecordedHistory } from "./recorded-history.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 /** What earlier runs of this start have shown. It only grows, so the runs come to an end. */
@@ -34,7 +34,7 @@ export interface Findings {
   readonly owned: Set<number>;
   /** The names of the effects that had borrowed such a record. They are added, and not renamed. */
   readonly addedEffects: Set<string>;
-  hasLoanFailed: boolean;
+  hasTentativeMatchFailed: boolean;
   /** See recorded-draws.ts. */
   drawsEarly: boolean;
   /** A record whose random values go to an added call. */
@@ -43,9 +43,9 @@ export interface Findings {
   dryRun: "none" | "begun" | "returned";
 }
 
-interface FitParts {
-  readonly past: RecordedPast;
-  readonly given: GivenResults;
+interface ChangedCallsParts {
+  readonly history: RecordedHistory;
+  readonly positions: ResultPositions;
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
   readonly answers: OperatorAnswers;
@@ -56,14 +56,14 @@ interface FitParts {
   readonly knowsReads: boolean;
 }
 
-interface Loan {
+interface TentativeMatch {
   readonly recorded: RecordedEffect;
   readonly current: CurrentCall;
   /** Why it holds (E3). Without a reason, it only shows whether a later call owns the record. */
-  readonly holds: "reworded" | "kept" | undefined;
+  readonly acceptedAs: "reworded" | "kept" | undefined;
 }
 
-interface Rival {
+interface Replacement {
   readonly current: CurrentCall;
   /** Its own number, if an earlier start has made it. */
   readonly n: number;
@@ -79,30 +79,30 @@ const describeReplaced = ({ name }: RecordedEffect): string =>
 const describeSkipped = ({ name }: RecordedEffect): string =>
   `it skips a recorded "${name}", and another call of that name is new or changed`;
 
-export class PastFit {
+export class ChangedCalls {
   /** Once this is set, the start makes no further call. */
-  misfit: "rerun" | Stop | undefined;
-  private readonly parts: FitParts;
+  mismatch: "rerun" | Stop | undefined;
+  private readonly parts: ChangedCallsParts;
   /** Those that `check` has not confirmed yet. */
-  private loans: Loan[] = [];
-  private readonly lentByIdentity = new Map<string, Loan>();
+  private tentativeMatches: TentativeMatch[] = [];
+  private readonly tentativeByIdentity = new Map<string, TentativeMatch>();
   /** By the free record that the call may have replaced. */
-  private readonly rivals = new Map<RecordedEffect, Rival>();
+  private readonly replacements = new Map<RecordedEffect, Replacement>();
 
-  constructor(parts: FitParts) {
+  constructor(parts: ChangedCallsParts) {
     this.parts = parts;
   }
 
   /** The code may hold a result that is not its own. */
-  get hasLoans(): boolean {
-    return this.loans.length > 0;
+  get hasTentativeMatches(): boolean {
+    return this.tentativeMatches.length > 0;
   }
 
   /** The matcher still finds the records that can't be borrowed by their words. */
-  mayGuess(record: RecordedEffect): boolean {
-    const { past, answers } = this.parts;
+  mayMatchByWords(record: RecordedEffect): boolean {
+    const { history, answers } = this.parts;
     const isCovered =
-      WORDED.has(record.kind) && record.after !== undefined && past.isOfOtherCode(record);
+      WORDED.has(record.kind) && record.after !== undefined && history.isOfOtherCode(record);
     if (!isCovered || !isUsable(record)) return true;
 
     // After "redo" nothing is borrowed, but a reworded call still keeps its result.
@@ -117,31 +117,31 @@ export class PastFit {
     }
     if (this.reclaim(current)) return found;
 
-    const borrowed = this.borrow(current);
-    if (borrowed !== undefined) return borrowed;
+    const tentativeRecord = this.matchTentatively(current);
+    if (tentativeRecord !== undefined) return tentativeRecord;
 
     this.checkRepair(current);
-    const isRival = this.addRival(current, NEW);
+    const mayReplace = this.addReplacement(current, NEW);
     // Its record is then marked, so that later starts know it as a rival too.
-    return isRival && current.call.kind === "model" ? "unsure" : found;
+    return mayReplace && current.call.kind === "model" ? "unsure" : found;
   }
 
   /** Call this before anything new is called, and before the start ends (E1, E4). */
   check(next?: EffectCall): void {
-    if (this.hasLoans) this.checkLoans();
+    if (this.hasTentativeMatches) this.checkTentativeMatches();
 
     const isHarmless = next?.kind === "model" || next?.readOnly === true;
     if (!isHarmless) {
-      for (const [recorded, { current, blocksActions }] of this.rivals) {
-        if (!blocksActions || !this.parts.past.isFree(recorded)) continue;
-        this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current });
+      for (const [recorded, { current, blocksActions }] of this.replacements) {
+        if (!blocksActions || !this.parts.history.isFree(recorded)) continue;
+        this.rerunOrStop({ reason: describeReplaced(recorded), recorded, current });
       }
     }
-    if (this.misfit !== undefined) return;
+    if (this.mismatch !== undefined) return;
 
-    for (const { holds, current, recorded } of this.loans)
-      if (holds === "kept") this.parts.answers.keep(current, recorded);
-    this.loans = [];
+    for (const { acceptedAs, current, recorded } of this.tentativeMatches)
+      if (acceptedAs === "kept") this.parts.answers.keep(current, recorded);
+    this.tentativeMatches = [];
   }
 
   stop(stop: Stop): void {
@@ -150,111 +150,111 @@ export class PastFit {
 
   /** For a stop that a "redo" of another call must not cover. */
   stopDespiteRedo(stop: Stop): void {
-    if (!this.parts.isUndoing) this.misfit ??= stop;
+    if (!this.parts.isUndoing) this.mismatch ??= stop;
   }
 
   /** An operator has decided about this call, so it replaces no record. */
-  removeRival(call: EffectCall): void {
-    for (const [recorded, { current }] of this.rivals)
-      if (current.call === call) this.rivals.delete(recorded);
+  removeReplacement(call: EffectCall): void {
+    for (const [recorded, { current }] of this.replacements)
+      if (current.call === call) this.replacements.delete(recorded);
   }
 
   rerun(): void {
-    this.misfit ??= "rerun";
+    this.mismatch ??= "rerun";
   }
 
   /** A wrong loan may be the cause, so the code first runs without loans (E2). */
-  giveBackOrStop(stop: Stop): void {
-    if (this.parts.isUndoing || this.misfit !== undefined) return;
-    if (!this.hasLoans) {
+  rerunOrStop(stop: Stop): void {
+    if (this.parts.isUndoing || this.mismatch !== undefined) return;
+    if (!this.hasTentativeMatches) {
       this.stop(stop);
       return;
     }
 
-    this.parts.findings.hasLoanFailed = true;
+    this.parts.findings.hasTentativeMatchFailed = true;
     this.rerun();
   }
 
   private noteOwnRecord(current: CurrentCall, record: RecordedEffect): void {
-    const { past, answers } = this.parts;
-    this.rivals.delete(record);
-    for (const [recorded, rival] of this.rivals) {
-      const hasUsedOldValue = record.n < rival.n && follows(record, recorded);
-      if (!hasUsedOldValue || !past.isFree(recorded)) continue;
-      this.giveBackOrStop({ reason: describeReplaced(recorded), recorded, current: rival.current });
+    const { history, answers } = this.parts;
+    this.replacements.delete(record);
+    for (const [recorded, replacement] of this.replacements) {
+      const hasUsedOldValue = record.n < replacement.n && follows(record, recorded);
+      if (!hasUsedOldValue || !history.isFree(recorded)) continue;
+      this.rerunOrStop({ reason: describeReplaced(recorded), recorded, current: replacement.current });
     }
 
-    const wasRival = isSettled(record.like) && record.kind === "model";
-    if (wasRival && !answers.listRedos().some((n) => n < record.n))
-      this.addRival(current, record.n);
-    past.noteReached(record);
+    const wasReplacement = isPossibleRepeat(record.like) && record.kind === "model";
+    if (wasReplacement && !answers.listRedos().some((n) => n < record.n))
+      this.addReplacement(current, record.n);
+    history.noteReached(record);
   }
 
   /** The loan of the call's own record to another call. */
-  findLoan({ input }: CurrentCall): Loan | undefined {
-    if (!this.hasLoans) return undefined;
-    return listIdentities(input.sought).flatMap((one) => this.lentByIdentity.get(one) ?? [])[0];
+  findTentativeMatch({ input }: CurrentCall): TentativeMatch | undefined {
+    if (!this.hasTentativeMatches) return undefined;
+    return listIdentities(input.sought).flatMap((one) => this.tentativeByIdentity.get(one) ?? [])[0];
   }
 
   /** Returns whether the call's own record is lent (E2). */
   private reclaim(current: CurrentCall): boolean {
-    const lent = this.findLoan(current);
-    if (lent === undefined) return false;
+    const taken = this.findTentativeMatch(current);
+    if (taken === undefined) return false;
 
     const { owned, addedEffects } = this.parts.findings;
-    const { name } = lent.current.call;
-    owned.add(lent.recorded.n);
-    if (name !== lent.recorded.name) addedEffects.add(name);
-    this.misfit = "rerun";
+    const { name } = taken.current.call;
+    owned.add(taken.recorded.n);
+    if (name !== taken.recorded.name) addedEffects.add(name);
+    this.mismatch = "rerun";
     return true;
   }
 
   /** Follows E1 and E3. */
-  private borrow(current: CurrentCall): RecordedEffect | undefined {
-    const { past, matcher, findings, answers } = this.parts;
+  private matchTentatively(current: CurrentCall): RecordedEffect | undefined {
+    const { history, matcher, findings, answers } = this.parts;
     const { call, input } = current;
     const isQuestion = call.kind === "question";
     // A "keep" for another call must not give a question the answer to another text.
     const isKept = answers.covers("keep", current) || (!isQuestion && answers.has("keep"));
-    if (findings.hasLoanFailed || call.isExact || (answers.has("redo") && !isKept))
+    if (findings.hasTentativeMatchFailed || call.isExact || (answers.has("redo") && !isKept))
       return undefined;
 
     if (call.kind === "effect" && findings.addedEffects.has(call.name)) return undefined;
 
     const here = this.listHere(current, input.sought.isWorded ? ALL : 1);
-    const edited = here.filter((record) => past.isOfOtherCode(record));
+    const edited = here.filter((record) => history.isOfOtherCode(record));
     const reworded = call.signal === undefined ? findReworded(edited, input.sought) : undefined;
     const recorded = reworded ?? here[0];
     if (recorded === undefined) return undefined;
 
     // Another question is simply asked, unless the step has used the old answer.
-    if (isQuestion && !past.isFollowed(recorded)) return undefined;
+    if (isQuestion && !history.isFollowed(recorded)) return undefined;
 
-    const holds = isKept ? "kept" : reworded && "reworded";
-    const loan: Loan = { recorded, current, holds };
-    this.loans.push(loan);
-    for (const identity of listIdentities(recorded)) this.lentByIdentity.set(identity, loan);
+    const acceptedAs = isKept ? "kept" : reworded && "reworded";
+    const tentative: TentativeMatch = { recorded, current, acceptedAs };
+    this.tentativeMatches.push(tentative);
+    for (const identity of listIdentities(recorded)) this.tentativeByIdentity.set(identity, tentative);
     return matcher.claim(recorded);
   }
 
-  private checkLoans(): void {
-    const { past, answers } = this.parts;
+  private checkTentativeMatches(): void {
+    const { history, answers } = this.parts;
     // An operator has seen and accepted the others.
-    const loans = this.loans.filter(({ current }) => !answers.covers("keep", current));
-    const toStop = ({ recorded, current }: Loan): Stop => ({
+    const tentativeMatches = this.tentativeMatches.filter(({ current }) => !answers.covers("keep", current));
+    const toStop = ({ recorded, current }: TentativeMatch): Stop => ({
       reason: describeReplaced(recorded),
       recorded,
       current,
     });
 
-    const unproven = loans.find(({ recorded }) => past.hasUnreachedFollowers(recorded));
-    if (unproven) this.giveBackOrStop(toStop(unproven));
+    const unproven = tentativeMatches.find(({ recorded }) => history.hasUnreachedFollowers(recorded));
+    if (unproven) this.rerunOrStop(toStop(unproven));
 
-    const changed = loans.find(({ holds }) => holds === undefined);
+    const changed = tentativeMatches.find(({ acceptedAs }) => acceptedAs === undefined);
     if (changed) this.stop({ ...toStop(changed), mayKeep: true });
     if (answers.has("keep")) return;
 
-    const byName = new Map(loans.map(({ current }) => [current.call.name, current]));
+    const byName = new Map(tentativeMatches.map(({ current }) => [current.call.name, current]));
     for (const current of byName.values()) {
       const recorded = this.findSkipped(current.call);
       if (recorded)
@@ -264,12 +264,12 @@ export class PastFit {
 
   /** A model is asked to repair an answer that the old code has accepted and used. */
   private checkRepair(current: CurrentCall): void {
-    const { past, given } = this.parts;
-    const recorded = past.get(given.findPrevious(current.position));
+    const { history, positions } = this.parts;
+    const recorded = history.get(positions.findPrevious(current.position));
     if (!current.call.isRepair || recorded === undefined) return;
-    if (!past.isOfOtherCode(recorded) || !past.hasUnreachedFollowers(recorded)) return;
+    if (!history.isOfOtherCode(recorded) || !history.hasUnreachedFollowers(recorded)) return;
 
-    this.giveBackOrStop({
+    this.rerunOrStop({
       reason: "a recorded answer no longer fits its `schema` or `check`",
       recorded,
       current,
@@ -277,19 +277,19 @@ export class PastFit {
   }
 
   /** Returns whether the call may replace a recorded one. */
-  private addRival(current: CurrentCall, n: number): boolean {
-    const { past, given } = this.parts;
+  private addReplacement(current: CurrentCall, n: number): boolean {
+    const { history, positions } = this.parts;
     const { call, position } = current;
-    const ahead = past.findAhead();
+    const ahead = history.findAhead();
     if (ahead === undefined) return false;
 
     const isAction = call.kind === "effect" && call.readOnly !== true;
     const candidates = isAction ? this.listHere(current, ALL) : this.listCandidates(call);
-    const used = candidates.filter((record) => record.n < n && past.isFollowed(record));
+    const used = candidates.filter((record) => record.n < n && history.isFollowed(record));
     for (const record of used) {
-      const isHere = given.isAtPlace(record, position);
+      const isHere = positions.isAtPosition(record, position);
       if (!isHere && record.name !== call.name) continue;
-      this.rivals.set(record, { current, n, blocksActions: isHere && call.kind !== "effect" });
+      this.replacements.set(record, { current, n, blocksActions: isHere && call.kind !== "effect" });
     }
 
     // The call may also have been moved to a later place of the past.
@@ -300,52 +300,52 @@ export class PastFit {
   }
 
   private findSkipped(call: EffectCall): RecordedEffect | undefined {
-    const { past } = this.parts;
-    for (const record of past.listFree(call.kind)) {
+    const { history } = this.parts;
+    for (const record of history.listFree(call.kind)) {
       const mayBeSame = record.name === call.name && !hasOtherId(record, call);
-      if (mayBeSame && past.isOfOtherCode(record) && past.isPassed(record)) return record;
+      if (mayBeSame && history.isOfOtherCode(record) && history.isPassed(record)) return record;
     }
     return undefined;
   }
 
   private listCandidates(call: EffectCall): readonly RecordedEffect[] {
-    return [...this.parts.past.listFree(call.kind)].filter((record) => this.mayBe(record, call));
+    return [...this.parts.history.listFree(call.kind)].filter((record) => this.mayBe(record, call));
   }
 
   /** The candidates at the call's place. It reads no record of a later place. */
   private listHere({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
-    const { past, given } = this.parts;
+    const { history, positions } = this.parts;
     const here: RecordedEffect[] = [];
-    if (past.findAhead() === undefined) return here;
+    if (history.findAhead() === undefined) return here;
 
-    for (const record of past.listFree(call.kind)) {
-      if (here.length === countMax || (record.after ?? 0) > given.replayedSeqMax) break;
-      if (this.mayBe(record, call) && given.isAtPlace(record, position)) here.push(record);
+    for (const record of history.listFree(call.kind)) {
+      if (here.length === countMax || (record.after ?? 0) > positions.replayedSeqMax) break;
+      if (this.mayBe(record, call) && positions.isAtPosition(record, position)) here.push(record);
     }
     return here;
   }
 
   /** Whether the call may be this free record, in a changed form. */
   private mayBe(record: RecordedEffect, call: EffectCall): boolean {
-    const { past, findings } = this.parts;
-    const isTaken = findings.owned.has(record.n) || past.isPassed(record);
+    const { history, findings } = this.parts;
+    const isTaken = findings.owned.has(record.n) || history.isPassed(record);
     return !isTaken && isUsable(record) && this.isGuarded(record, call);
   }
 
   /** Follows E5. write-guard.ts handles a write with another input. */
   private isGuarded(record: RecordedEffect, call: EffectCall): boolean {
-    const { past, isStrict, knowsReads } = this.parts;
+    const { history, isStrict, knowsReads } = this.parts;
     const isSameName = record.name === call.name;
     if (isSameName && hasOtherId(record, call)) return false;
-    if (call.signal !== undefined) return isSameName && (isStrict || past.isEdited);
+    if (call.signal !== undefined) return isSameName && (isStrict || history.isEdited);
 
-    const isStrictlyGuarded = isStrict && past.isFollowedByWait(record);
+    const isStrictlyGuarded = isStrict && history.isFollowedByWait(record);
     if (call.kind === "effect") {
       if (isSameName) return isStrictlyGuarded && call.readOnly === true;
       const isReadForWrite = knowsReads && call.readOnly === true && record.readOnly !== true;
-      return isStrictlyGuarded && past.isEdited && !isReadForWrite;
+      return isStrictlyGuarded && history.isEdited && !isReadForWrite;
     }
-    return isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || past.isOfOtherCode(record));
+    return isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record));
   }
 }
 

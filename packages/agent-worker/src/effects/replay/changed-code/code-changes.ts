@@ -8,7 +8,7 @@ import type { Dispatch, TaskError } from "@triad/protocol";
 import {
   compareVersion,
   hasSameInput,
-  isSettled,
+  isPossibleRepeat,
   type RecordedEffect,
 } from "../../../core/effects/effect-matcher.ts";
 import type { EffectMatcher } from "../../../core/index.ts";
@@ -17,11 +17,11 @@ import type { EffectCall, JournalPorts } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
 import type { ReadInput } from "../effect-input.ts";
-import { GivenResults } from "./result-positions.ts";
+import { ResultPositions } from "./result-positions.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
-import { type Findings, PastFit } from "./changed-calls.ts";
+import { type Findings, ChangedCalls } from "./changed-calls.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
-import { isUsable, RecordedPast } from "./recorded-history.ts";
+import { isUsable, RecordedHistory } from "./recorded-history.ts";
 import { ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";
@@ -41,13 +41,13 @@ const READ_ONLY_LEVEL = 9;
 const keptByStart = new WeakMap<Dispatch, { findings: Findings; answers: OperatorAnswers }>();
 
 export class CodeChanges {
-  readonly given: GivenResults = new GivenResults();
-  readonly fit: PastFit;
+  readonly positions: ResultPositions = new ResultPositions();
+  readonly changedCalls: ChangedCalls;
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
   /** Undefined if all records are of this version, or if the step never stops. */
   readonly guard: WriteGuard | undefined;
-  private readonly past: RecordedPast;
+  private readonly history: RecordedHistory;
   private readonly matcher: EffectMatcher;
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
@@ -83,10 +83,10 @@ export class CodeChanges {
     const isUndoing = dispatch.undoes === true;
     const isStrict = ports.stops === "strict" && !isRetry && !isUndoing;
     const knowsReads = (dispatch.level ?? 0) >= READ_ONLY_LEVEL;
-    const past = new RecordedPast(this.mayStop ? records : [], matcher, version);
-    const { given } = this;
-    const parts = { past, given, matcher, findings, answers };
-    const fit = new PastFit({ ...parts, isStrict, isUndoing, knowsReads });
+    const history = new RecordedHistory(this.mayStop ? records : [], matcher, version);
+    const { positions } = this;
+    const parts = { history, positions, matcher, findings, answers };
+    const changedCalls = new ChangedCalls({ ...parts, isStrict, isUndoing, knowsReads });
     const progress = new ReplayProgress(records, {
       dispatch,
       matcher,
@@ -94,27 +94,27 @@ export class CodeChanges {
       isDismissed: (record) => answers.isDismissed(record),
       hasReadAttempt: () => ports.hasReadAttempt?.() === true,
     });
-    this.past = past;
-    this.fit = fit;
+    this.history = history;
+    this.changedCalls = changedCalls;
     this.progress = progress;
     const Guard = ports.defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
-    this.guard = past.isEdited && !isUndoing ? new Guard({ ...parts, fit, progress }) : undefined;
-    this.draws = new RecordedDraws(records, { past, given, findings, fit });
-    this.held = past.isEdited ? [] : undefined;
+    this.guard = history.isEdited && !isUndoing ? new Guard({ ...parts, changedCalls, progress }) : undefined;
+    this.draws = new RecordedDraws(records, { history, positions, findings, changedCalls });
+    this.held = history.isEdited ? [] : undefined;
   }
 
   /** Call this at once when the code makes a call. */
   readOrigin(): CallOrigin {
     const { isBeforeSuspension } = this.progress;
-    return { position: this.given.position, drawn: this.draws.takeDrawn(), isBeforeSuspension };
+    return { position: this.positions.position, drawn: this.draws.takeDrawn(), isBeforeSuspension };
   }
 
-  mayGuess(record: RecordedEffect): boolean {
+  mayMatchByWords(record: RecordedEffect): boolean {
     if (!this.mayStop || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
-    const isRepeatedQuestion = isSettled(record.like) && record.question !== undefined;
+    const isRepeatedQuestion = isPossibleRepeat(record.like) && record.question !== undefined;
     if (isRepeatedQuestion && this.answers.listRedos().some((n) => n > record.n)) return false;
-    return this.fit.mayGuess(record);
+    return this.changedCalls.mayMatchByWords(record);
   }
 
   /** Returns the record that counts for a call, and its input with the new random values. */
@@ -129,9 +129,9 @@ export class CodeChanges {
     if (this.guard?.isInDryRun === true) return { match: found, input };
     if (typeof matched !== "string") this.checkQuestion(current, matched);
 
-    const match = this.fit.review(current, found);
-    const lent = typeof found === "string" && match === found && this.fit.findLoan(current);
-    if (lent) this.draws.noteReclaimed(lent.recorded, drawn);
+    const match = this.changedCalls.review(current, found);
+    const taken = typeof found === "string" && match === found && this.changedCalls.findTentativeMatch(current);
+    if (taken) this.draws.noteReclaimed(taken.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
 
     const isMade = typeof match === "string" || !isUsable(match);
@@ -145,8 +145,8 @@ export class CodeChanges {
 
   /** Call this before anything new is called, and before the start ends. */
   check(next?: EffectCall): void {
-    this.fit.check(next);
-    if (this.fit.misfit !== undefined || this.held === undefined) return;
+    this.changedCalls.check(next);
+    if (this.changedCalls.mismatch !== undefined || this.held === undefined) return;
 
     const { held } = this;
     this.held = undefined;
@@ -159,19 +159,19 @@ export class CodeChanges {
     if (recorded === undefined) return;
 
     const reason = `it throws before the end of its recorded calls: ${error.message}`;
-    this.fit.giveBackOrStop({ reason, recorded, end: error });
+    this.changedCalls.rerunOrStop({ reason, recorded, end: error });
   }
 
   /** Shows something to readers, but not while it may come from another call's result. */
-  whenFitting(show: () => void): void {
-    if (this.fit.hasLoans || this.fit.misfit !== undefined) this.held ??= [];
+  whenConfirmed(show: () => void): void {
+    if (this.changedCalls.hasTentativeMatches || this.changedCalls.mismatch !== undefined) this.held ??= [];
     if (this.held === undefined) show();
     else this.held.push(show);
   }
 
   /** The record that an operator's "keep" has given to this call. */
   private claimKept(current: CurrentCall): RecordedEffect | undefined {
-    const kept = this.answers.listKept(current).flatMap((n) => this.past.get(n) ?? []);
+    const kept = this.answers.listKept(current).flatMap((n) => this.history.get(n) ?? []);
     const record = kept.find((one) => this.matcher.isFree(one));
     return record && this.matcher.claim(record);
   }
@@ -183,12 +183,12 @@ export class CodeChanges {
       call.words !== undefined &&
       call.question !== undefined &&
       call.id === undefined &&
-      isSettled(recorded.like);
+      isPossibleRepeat(recorded.like);
     if (!this.mayStop || !isRepeat || hasSameInput(recorded, input.sought)) return;
     if (this.answers.covers("keep", current)) return;
 
     const reason = "its question differs in each replay, so the answer was given to another text";
-    this.fit.stopDespiteRedo({ reason, recorded, current, mayKeep: true });
+    this.changedCalls.stopDespiteRedo({ reason, recorded, current, mayKeep: true });
   }
 }
 
@@ -196,7 +196,7 @@ function createFindings(): Findings {
   return {
     owned: new Set(),
     addedEffects: new Set(),
-    hasLoanFailed: false,
+    hasTentativeMatchFailed: false,
     drawsEarly: false,
     dryRun: "none",
   };

@@ -14,9 +14,9 @@ import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
 import type { RecordedEffect } from "../../../core/index.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
-import type { GivenResults } from "./result-positions.ts";
-import type { Findings, PastFit } from "./changed-calls.ts";
-import type { RecordedPast } from "./recorded-history.ts";
+import type { ResultPositions } from "./result-positions.ts";
+import type { Findings, ChangedCalls } from "./changed-calls.ts";
+import type { RecordedHistory } from "./recorded-history.ts";
 
 /** Two for each effect that a step may make. The dispatch of a replay must hold them all. */
 const STEP_RUNS_MAX = 20_000;
@@ -34,9 +34,9 @@ export interface Drawn {
 }
 
 interface DrawParts {
-  readonly past: RecordedPast;
-  readonly given: GivenResults;
-  readonly fit: PastFit;
+  readonly history: RecordedHistory;
+  readonly positions: ResultPositions;
+  readonly changedCalls: ChangedCalls;
   readonly findings: Findings;
 }
 
@@ -78,7 +78,7 @@ export class RecordedDraws {
   /** @param derived the source that today's path gives */
   draw(derived: DrawSource): DrawSource {
     this.drawn ??= { fresh: [], recorded: new Set() };
-    const run = this.findOnPath(derived.path) ?? this.findAtPlace();
+    const run = this.findOnPath(derived.path) ?? this.findAtPosition();
     if (run === undefined) return this.drawNew(derived, this.drawn.fresh);
 
     if (run.n === this.parts.findings.misdrawn) {
@@ -106,7 +106,7 @@ export class RecordedDraws {
     drawn: Drawn | undefined,
   ): readonly DrawRun[] | undefined {
     const isNew = typeof match === "string";
-    if (this.parts.past.isEdited) {
+    if (this.parts.history.isEdited) {
       if (isNew) this.noteAddedCall(match, position);
       else this.checkOwnValues(match, drawn);
     }
@@ -126,17 +126,17 @@ export class RecordedDraws {
 
   /** Follows D1. After an edit, the path may be that of a later place. */
   private findOnPath(path: string): RecordedRun | undefined {
-    const { past, given } = this.parts;
+    const { history, positions } = this.parts;
     const run = this.byPath.get(path)?.find((one) => this.left.has(one));
-    if (run === undefined || !past.isEdited) return run;
+    if (run === undefined || !history.isEdited) return run;
 
-    const isUnchangedSoFar = !this.hasLeftPath && given.numberMax < run.n;
+    const isUnchangedSoFar = !this.hasLeftPath && positions.numberMax < run.n;
     return isUnchangedSoFar || this.isHere(run) ? run : undefined;
   }
 
   /** Follows D2. */
-  private findAtPlace(): RecordedRun | undefined {
-    if (!this.parts.past.isEdited) return undefined;
+  private findAtPosition(): RecordedRun | undefined {
+    if (!this.parts.history.isEdited) return undefined;
     const run =
       this.findLeft((one) => this.isHere(one)) ?? this.findLeft((one) => this.mayTakeEarly(one));
     if (run === undefined) return undefined;
@@ -149,13 +149,13 @@ export class RecordedDraws {
   }
 
   private drawNew({ path, index: derivedIndex }: DrawSource, fresh: DrawRun[]): DrawSource {
-    const { past, given } = this.parts;
+    const { history, positions } = this.parts;
     const { last } = this;
     if (
-      past.isEdited &&
+      history.isEdited &&
       last !== undefined &&
       this.isHere(last) &&
-      past.findAhead() !== undefined
+      history.findAhead() !== undefined
     ) {
       this.stop("it draws more random values at one place than before", last);
     }
@@ -165,7 +165,7 @@ export class RecordedDraws {
     if (this.nextIndex.has(path)) this.nextIndex.set(path, index + 1);
     this.hasNewValue = true;
 
-    const after = given.seqMax;
+    const after = positions.seqMax;
     const open = fresh.at(-1);
     const continuesRun =
       open?.path === path && open.after === after && open.from + open.count === index;
@@ -195,25 +195,25 @@ export class RecordedDraws {
   }
 
   private takeEarlyOrStop(run: RecordedRun): void {
-    const { findings, fit } = this.parts;
+    const { findings, changedCalls } = this.parts;
     if (findings.drawsEarly) this.stop("a random value would change", run);
-    else fit.rerun();
+    else changedCalls.rerun();
     findings.drawsEarly = true;
   }
 
   private stop(reason: string, { n }: RecordedRun): void {
-    this.parts.fit.stop({ reason, recorded: this.parts.past.get(n) });
+    this.parts.changedCalls.stop({ reason, recorded: this.parts.history.get(n) });
   }
 
   private isHere(run: RecordedRun): boolean {
-    const { given } = this.parts;
-    return !given.has(run.n) && given.isAtPlace(run, given.position);
+    const { positions } = this.parts;
+    return !positions.has(run.n) && positions.isAtPosition(run, positions.position);
   }
 
   /** The code has not made the call after which the run was drawn. */
   private mayTakeEarly({ after }: RecordedRun): boolean {
     const before = this.bySeq.get(after);
-    return before !== undefined && this.parts.past.isFree(before);
+    return before !== undefined && this.parts.history.isFree(before);
   }
 
   private findLeft(fits: (run: RecordedRun) => boolean): RecordedRun | undefined {

@@ -3,7 +3,7 @@ import type { KindName } from "@triad/protocol";
 import {
   compareVersion,
   type EffectMatcher,
-  isSettled,
+  isPossibleRepeat,
   type RecordedEffect,
 } from "../../../core/effects/effect-matcher.ts";
 
@@ -21,11 +21,11 @@ export function follows(later: RecordedEffect | undefined, { seq }: RecordedEffe
 }
 
 /** A record that a replay can use without calling anything. */
-export function isUsable({ outcome, isOpen, again, isVoid, retryAt }: RecordedEffect): boolean {
-  return !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true);
+export function isUsable({ outcome, isOpen, again, didNotHappen, retryAt }: RecordedEffect): boolean {
+  return !again && !didNotHappen && retryAt === undefined && (outcome !== undefined || isOpen === true);
 }
 
-export class RecordedPast {
+export class RecordedHistory {
   /** Another version of the team has made some of the records. */
   readonly isEdited: boolean;
   private readonly matcher: EffectMatcher;
@@ -33,7 +33,7 @@ export class RecordedPast {
   private readonly byNumber: ReadonlyMap<number, RecordedEffect>;
   /** Claimed records leave these two when they are next read. */
   private readonly freeByKind: ReadonlyMap<KindName | undefined, Set<RecordedEffect>>;
-  private readonly freeByPlace: RecordedEffect[];
+  private readonly freeByPosition: RecordedEffect[];
   private readonly last: RecordedEffect | undefined;
   private readonly lastWait: RecordedEffect | undefined;
   /** The latest place of the records that calls have found as their own. */
@@ -52,9 +52,9 @@ export class RecordedPast {
     const kinds = [...Map.groupBy(inOrder, ({ kind }) => kind)];
     this.byNumber = new Map(inOrder.map((record) => [record.n, record]));
     this.freeByKind = new Map(kinds.map(([kind, group]) => [kind, new Set(group)]));
-    this.freeByPlace = inOrder.filter(({ after }) => after !== undefined);
-    this.last = this.freeByPlace.at(-1);
-    this.lastWait = this.freeByPlace.findLast(({ kind }) => WAITS.has(kind));
+    this.freeByPosition = inOrder.filter(({ after }) => after !== undefined);
+    this.last = this.freeByPosition.at(-1);
+    this.lastWait = this.freeByPosition.findLast(({ kind }) => WAITS.has(kind));
   }
 
   get(n: number | undefined): RecordedEffect | undefined {
@@ -71,7 +71,7 @@ export class RecordedPast {
 
   /** No call of this start has claimed it. A call that only repeated another one does not count. */
   isFree(record: RecordedEffect): boolean {
-    return this.matcher.isFree(record) && !isSettled(record.like);
+    return this.matcher.isFree(record) && !isPossibleRepeat(record.like);
   }
 
   /** In the order of their places. */
@@ -110,7 +110,7 @@ export class RecordedPast {
   }
 
   private findLastFree(): RecordedEffect | undefined {
-    const records = this.freeByPlace;
+    const records = this.freeByPosition;
     while (records.length > 0 && !this.isFree(records.at(-1)!)) records.pop();
     return records.at(-1);
   }

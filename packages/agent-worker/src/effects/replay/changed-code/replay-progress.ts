@@ -15,7 +15,7 @@ import {
   compareVersion,
   type EffectMatcher,
   hasSameVersion,
-  isSettled,
+  isPossibleRepeat,
   type RecordedEffect,
 } from "../../../core/effects/effect-matcher.ts";
 import { ASK_AGAIN, type EffectCall } from "../../effect-call.ts";
@@ -33,8 +33,8 @@ export const isWait = ({ name, kind }: CallOrRecord): boolean =>
   effectKind({ name, kind }).endedBy !== "worker";
 
 /** The call was rejected or undone, so nothing of it remains. */
-const isReverted = ({ isVoid, again, outcome }: RecordedEffect): boolean =>
-  isVoid === true || (again === true && outcome?.kind === "returned");
+const isReverted = ({ didNotHappen, again, outcome }: RecordedEffect): boolean =>
+  didNotHappen === true || (again === true && outcome?.kind === "returned");
 
 interface ProgressParts {
   readonly dispatch: Dispatch;
@@ -234,7 +234,7 @@ function omitAbandonedCalls(
   attempt: number,
 ): readonly RecordedEffect[] {
   // A person has said whether a call with another input was the same one (decide-call.ts).
-  const decided = calls.filter((one) => isSettled(one.like) && isWrite(one) && !isWait(one));
+  const decided = calls.filter((one) => isPossibleRepeat(one.like) && isWrite(one) && !isWait(one));
   const decidedUpTo = new Map(decided.map(({ name, n }) => [name, n]));
 
   // A call that a later attempt repeats may lead elsewhere than it did at first.

@@ -3,7 +3,7 @@
  * result after which the code makes it. `seq` orders the results (result-order.ts of the protocol).
  */
 
-interface GivenResult {
+interface DeliveredResult {
   readonly n: number;
   readonly seq: number;
   /** The highest `seq` up to this one. Moved calls get their results out of order. */
@@ -11,18 +11,18 @@ interface GivenResult {
 }
 
 /** A record, or the random values that were recorded with it. */
-interface Placed {
+interface Positioned {
   readonly n: number;
   readonly after?: number;
 }
 
-export class GivenResults {
+export class ResultPositions {
   /** The highest number of an effect whose result the code has got, and the highest `seq`. */
   numberMax = 0;
   seqMax = 0;
   /** The highest `seq` among the results of earlier starts. No later place is reached yet. */
   replayedSeqMax = 0;
-  private readonly results: GivenResult[] = [];
+  private readonly results: DeliveredResult[] = [];
   private readonly indexBySeq = new Map<number, number>();
   private readonly numbers = new Set<number>();
 
@@ -50,7 +50,7 @@ export class GivenResults {
   }
 
   /** Whether this position follows the same result as the record did. Newer calls don't count. */
-  isAtPlace({ n, after }: Placed, position: number): boolean {
+  isAtPosition({ n, after }: Positioned, position: number): boolean {
     if (after === undefined) return false;
     const isReached = after === 0 || (this.indexBySeq.get(after) ?? position) < position;
     if (!isReached) return false;

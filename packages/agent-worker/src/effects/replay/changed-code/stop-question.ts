@@ -32,7 +32,7 @@ export type StopAnswer = "retry" | "keep" | "skip" | "redo";
 export interface CurrentCall {
   readonly call: EffectCall;
   readonly input: ReadInput;
-  /** See GivenResults. */
+  /** See ResultPositions. */
   readonly position: number;
 }
 
@@ -96,7 +96,7 @@ export function toStopQuestion(stop: Stop): EffectCall {
     name: NAME,
     ...((current !== undefined || end === "result") && { id: toStopId(current?.call.name) }),
     ...(stop.isAboutInput && { id: INPUT_STOP_ID }),
-    ...(current && { lasting: identifyCall(current) }),
+    ...(current && { stableInput: identifyCall(current) }),
     input: question,
     words: question,
     question,

@@ -11,9 +11,9 @@ import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
 import type { EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
-import type { GivenResults } from "./result-positions.ts";
+import type { ResultPositions } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import type { Findings, PastFit } from "./changed-calls.ts";
+import type { Findings, ChangedCalls } from "./changed-calls.ts";
 import { isUsable } from "./recorded-history.ts";
 import { isWait, isWrite, type ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
@@ -21,8 +21,8 @@ import type { CurrentCall, Stop } from "./stop-question.ts";
 export interface GuardParts {
   readonly progress: ReplayProgress;
   readonly answers: OperatorAnswers;
-  readonly fit: PastFit;
-  readonly given: GivenResults;
+  readonly changedCalls: ChangedCalls;
+  readonly positions: ResultPositions;
   readonly matcher: EffectMatcher;
   readonly findings: Findings;
 }
@@ -59,28 +59,28 @@ export class WriteGuard {
   }
 
   /** Whether the call must wait until the replay is idle, and then needs `decide`. */
-  holds(current: NewCall): boolean {
+  mustHold(current: NewCall): boolean {
     return isWrite(current.call) && this.findObjection(current) !== undefined;
   }
 
   /** Returns what counts for a held call. It may instead stop the step, or begin the dry run. */
   decide(current: NewCall): Match | "skip" {
-    const { answers, fit, findings } = this.parts;
-    fit.check(current.call);
-    const stop = fit.misfit === undefined ? this.findObjection(current) : undefined;
+    const { answers, changedCalls, findings } = this.parts;
+    changedCalls.check(current.call);
+    const stop = changedCalls.mismatch === undefined ? this.findObjection(current) : undefined;
     if (stop === undefined) return current.found;
 
     const isInPast = this.isInPast(current);
     const maySkip = isInPast && current.call.kind === "effect";
     if (maySkip && answers.covers("skip", current)) {
       this.hasUsedAnswer = true;
-      fit.removeRival(current.call);
+      changedCalls.removeReplacement(current.call);
       return "skip";
     }
     if (isInPast && findings.dryRun === "none") {
       findings.dryRun = "begun";
       this.dryRunCalls = 0;
-      fit.rerun();
+      changedCalls.rerun();
       return current.found;
     }
 
@@ -89,7 +89,7 @@ export class WriteGuard {
     if (answers.covers("redo", current)) return this.redo(current);
 
     const recorded = same ?? stop.recorded ?? this.findRemoved();
-    fit.stopDespiteRedo({ ...stop, recorded, current, mayKeep: same !== undefined, maySkip });
+    changedCalls.stopDespiteRedo({ ...stop, recorded, current, mayKeep: same !== undefined, maySkip });
     return current.found;
   }
 
@@ -112,13 +112,13 @@ export class WriteGuard {
 
   /** The step's code has returned. */
   checkEnd(isHandoff: boolean): void {
-    const { progress, answers, fit, findings } = this.parts;
+    const { progress, answers, changedCalls, findings } = this.parts;
     if (this.isInDryRun) findings.dryRun = "returned";
-    if (fit.misfit !== undefined || answers.allowsEnd) return;
+    if (changedCalls.mismatch !== undefined || answers.allowsEnd) return;
 
     const ahead = progress.findAhead((record) => this.mustBeReached(record));
     if (ahead !== undefined || progress.hasOnlyOldResults) {
-      fit.stopDespiteRedo({
+      changedCalls.stopDespiteRedo({
         reason: `it ends before ${WAITING_POINT}`,
         recorded: ahead,
         end: "result",
@@ -130,7 +130,7 @@ export class WriteGuard {
     const recorded = isHandoff ? this.blockingWrite : undefined;
     if (recorded === undefined) return;
     const reason = `it hands off, and no longer makes the recorded "${recorded.name}"`;
-    fit.stopDespiteRedo({ reason, recorded, end: "result" });
+    changedCalls.stopDespiteRedo({ reason, recorded, end: "result" });
   }
 
   /**
@@ -146,7 +146,7 @@ export class WriteGuard {
 
   /** Whether the step must not end while this record lies ahead. */
   protected mustBeReached(record: RecordedEffect): boolean {
-    return record.isVoid === true || isWrite(record) || isAwaited(record);
+    return record.didNotHappen === true || isWrite(record) || isAwaited(record);
   }
 
   /** Says why the write must not run, or returns undefined if it may. */
@@ -191,24 +191,24 @@ export class WriteGuard {
 
   /** The recorded write that has the call's name, or else its `id` or input. */
   private findSameWrite({ call, input, position }: NewCall): RecordedEffect | undefined {
-    const { progress, findings, given } = this.parts;
+    const { progress, findings, positions } = this.parts;
     const find = (fits: (record: RecordedEffect) => boolean): RecordedEffect | undefined =>
       progress.findUnclaimedWrite(
         (one) => fits(one) && !findings.owned.has(one.n) && isUsable(one),
       );
     const { inputDigest, plainDigest } = input.sought;
     return (
-      find((one) => one.name === call.name && given.isAtPlace(one, position)) ??
+      find((one) => one.name === call.name && positions.isAtPosition(one, position)) ??
       find((one) => one.name === call.name) ??
       find((one) => one.kind === call.kind && [inputDigest, plainDigest].includes(one.inputDigest))
     );
   }
 
   private keep(current: NewCall, record: RecordedEffect): Match {
-    const { answers, matcher, fit } = this.parts;
+    const { answers, matcher, changedCalls } = this.parts;
     answers.keep(current, record);
-    fit.removeRival(current.call);
-    return fit.review(current, matcher.claim(record));
+    changedCalls.removeReplacement(current.call);
+    return changedCalls.review(current, matcher.claim(record));
   }
 
   private redo({ call, input, found }: NewCall): Match {

@@ -1,15 +1,15 @@
 /**
  * The journal's guesses about changed inputs (docs/steps/effects.md, "What Triad guesses"). The journal
- * knows this folder only by `likenessOf`. Programs rely on these guesses, so they stay. Add no
+ * knows this folder only by `createFingerprint`. Programs rely on these guesses, so they stay. Add no
  * more: a call whose input changes in another way needs an `id`.
  */
 
 import type { Json } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
-import { likeOf, particularsOf, sketchOf } from "../../../core/index.ts";
+import { encodeLike, extractNamesAndNumbers, sketchOf } from "../../../core/index.ts";
 import type { EffectCall, InputPart } from "../../effect-call.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
-import { type StepBegin, withoutTransient } from "./volatile-values.ts";
+import { type StepBegin, withoutVolatileValues } from "./volatile-values.ts";
 
 /** A sketch uses no more of a text's beginning, and of its end. */
 const SKETCHED_LENGTH = 8_192;
@@ -17,40 +17,40 @@ const SKETCHED_LENGTH = 8_192;
 interface StableInput {
   /** Of the value without what differs between starts. */
   readonly digest: string;
-  readonly words?: { readonly text: string; readonly particulars: string };
+  readonly words?: { readonly text: string; readonly namesAndNumbers: string };
 }
 
 /**
  * Returns the `like` of a call, by which a replay finds its record if the input has changed.
  * @param input the call's input as JSON
  */
-export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): string {
-  const { name, id, lasting, parts } = call;
+export function createFingerprint(call: EffectCall, input: Json, begin: StepBegin): string {
+  const { name, id, stableInput, parts } = call;
   const { digest, words } =
     parts === undefined
       ? describeInput(
-          lasting === undefined ? input : serializeInput(name, lasting).value,
+          stableInput === undefined ? input : serializeInput(name, stableInput).value,
           call.words,
           begin,
         )
       : joinParts(parts.map((part) => describePart(call, part, begin)));
-  return likeOf({
+  return encodeLike({
     isIdentified: id !== undefined,
     digest,
     version: begin.version,
     ...(words === undefined
       ? {}
-      : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
+      : { words: { namesAndNumbers: words.namesAndNumbers, sketch: sketchOnce(words.text) } }),
   });
 }
 
-function describeInput(lasting: Json, words: string | undefined, begin: StepBegin): StableInput {
-  const digest = hashJson(withoutTransient(lasting, begin));
+function describeInput(stableInput: Json, words: string | undefined, begin: StepBegin): StableInput {
+  const digest = hashJson(withoutVolatileValues(stableInput, begin));
   if (words === undefined) return { digest };
-  const text = withoutTransient(words, begin) as string;
+  const text = withoutVolatileValues(words, begin) as string;
   return {
     digest,
-    words: { text, particulars: hashJson(particularsOf(text)) },
+    words: { text, namesAndNumbers: hashJson(extractNamesAndNumbers(text)) },
   };
 }
 
@@ -61,7 +61,7 @@ function describePart(call: EffectCall, part: InputPart, begin: StepBegin): Stab
   if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
   const known =
     describedParts.get(part) ??
-    describeInput(serializeInput(call.name, part.lasting ?? part.value).value, part.words, begin);
+    describeInput(serializeInput(call.name, part.stableInput ?? part.value).value, part.words, begin);
   describedParts.set(part, known);
   return known;
 }
@@ -73,7 +73,7 @@ function joinParts(parts: readonly StableInput[]): StableInput {
   const last = takeSketchedTexts(texts.slice(first.length).reverse()).reverse();
   const words = {
     text: [...first, ...last].join("\n"),
-    particulars: combineDigests(worded.map(({ particulars }) => particulars)),
+    namesAndNumbers: combineDigests(worded.map(({ namesAndNumbers }) => namesAndNumbers)),
   };
   return { digest: combineDigests(parts.map(({ digest }) => digest)), words };
 }

@@ -19,7 +19,7 @@ const written = new Map<string, number>();
 let isWatching = false;
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
-export function watchWrittenTimes(): void {
+export function watchFormattedTimes(): void {
   if (isWatching) return;
   isWatching = true;
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"] as const) {
@@ -45,7 +45,7 @@ export function watchWrittenTimes(): void {
  * The texts written since a moment by the wall clock. Longest first, because a short text may be
  * part of a longer one.
  */
-export function timesWritten(sinceMs: number): readonly string[] {
+export function listFormattedTimes(sinceMs: number): readonly string[] {
   // Replays of other days may run in this thread, each with its own clock.
   const nowMs = Date.now();
   return [...written]

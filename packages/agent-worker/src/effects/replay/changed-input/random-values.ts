@@ -7,7 +7,7 @@
  */
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
-import { within } from "../../journal/running-call.ts";
+import { journalOfRunningCall } from "../../journal/running-call.ts";
 
 /**
  * The least number of values to remember: more than a step draws before it passes one to an effect.
@@ -117,7 +117,7 @@ function watchFunction<A extends unknown[], R extends string | number>(
 
 function rememberValue<R extends string | number>(value: R): R {
   // A call's own values reach the step by its recorded result, so a replay has the same ones.
-  if (within.getStore() !== undefined) return value;
+  if (journalOfRunningCall.getStore() !== undefined) return value;
   if (
     typeof value === "number" &&
     value < 1 &&

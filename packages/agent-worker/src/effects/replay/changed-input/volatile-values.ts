@@ -5,7 +5,7 @@
  */
 import type { Json } from "@triad/protocol";
 import { wasDrawn, watchRandomness } from "./random-values.ts";
-import { timesWritten, watchWrittenTimes } from "./formatted-times.ts";
+import { listFormattedTimes, watchFormattedTimes } from "./formatted-times.ts";
 
 /** Values made after this point belong to this start. */
 export interface StepBegin {
@@ -49,22 +49,22 @@ const CANDIDATES = new RegExp(
 const PLACEHOLDER = "\u0000";
 
 /** Call this before the team's code is loaded. Further calls change nothing. */
-export function watchTransientValues(): void {
+export function watchVolatileValues(): void {
   watchRandomness();
-  watchWrittenTimes();
+  watchFormattedTimes();
 }
 
 /** The result is the same for every start whose input differs only in such values. */
-export function withoutTransient(input: Json, begin: StepBegin): Json {
+export function withoutVolatileValues(input: Json, begin: StepBegin): Json {
   const nowMs = Date.now();
-  const times = timesWritten(begin.atMs);
-  const isTransient = (value: string | number): boolean =>
+  const times = listFormattedTimes(begin.atMs);
+  const isVolatile = (value: string | number): boolean =>
     ((typeof value === "number" || /\d/.test(value)) && isNow(value, begin.atMs, nowMs)) ||
     wasDrawn(value, begin.drawn);
   const clean = (value: Json): Json => {
-    if (typeof value === "number") return isTransient(value) ? PLACEHOLDER : value;
+    if (typeof value === "number") return isVolatile(value) ? PLACEHOLDER : value;
     if (typeof value === "string")
-      return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isTransient);
+      return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isVolatile);
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map(clean);
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item)]));
@@ -85,9 +85,9 @@ function withoutTimes(text: string, times: readonly string[]): string {
   return rest;
 }
 
-function cleanText(text: string, nowMs: number, isTransient: (value: string) => boolean): string {
+function cleanText(text: string, nowMs: number, isVolatile: (value: string) => boolean): string {
   return text
-    .replace(CANDIDATES, (found) => (isTransient(found) ? PLACEHOLDER : found))
+    .replace(CANDIDATES, (found) => (isVolatile(found) ? PLACEHOLDER : found))
     .replace(matchToday(nowMs), PLACEHOLDER);
 }
 
