@@ -1,4 +1,6 @@
-/** The reason of a step's signal when the cluster has taken the step from its worker. */
+/**
+ * The reason with which a step's signal is aborted when the cluster takes the step from its worker.
+ */
 import { TriadError } from "@triad/protocol";
 
 export class StepAborted extends TriadError {

@@ -1,6 +1,6 @@
 /**
- * Builds the command that proposes a step's end to the leader. Fields that the leader fills in
- * (assignments, retry time) are left empty.
+ * Builds the command that reports a step's end to the leader. The fields that the leader fills in
+ * (assignments and the time of the next attempt) are left empty.
  */
 import type { Command, DispatchHead } from "@triad/protocol";
 import type { StepOutcome } from "../ports.ts";
@@ -84,8 +84,9 @@ export function createOutcomeCommand(
 }
 
 /**
- * `killed`: the step itself caused the death of its thread. Otherwise it starts again, in the
- * same attempt.
+ * Builds the command for a step whose thread has died.
+ * @param outcome `killed` if the step itself caused the death, which fails its attempt. Otherwise
+ *   it starts again in the same attempt
  * @param alone the step may be the cause, so its next start gets a thread to itself
  */
 export function createDeathCommand(

@@ -1,6 +1,6 @@
 /**
- * Converts what a step threw to the form in the log. This is the only place that decides whether to
- * retry: an error that every attempt would hit again is terminal, any other uses an attempt.
+ * Converts what a step threw to the form in the log, and decides whether the error is terminal. An
+ * error is terminal if every attempt would hit it again. Any other error uses up one attempt.
  */
 import {
   type ErrorCode,
@@ -21,7 +21,7 @@ export interface StepFailure {
   readonly error: TaskError;
 }
 
-/** Short enough for a log line and an answer. */
+/** Short enough for a log line and an HTTP response. */
 const MESSAGE_LENGTH_MAX = 2048;
 /** For a stack with its causes. */
 const STACK_LENGTH_MAX = 8192;
@@ -68,8 +68,8 @@ export function toStepFailure(thrown: unknown): StepFailure {
   try {
     return readFailure(thrown);
   } catch {
-    // A getter or proxy threw when the error was read. The step has failed, but the thread must go
-    // on.
+    // A getter or a proxy threw when the error was read. The step has failed, but its thread must
+    // survive.
     const message = "the step threw something that cannot be read";
     return {
       cause: "threw",
@@ -102,7 +102,7 @@ function readFailure(thrown: unknown): StepFailure {
   return { cause: INVALID.has(code) ? "invalid" : "threw", terminal, error };
 }
 
-/** A step or a framework may wrap the model's error. */
+/** Searches the causes too, because a step or a framework may have wrapped the model's error. */
 function isCausedByCustomer(error: unknown, depth: number): boolean {
   if (!(error instanceof Error) || depth === 0) return false;
   return (
@@ -148,10 +148,10 @@ const SHARED_LOCK_NOTE =
 export const BLOCKED_TOO_LONG = "it was blocked for longer than the step's timeout";
 
 /**
- * @param awaited the model that the step was waiting for. If that took nearly the whole time,
- *   another attempt would only pay for the same wait.
- * @param call the effect that had not ended
- * @param mayLackLock a waiting step of this thread may hold a lock
+ * @param awaited the model that the step was waiting for. `isHopeless` says that the wait took
+ *   nearly the whole time, so another attempt would only pay for the same wait
+ * @param call the name of the effect that had not ended
+ * @param mayLackLock a suspended step of this thread may hold a lock that this step needs
  */
 export function createTimeoutFailure(
   timeoutMs: number,
@@ -181,7 +181,7 @@ export function createKilledFailure(reason: string): StepFailure {
   };
 }
 
-/** By its code, not its class: a team file may use its own copy of this package. */
+/** Recognizes Triad's errors by their code, because a team may use its own copy of this package. */
 function readErrorCode(thrown: unknown): ErrorCode | undefined {
   if (typeof thrown !== "object" || thrown === null || !("code" in thrown)) return undefined;
   return isErrorCode(thrown.code) ? thrown.code : undefined;
@@ -242,14 +242,14 @@ function saysNotRetryable(details: Json | undefined): boolean {
 }
 
 /**
- * A call that outlasts its step's time limit has failed. One that is cut for another reason has
- * not.
+ * Whether the signal was aborted for another reason than the step's timeout. A call that outlasts
+ * the timeout has failed, but a cancelled one has not.
  */
 export function isCancelled({ aborted, reason }: AbortSignal): boolean {
   return aborted && readErrorCode(reason) !== "TRIAD_STEP_TIMEOUT";
 }
 
-/** Only the places, because a message may quote the call's input. */
+/** Returns only the frames of the stack, because the error's message may quote the call's input. */
 export function readFrames(thrown: unknown): { readonly stack?: string } {
   const frames = readStack(thrown)?.match(/^\s+at .+$/gm);
   return frames

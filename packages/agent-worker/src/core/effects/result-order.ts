@@ -1,31 +1,34 @@
 /**
  * Decides which result a step's code gets next. Each replay delivers the recorded results in the
- * same order, and new ones after them. So the code takes the same way: races and time limits turn
+ * same order, and new ones after them. So the code takes the same path, and races and timeouts turn
  * out as before.
  *
- * - O1: A result waits until the calls that came before it are made again. Their code may need a
- *   moment, such as a file that it reads.
- * - O2: Calls that don't come are left out. An edit has removed them, or a call that is made again
- *   after an error leads elsewhere.
+ * - A result waits until the code has reached the calls that originally came before it. That may
+ *   take a moment, for example because the code reads a file first.
+ * - Calls that don't come in time are left out. An edit may have removed them, or a call that is
+ *   repeated after an error may have led elsewhere.
  */
 import type { RecordedEffect } from "./effect-matcher.ts";
 
-/** A result that the code waits for. Without a place in the log, it is new. */
+/** A result that the code waits for. It is new if this start has produced it. */
 export interface DueResult {
   readonly n: number;
   readonly isNew: boolean;
 }
 
 export class ResultOrder {
-  /** Recorded results in their order, by the number of their effect. */
+  /** The position of each recorded result in the order of delivery, by the number of its record. */
   private readonly positions: ReadonlyMap<number, number>;
   private readonly seqs: ReadonlyMap<number, number>;
-  /** Recorded calls that this start has not made yet. */
+  /** The recorded calls that this start has not reached yet. */
   private readonly unreached: Set<number>;
-  /** Two stacks of them, the earliest on top: by their results, and by the result before each. */
+  /**
+   * Two stacks of records, with the earliest on top. This one is ordered by the calls' own results,
+   * and the next one by the result that preceded each call.
+   */
   private readonly byPosition: RecordedEffect[];
   private readonly byAfter: RecordedEffect[];
-  /** Calls that ended the attempt before, and have no new result yet. */
+  /** The calls that ended the previous attempt, and have no new result yet. */
   private readonly repeated: Set<number>;
 
   /** @param records in the order of their results */
@@ -41,7 +44,7 @@ export class ResultOrder {
     this.repeated = new Set(records.filter(({ again }) => again === true).map(({ n }) => n));
   }
 
-  /** This start has made the recorded call. */
+  /** This start has reached the recorded call. */
   noteReached(n: number): void {
     this.unreached.delete(n);
   }
@@ -62,14 +65,17 @@ export class ResultOrder {
     return low;
   }
 
-  /** Returns undefined if a call must come first (O1). @param due as `findPosition` orders them */
+  /**
+   * Returns the result to deliver, or undefined if the code must first reach an earlier call.
+   * @param due the waiting results, as `findPosition` orders them
+   */
   next([first]: readonly DueResult[]): DueResult | undefined {
     return first === undefined || this.repeated.size > 0 || !this.isEarly(first)
       ? first
       : undefined;
   }
 
-  /** O2 */
+  /** Gives up on the recorded calls that the code has not reached. */
   stopWaitingForCalls(): void {
     this.unreached.clear();
   }

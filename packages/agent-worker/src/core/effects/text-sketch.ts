@@ -1,7 +1,7 @@
 /**
- * A short sketch of a text. It shows whether two texts are similar when only the sketch of one is
- * left, so that an edited prompt is recognized. MinHash over groups of three
- * characters: 28 values of four bits.
+ * Computes a short sketch of a text. Two sketches show whether their texts are similar, so a
+ * reworded prompt is recognized although the log no longer has the original. The method is MinHash
+ * over groups of three characters, with 28 values of four bits.
  */
 
 const VALUES = 28;

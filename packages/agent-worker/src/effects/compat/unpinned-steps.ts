@@ -1,18 +1,18 @@
 /**
- * A step keeps the rules of the release under which it made its first effect. Otherwise a replay
- * would not find its records.
+ * The rules for steps that began before feature level 3. A step keeps the rules of the release
+ * under which it made its first call, because a replay would otherwise not find its records.
  */
 import type { Dispatch } from "@triad/protocol";
 
 /**
- * Whether the step began at feature level 3 or later. Its facts and events are those of its first
- * start.
+ * Whether the step began at feature level 3 or later. Such a step is pinned: every start sees the
+ * facts and events of the first one.
  */
 export function isPinned({ unpinned }: Dispatch): boolean {
   return unpinned !== true;
 }
 
-/** After which results `turn.now()` moves on. */
+/** Which results advance `turn.now()`. For a pinned step, only those of waits do. */
 export function getTimeRule(dispatch: Dispatch): "waits" | "all" | "none" {
   if (isPinned(dispatch)) return "waits";
   const { effects = [], openEffects = [] } = dispatch;

@@ -1,15 +1,14 @@
 /**
- * The files for the answer that one start of a step has: those of the calls whose results its code
- * has got, recorded or new.
+ * Collects the files that are attached to a step's output. A call's files are added when the step's
+ * code gets its result, so a replay ends up with the same list.
  */
 import { type FileView, limits, TriadError } from "@triad/protocol";
 import { addOrReplaceFile } from "./call-marks.ts";
 
 export class AttachedFiles {
-  /**
-   * Those that the step's code has made itself, and those of its tools, models and called agents.
-   */
+  /** The files that the step's code has made itself. */
   private own: readonly FileView[] = [];
+  /** The files of the step's tools, models and subagents. */
   private ofCalls: readonly FileView[] = [];
 
   add(files: readonly FileView[], isOwn: boolean): void {
@@ -18,8 +17,8 @@ export class AttachedFiles {
   }
 
   /**
-   * @param coming the names of files that must fit too
-   * @throws TriadError TRIAD_STEP_INVALID if there are too many
+   * @param coming the names of files that are about to be added, and must fit too
+   * @throws TriadError TRIAD_STEP_INVALID if there are too many files
    */
   listWithinLimit(coming: readonly string[] = []): readonly FileView[] {
     const all = [

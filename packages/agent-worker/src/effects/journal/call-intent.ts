@@ -1,4 +1,8 @@
-/** Records that a call is about to be made. The labels are those of effect-journal.ts. */
+/**
+ * Records the intent to make a call, before the call's code runs. If the worker crashes during the
+ * call, the next start finds the intent without an outcome, and knows that the call may have
+ * happened.
+ */
 import { type CommandResult, type EffectIntended, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effect-call.ts";
 import { toRefusalError } from "../outcome/effect-outcome.ts";
@@ -11,13 +15,19 @@ export interface Intent {
   readonly ref: RecordRef;
   readonly call: EffectCall;
   readonly input: ReadInput;
-  /** For a wait, and for a call that may become one: the other branches go on, so nothing is parked. */
+  /**
+   * For a wait, or a call that may become a question: the step's other branches continue, so the
+   * cluster must not suspend the step yet.
+   */
   readonly keepsRunning?: boolean;
-  /** What ties it to an earlier try or call. */
+  /** Links the intent to the earlier tries of this call, or to the failed call that it repeats. */
   readonly earlier?: Pick<EffectIntended, "failedTries" | "repeats"> | undefined;
 }
 
-/** J1. Returns the cluster's reply, or undefined if the step now waits for a person. */
+/**
+ * Resolves when the intent and all earlier outcomes are in the log. Returns the cluster's reply, or
+ * undefined if the step now waits for a person.
+ */
 export async function recordIntent(
   start: StepStart,
   { ref, call, input, keepsRunning, earlier }: Intent,
@@ -30,9 +40,10 @@ export async function recordIntent(
 
   const proposal = log.propose(ref, call, input, {
     after: delivered.lastSeq,
-    // The cluster needs these only if the intent can park the step.
+    // The cluster needs the open questions only if this intent can suspend the step.
     asks: keepsRunning || call.order !== undefined ? [] : waits.asks,
-    // The lookup of `once` has an undo only if the cluster passes one on to it.
+    // The note with which `once` looks for an equal call has an undo only if the cluster gives it
+    // one.
     ...(call.undo !== undefined && call.kind !== "note" && { undo: true }),
     ...(keepsRunning && { more: true }),
     ...earlier,
@@ -54,12 +65,15 @@ export async function recordIntent(
       "TRIAD_CANCELLED",
       "the cluster ended the step before an effect was called",
     );
-  // J3: the reply that it waits for a person may have been lost.
+  // The cluster may have suspended the step to ask a person, and that reply may have been lost.
   phase.end("suspended");
   return undefined;
 }
 
-/** The same while all other calls wait (J3). If the step is parked, they wait for ever. */
+/**
+ * Like `recordIntent`, but the step's other calls wait meanwhile. If the cluster suspends the step
+ * to ask a person, they wait for ever.
+ */
 export function recordIntentAlone(
   start: StepStart,
   intent: Intent,

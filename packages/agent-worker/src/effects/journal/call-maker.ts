@@ -1,6 +1,8 @@
 /**
- * Makes the calls of a step that have no recorded outcome: records the intent, runs the code or
- * waits for the cluster, and passes the outcome on. The labels are those of effect-journal.ts.
+ * Makes the calls of a step that have no recorded outcome, or that must be repeated. For each try,
+ * it records the intent, runs the code, and decides whether to retry. Then it passes the last
+ * outcome to call-results.ts. For a question, a sleep or a subagent, it waits for the cluster
+ * instead.
  */
 import type { CommandResult } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
@@ -47,30 +49,30 @@ export interface PendingCall {
 
 /** What a call carries from one try to the next. */
 interface CallProgress {
-  /** Undefined until a new call's first try begins. */
+  /** The call's record. For a new call, it is undefined until the first try begins. */
   ref: RecordRef | undefined;
   earlier: Intent["earlier"];
-  /** The cluster may answer its intent with a question to a person. */
+  /** The cluster may reply to the next intent by asking a person whether the call has happened. */
   mayAsk: boolean;
   failedTries: number;
   /** An earlier attempt of the step has made the call too. */
   readonly isLaterAttempt: boolean;
-  /** The end of its `retryForMs`, once its first try has begun. */
+  /** The time at which `retryForMs` ends. It is set when the first try begins. */
   retryUntil: number | undefined;
-  /** The error of its last try, if that has ended. */
+  /** The error of the last try, if that try has ended. */
   lastFailure: { readonly error: unknown } | undefined;
-  /** One of those may have happened. */
+  /** One of the earlier tries may have happened. */
   hasUnknownTry: boolean;
-  /** `once` has prevented it. */
+  /** The tool's `once` option has prevented the call. */
   isDuplicate: boolean;
-  /** Undefined if no model reads them. */
+  /** What the model must know about the call's key. Undefined if no model reads the result. */
   readonly keyNotes: Set<KeyNote> | undefined;
 }
 
 export class CallMaker {
   /** The calls whose code runs, the oldest first. */
   readonly running: Set<EffectCall> = new Set();
-  /** Why failed effects got no default tries, by their numbers. */
+  /** Why failed effects got no default retries, by the numbers of their records. */
   readonly missingRetries: Map<number, string> = new Map();
   private readonly retries: CallRetries;
   private readonly start: StepStart;
@@ -92,7 +94,8 @@ export class CallMaker {
     const { call } = pending;
     if (getCallKind(call).endedBy !== "worker") return this.waitWithoutWorker(pending, record);
 
-    // The cluster answers the second intent of such a call with a question to a person.
+    // With "ask", the cluster replies to a second intent by asking a person whether the call was
+    // made.
     const needsDecision = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
     const mayAsk = needsDecision === true && call.onDoubt === "ask";
     if (mayAsk) {
@@ -116,12 +119,14 @@ export class CallMaker {
       ended.state === "succeeded"
         ? results.recordResult(ref.n, ended, call)
         : results.recordFailure(ref.n, ended, call);
-    // The tool's call never ends now, and the start can't end while other calls wait for it.
+    // The tool's call will never return now, and the start can't end while other calls wait for it.
     if (phase.isOver) call.ordered?.stopBlocking();
     return result;
   }
 
-  /** J3: all calls that wait here are asked about together. */
+  /**
+   * Waits until nothing else of the step runs. All calls that wait here are asked about together.
+   */
   private untilTimeToAsk(): Promise<void> {
     const { activity, asksWhileRunning } = this.start;
     if (!asksWhileRunning) return activity.untilIdle("unknownOutcome");
@@ -155,8 +160,9 @@ export class CallMaker {
   }
 
   /**
-   * J8. Returns how the last try has ended, or undefined if the start has ended before it.
-   * @param retryAt the end of a pause that an earlier start has begun
+   * Tries the call until it succeeds or has no retry left. Returns the outcome of the last try, or
+   * undefined if the start has ended before it.
+   * @param retryAt the end of a backoff that an earlier start has begun
    */
   private async makeTries(
     pending: PendingCall,
@@ -201,7 +207,8 @@ export class CallMaker {
     const { phase, activity, log } = start;
     const { call, input } = pending;
 
-    // Before the intent, so that a crash leaves no doubt about a call that only waited.
+    // The slot is acquired before the intent is recorded. Otherwise a crash during the wait would
+    // leave an unknown outcome for a call that never began.
     const releaseLimit =
       call.acquireSlot === undefined
         ? () => undefined
@@ -230,7 +237,7 @@ export class CallMaker {
     }
   }
 
-  /** Returns false if the start has ended. The next one then goes on with the call. */
+  /** Returns false if the start has ended meanwhile. The next start then continues the retries. */
   private async waitForBackoff(ms: number, progress: CallProgress): Promise<boolean> {
     const { phase, activity, log, ports } = this.start;
     if (phase.isOver) return false;
@@ -268,7 +275,7 @@ export class CallMaker {
     return undefined;
   }
 
-  /** J7 */
+  /** Repeats a call that a crash has interrupted, or whose failure has ended an attempt. */
   async repeatCall(pending: PendingCall, record: RecordedEffect): Promise<unknown> {
     switch (decideRepeat(pending.call, record)) {
       case "call":
@@ -297,7 +304,8 @@ export class CallMaker {
     const isDuplicate = equalCall?.isDuplicate === true;
     const key = equalCall?.key ?? createEffectKey(dispatch, n, effect?.round ?? 0);
     const hasRetries = this.retries.appliesTo(call);
-    // The error of an MCP server says itself whether the call was taken.
+    // The requests to an MCP server are not watched, because its error says whether it got the
+    // call.
     const isAuthorsCode = (call.kind === "tool" || call.kind === "effect") && !call.isServerCall;
     const judgesRequests = isAuthorsCode && !call.readOnly && !call.isUnwatched && !isDuplicate;
     const hasUnknownWrite = progress.hasUnknownTry && call.readOnly !== true;
@@ -338,7 +346,10 @@ export class CallMaker {
     }
   }
 
-  /** J4: for a question, a sleep or the call of an agent. */
+  /**
+   * Waits for a question, a sleep or a subagent. The cluster records their outcomes, so the step is
+   * suspended once it has nothing else to do.
+   */
   private async waitWithoutWorker(
     { call, input }: PendingCall,
     record: RecordedEffect | undefined,
@@ -402,16 +413,20 @@ function attachKeyNotes(call: EffectCall, ended: CallOutcome, { keyNotes: seen }
   return keyNotes.length === 0 ? ended : { ...ended, keyNotes };
 }
 
-/** The call's failure if `once` forbids it. */
+/** Runs in place of a call that `once` forbids. */
 function throwDuplicate(): never {
   throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: true });
 }
 
+/** Runs in place of an approved call that a crash has interrupted. */
 function throwCutOff(): never {
   throw new OutcomeUnknown("its step was stopped during the call");
 }
 
-/** Its time ran out while it blocked its thread, so the earlier start could record nothing. */
+/**
+ * Runs in place of a call that timed out while it blocked its thread, so that no outcome was
+ * recorded.
+ */
 function throwTimedOut(): never {
   throw new OutcomeUnknown(new CallTimeout("the tool did not end within its time limit"));
 }

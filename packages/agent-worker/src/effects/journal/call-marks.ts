@@ -1,6 +1,7 @@
 /**
- * What a call has done beside returning a value. It is recorded with the result, so that a replay
- * knows it too. From feature level 4.
+ * Collects what a call has done besides returning a value, such as attaching a file. The running
+ * code sets these marks through its async context. They are recorded with the result, so that a
+ * replay knows them too.
  */
 
 import {
@@ -13,24 +14,24 @@ import {
 import { StepStorage } from "../../step-storage.ts";
 
 export interface CallMarks {
-  /** The files that it has made for the answer. */
+  /** The files that the call has attached to the step's output. */
   files: readonly FileView[];
-  /** It has used the memory of the task's user. */
+  /** The call has read the memory of the task's user, so its result must not reach other users. */
   isPrivate: boolean;
-  /** The facts that name the workspace, if it has changed that. */
+  /** The facts that describe the workspace, if the call has changed it. */
   facts?: FactsDelta | undefined;
-  /** Its code has taken its idempotency key. */
+  /** The call's code has read its idempotency key. */
   hasReadKey?: true;
-  /** The service that has answered it. */
+  /** The service that has responded to the call. */
   reached?: string;
   failedModels?: EffectDone["failedModels"];
   invalidCalls?: EffectDone["invalidCalls"];
 }
 
-/** Those of the call that is running here. */
+/** The marks of the call whose code runs in this async context. */
 export const callMarks: StepStorage<CallMarks> = new StepStorage();
 
-/** What is recorded with the error of a picked model. */
+/** The fields to record with the error of a model that was chosen for this request. */
 export const pickedModelErrors: WeakMap<
   object,
   Pick<EffectDone, "fallback" | "isCustomersFault">
@@ -48,16 +49,20 @@ export function markKeyRead(): void {
   if (marks !== undefined) marks.hasReadKey = true;
 }
 
-/** For code that reads all facts on behalf of a call. */
+/**
+ * Runs code whose marks are discarded, such as Triad's own code that copies all facts for a call.
+ */
 export const runUnmarked = <T>(run: () => T): T => callMarks.run(createMarks(), run);
 
-/** The same code has made the file again, so the later one counts. */
+/** If the same code makes a file of the same name again, the later one replaces the earlier one. */
 export const addOrReplaceFile = (
   files: readonly FileView[],
   file: FileView,
 ): readonly FileView[] => [...files.filter(({ name }) => name !== file.name), file];
 
-/** Lets a call that reads a fact of the user be private. Returns the same object. */
+/**
+ * Adds getters that mark a call as private when it reads a user's fact. Returns the same object.
+ */
 export function watchUserFacts(facts: Record<string, Json>): Record<string, Json> {
   for (const name of Object.keys(facts).filter((one) => one.startsWith(limits.USER_FACT_PREFIX))) {
     let value = facts[name] as Json;

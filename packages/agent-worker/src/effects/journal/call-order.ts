@@ -2,17 +2,29 @@
  * Starts the tool calls of a round in order. Two calls that both add to `facts.cart` would lose an
  * item if they ran together, and no merge can tell "add" from "replace".
  *
- * - O1: A call starts when the calls before it have started.
- * - O2: Once a running call has read the facts, the calls that have not started wait for its end.
- * - O3: A call that waits for a person holds nobody back. With `defaults: "0.9"`, neither does one
- *   that waits for a time or a subagent.
- * - O4: A `readOnly` call waits for nobody and holds nobody back, unless it has changed a fact.
- * - O5: A call waits before its intent is recorded. So a crash leaves no doubt about it.
- * - O6: A call that has its place in a limit waits only for running calls, which have theirs.
+ * - A call starts when the calls before it have started.
+ * - Once a running call has read the facts, the calls that have not started wait until it ends.
+ * - A call that waits for a person, a time or a subagent blocks no other call. Before
+ *   `defaults: "0.9"`, this is true only for a person or a signal.
+ * - A `readOnly` call neither waits nor blocks, unless it has changed a fact.
+ * - A call waits before its intent is recorded, so a crash during the wait leaves no unknown
+ *   outcome.
+ * - A call that holds a slot of a limit waits only for running calls. These hold their slots
+ *   already, so there is no deadlock.
  */
 import { StepStorage } from "../../step-storage.ts";
 
-/** `starting`: its intent is being recorded. `reading`: it runs, and has read the facts. */
+/**
+ * A call usually passes through these stages in order:
+ *
+ * - `queued`: it waits for its turn.
+ * - `starting`: its intent is being recorded. A call that had read the facts returns here in a
+ *   backoff.
+ * - `running`: its code runs, and has not read the facts.
+ * - `reading`: its code runs and has read the facts, so it blocks the calls that have not started.
+ * - `nonBlocking`: it is `readOnly`, or waits for something outside the worker.
+ * - `ended`: it has left the order.
+ */
 type Stage = "queued" | "starting" | "running" | "reading" | "nonBlocking" | "ended";
 
 interface Wait {
@@ -20,7 +32,7 @@ interface Wait {
   release(): void;
 }
 
-/** The tool call whose code or approval runs here. */
+/** The tool call whose code or approval runs in this async context. */
 export const orderedCall: StepStorage<OrderedCall> = new StepStorage();
 
 export class CallOrder {
@@ -41,7 +53,7 @@ export class CallOrder {
     this.update(call);
   }
 
-  /** Releases the calls that nobody holds back any more. */
+  /** Releases the calls that are no longer blocked. */
   update(changed: OrderedCall): void {
     if (changed.stage === "ended") {
       this.calls.delete(changed);
@@ -49,7 +61,8 @@ export class CallOrder {
     }
     if (this.waits.size === 0) return;
     const holders = [...this.calls].filter(({ stage }) => stage !== "running" && stage !== "nonBlocking");
-    // In the order of their waits, because a `readOnly` call may build on the one that ended before.
+    // They are released in the order in which they began to wait, because a `readOnly` call may
+    // build on the changes of the call that ended before it.
     for (const [call, wait] of this.waits) {
       if (holders.some((one) => one !== call && wait.isHeldBy(one))) continue;
       this.waits.delete(call);
@@ -63,7 +76,10 @@ export class OrderedCall {
   stage: Stage;
   readonly position: number;
   readonly tool: { readonly isReadOnly: boolean; readonly isRecorded: boolean };
-  /** For the tools that this one runs. They must not wait for it. */
+  /**
+   * The order of the tools that this tool runs. It is separate, because they must not wait for this
+   * one.
+   */
   readonly nested: CallOrder = new CallOrder();
   private readonly order: CallOrder;
   private readonly outer: OrderedCall | undefined = orderedCall.getStore();
@@ -75,7 +91,7 @@ export class OrderedCall {
     this.stage = tool.isReadOnly ? "nonBlocking" : "queued";
   }
 
-  /** O1, O2 */
+  /** Waits until the earlier calls have started, and no running call has read the facts. */
   async awaitStart(): Promise<void> {
     if (this.tool.isReadOnly) return;
     this.stage = "queued";
@@ -84,17 +100,23 @@ export class OrderedCall {
     );
   }
 
-  /** O2 for a call that has read the facts while this one's intent was recorded. */
+  /** Waits for the calls that have read the facts while this call's intent was being recorded. */
   async awaitReaders(): Promise<void> {
     if (!this.tool.isReadOnly) await this.enterAfter("starting", isRecordedReader);
   }
 
-  /** O4, O6: the call has changed a fact. Afterwards, no other call starts until it has ended. */
+  /**
+   * For a call that has changed a fact: waits for the running calls that have read the facts.
+   * Afterwards, no other call starts until this one has ended.
+   */
   awaitOthers(): Promise<void> {
     return this.enterAfter("reading", isRecordedReader);
   }
 
-  /** It has a recorded result. If that changes facts, the calls that once waited for it wait again. */
+  /**
+   * The call has a recorded result. If that changes facts, the calls that once waited for it wait
+   * again.
+   */
   noteReplay(changesFacts: boolean): void {
     if (!changesFacts) this.noteStart();
     else if (this.stage === "nonBlocking") this.noteRead();
@@ -108,12 +130,14 @@ export class OrderedCall {
     if (!this.tool.isReadOnly) this.enter("reading");
   }
 
-  /** O6: it has given up its place for a pause, and its next try reads the facts anew. */
+  /** The call has released its slot for a backoff. Its next try reads the facts again. */
   noteBackoff(): void {
     if (this.stage === "reading") this.enter(this.tool.isReadOnly ? "nonBlocking" : "starting");
   }
 
-  /** O3 */
+  /**
+   * The call begins a long wait, so neither it nor the tools around it block other calls any more.
+   */
   stopBlocking(): void {
     this.enter("nonBlocking");
     this.outer?.stopBlocking();

@@ -1,7 +1,7 @@
 /**
- * Gives a step's code the results and errors of its calls. A new one is recorded first, and is then
- * read from its record, so that the code gets the same value as in a replay. The labels are those
- * of effect-journal.ts.
+ * Delivers the results and errors of calls to a step's code. A new outcome is converted to its
+ * record first, and the code gets the value of that record. So it sees the same value as in a
+ * replay.
  */
 
 import {
@@ -43,9 +43,12 @@ type ReturnedOutcome = Extract<EffectOutcome, { kind: "returned" }>;
 export class CallResults {
   readonly files: AttachedFiles = new AttachedFiles();
   readonly repeats: RepeatedEffects = new RepeatedEffects();
-  /** Numbers of the calls that have had their own tries, like the failed tasks of agents. */
+  /**
+   * The numbers of the failed calls that must not cause another attempt of the step. They have used
+   * up their own retries, or are subagents that have had their own attempts.
+   */
   readonly exhaustedCalls: Set<number> = new Set();
-  /** By the numbers of failed calls. */
+  /** The keys are the numbers of failed calls. */
   readonly errorKinds: Map<number, ErrorKind> = new Map();
   /** The names of failed effects that `retry` would have retried, by their numbers. */
   readonly unretried: Map<number, string> = new Map();
@@ -109,7 +112,8 @@ export class CallResults {
       ...(ports.outages?.waitMs && reached ? { reached } : {}),
       ...(failedModels && { failedModels }),
       ...(invalidCalls && { invalidCalls }),
-      // A tool that has asked a person goes on with its key.
+      // The key report is also needed if the tool has only asked a person, because it continues
+      // with its key.
       ...((outcome.kind === "threw" || hasOnlyAsked(outcome.value)) && keyReport),
       // A result that can't be stored is recorded as a failure, but the call was made.
       ...(outcome.kind === "threw" && { doubt: true as const }),
@@ -129,7 +133,9 @@ export class CallResults {
     return this.deliverResult(n, delivery.seq, call, outcome);
   }
 
-  /** Throws the error of a call that has just failed, unless the step must wait or start anew. */
+  /**
+   * Records the failure of a call and throws its error, unless the step must wait or start again.
+   */
   recordFailure(n: number, failure: CallFailure, call: EffectCall): Promise<never> {
     const { log, phase, delivered, heldFailures, ports, hasLevel9 } = this.start;
     const { error, serviceMs, keyReport, keyNotes } = failure;
@@ -155,7 +161,8 @@ export class CallResults {
         });
         return this.start.restart();
       case "hold":
-        // Code that has ended can't go on after this failure. The call stays in doubt.
+        // The code has ended, so it can't handle this failure. The call keeps an intent without an
+        // outcome.
         if (phase.isOver) return never();
         heldFailures.hold({ n, error, serviceMs, delivery: this.numberDelivery(n, call) });
         return this.deliverFailure(n, failure, call, outcome);
@@ -174,7 +181,7 @@ export class CallResults {
     }
   }
 
-  /** Records a failure that nobody gets, because the call is tried again. */
+  /** Records a failed try that the code never sees, because the call is retried. */
   recordTry(n: number, failure: CallFailure, retry: NonNullable<EffectDone["retry"]>): void {
     const { log, delivered } = this.start;
     const outcome: EffectOutcome = { kind: "threw", error: errorToRecord(failure.error) };
@@ -198,13 +205,13 @@ export class CallResults {
     if (hasOnlyDefaultRetries(call) && !isNonRetryable(error)) this.unretried.set(n, call.name);
   }
 
-  /** Set if the step is to wait for the call's service (J6). */
+  /** Returns the outage of the call's service, if the step should wait for its end. */
   findOutage(call: EffectCall, failure: CallFailure): Outage | undefined {
     if (!canWaitForService(call, failure)) return undefined;
     return this.start.ports.outages?.findOutage(failure.lastError ?? failure.error);
   }
 
-  /** J6 */
+  /** Suspends the step until the service is back. The next start repeats the call. */
   private async waitForService(
     n: number,
     { state, error, serviceMs }: CallFailure,
@@ -212,7 +219,8 @@ export class CallResults {
     outage: Outage,
   ): Promise<never> {
     const { log, delivered, activity } = this.start;
-    // Only a record in doubt is found again if the next start's prompt has another time in it.
+    // A model's record always gets `doubt`. Without it, the next start would not find the record if
+    // its prompt contains another time.
     const isUnknown = state === "unknown" || getCallKind(call).work === "model";
     const fields = {
       ...delivered.next(),
@@ -225,7 +233,7 @@ export class CallResults {
     return this.start.suspend(outage);
   }
 
-  /** Gives a new outcome its place in the order of results (J5). */
+  /** Gives a new outcome its position in the order of results, which each replay follows. */
   private numberDelivery(n: number, call: EffectCall): Required<Delivery> {
     const { delivered, phase } = this.start;
     const delivery = delivered.next();
@@ -234,7 +242,7 @@ export class CallResults {
     return delivery;
   }
 
-  /** @param body the whole value, if the log has only its beginning */
+  /** Applies what was recorded with a result, such as facts and files, and returns its value. */
   private deliverResult(
     n: number,
     seq: number,

@@ -1,7 +1,7 @@
 /**
- * Finds instructions and questions that were read in the wrong encoding, before a model is paid for
- * them or a person reads them. A text of a user may be garbled too. So it is an error only if the
- * step has read nothing but its own files.
+ * Detects prompts and questions that were read from a file in the wrong encoding, before a model is
+ * paid for them or a person reads them. The broken text may also come from a user or from another
+ * call. So it is an error only if the step can't have got it from there, and otherwise a warning.
  */
 import { type Dispatch, TriadError } from "@triad/protocol";
 import { garbledAt, textsIn } from "../../core/index.ts";
@@ -11,8 +11,8 @@ import type { EffectCall } from "../effect-call.ts";
 const SHOWN = 20;
 
 /**
- * @param hasCallResults the step has got results of other calls.
- * @returns a warning
+ * @param hasCallResults the step has received the results of other calls
+ * @returns a warning, if the text is broken but may have come from outside
  * @throws TriadError TRIAD_STEP_INVALID
  */
 export function checkEncoding(

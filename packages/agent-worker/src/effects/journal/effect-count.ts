@@ -1,11 +1,14 @@
-/** The limit of effects in one step, with the advice that fits what the step did. */
+/**
+ * Enforces the limit of effects in one step. The error gives advice that fits what the step has
+ * done.
+ */
 import { type Dispatch, limits, TriadError } from "@triad/protocol";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
 
 /** A step that reads the time this often probably waits for it to move. */
 const TIME_READS_MANY = 16;
 
-/** Undos don't count. */
+/** @param n the number of the new call. The records of undos don't count towards the limit */
 export function checkCount(
   n: number,
   { undoes, undos }: Pick<Dispatch, "undoes" | "undos">,

@@ -1,28 +1,40 @@
 /**
- * The effects of one start of a step. Each call is logged before it is made, and its outcome
- * afterwards. A replay gets the recorded outcome, and nothing is called (docs/steps/effects.md).
+ * The journal of one start of a step, and the entry point of this folder. It records each call in
+ * the cluster's log before the call is made, and its outcome afterwards. When the step starts
+ * again, its code runs from the beginning, and each recorded call returns its outcome without being
+ * made.
  *
- * A call passes these files: core/effects finds its record, decide-call.ts decides whether it is
- * made, call-maker.ts makes it, and call-results.ts gives its outcome to the step's code.
+ * A call passes through these files (docs/internals/effects.md has the longer version):
  *
- * - J1: `invoke` runs only after the intent and all earlier outcomes are in the log. An outcome and
- *   the next intent are sent together.
- * - J2: A call that was cut off by the end of the step may have happened. It stays in doubt.
- * - J3: A person is asked whether a call was made only when nothing else of the step is running.
- *   The call then waits like a question (J4). During an undo, none of the agent's code runs on.
- * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their
- *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes,
- *   or the same code does if its thread has kept it (steps/kept-steps.ts).
- * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the
- *   order.
- * - J6: If a call's service is away, the code does not get that failure. The step is suspended as
- *   in J4, and the replay makes the call again.
- * - J7: One approval allows one try. An approved call that was cut off fails with an unknown outcome.
- *   Before it is made again, a person must approve again.
- * - J8: A call may be tried again in place (call-retries.ts). Each try has its intent and its
- *   outcome in the log, under one number. The code gets only the last outcome.
- * - J9: The calls inside a chat agent's tool have a journal of their own (`openInner`). So a replay
- *   that skips the tool never waits for their records, and one that runs it again gets them in order.
+ * 1. core/effects/effect-matcher.ts finds the call's record. After a deployment,
+ *    replay/changed-code checks that the new code still matches the records.
+ * 2. replay/decide-call.ts decides whether the call is replayed, made or repeated.
+ * 3. call-maker.ts records the intent, runs the code, and retries it if necessary.
+ * 4. call-results.ts records the outcome, and delivers it to the step's code.
+ *
+ * The journal guarantees the following:
+ *
+ * - A call's code runs only after its intent and all earlier outcomes are in the log. An outcome
+ *   and the next intent are sent together.
+ * - A call that is interrupted by the end of its step gets no outcome, because it may have
+ *   happened.
+ * - A person is asked whether a call has happened only when nothing else of the step is running.
+ *   The call then waits like a question. During an undo, none of the agent's code continues
+ *   meanwhile.
+ * - Questions, sleeps and subagents need no worker, and the cluster records their outcomes. When
+ *   the step has nothing else to do, it is suspended. A replay gets the outcomes, or the suspended
+ *   code does if its thread has kept it in memory (steps/kept-steps.ts).
+ * - Results are delivered one at a time, and a replay delivers them in the same order
+ *   (replay/result-queue.ts).
+ * - If a call's service is unavailable, the code does not get the error. The step is suspended, and
+ *   the replay repeats the call.
+ * - One approval allows one try. An approved call that was interrupted fails with an unknown
+ *   outcome, and needs another approval before it is repeated.
+ * - Each retry of a call has its own intent and outcome in the log, all under one record number.
+ *   The code gets only the last outcome.
+ * - The calls inside a chat agent's tool have a journal of their own (`openInner`). So a replay
+ *   that skips the tool never waits for their records, and one that runs the tool again gets them
+ *   in order.
  */
 
 import { type Defaults, type Dispatch, type EffectOutcome, TriadError } from "@triad/protocol";
@@ -63,29 +75,34 @@ import { OpenCalls } from "./open-calls.ts";
 import { StepStart } from "./step-start.ts";
 import { journalOfRunningCall } from "./running-call.ts";
 
-/** A step with this many effects is kept at each sleep. A loop would replay all of them each time. */
+/**
+ * A step with this many effects stays in memory during a sleep. A loop would otherwise replay them all
+ * each time.
+ */
 const LONG_STEP_EFFECTS = 64;
 
 export type NoteFields = Pick<EffectCall, "kind" | "id"> & { readonly input?: string };
 
 export class EffectJournal implements StepJournal {
-  /** The calls that the code has made so far, without those of agents. */
+  /** The number of calls that the code has made so far, not counting subagents. */
   otherEffects = 0;
   /** Runs just before `release` rejects the open calls. */
   onRelease: (() => void) | undefined;
   readonly delivered: DeliveredResults;
   readonly files: AttachedFiles;
   readonly log: EffectLog;
-  /** Set in tests. */
+  /** Set by the test kit. See StepJournal. */
   aroundTool?(...given: Parameters<NonNullable<StepJournal["aroundTool"]>>): unknown;
-  /** The journal of the step itself. */
+  /**
+   * The journal of the step itself. It differs from `this` in the journal of a tool's inner calls.
+   */
   private readonly root: EffectJournal;
   private readonly start: StepStart;
   private readonly results: CallResults;
   private readonly maker: CallMaker;
   private readonly openCalls = new OpenCalls();
   private readonly patches = new Map<string, boolean>();
-  /** Replayed ones too. */
+  /** The number of model calls so far, including replayed ones. */
   private modelCalls = 0;
   private readonly innerJournals: EffectJournal[] = [];
   private isFrozen = false;
@@ -104,7 +121,10 @@ export class EffectJournal implements StepJournal {
     this.log = this.start.log;
   }
 
-  /** @param undoing null for the effects of the undo itself */
+  /**
+   * Makes a call or replays it. See StepJournal.
+   * @param undoing null for a call that the undo itself makes, as opposed to the replayed code
+   */
   run(
     call: EffectCall,
     invoke: PendingCall["invoke"],
@@ -117,8 +137,9 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * J9. Call `closeInner` on the result when the tool has ended. The inner calls go on as long as
-   * their tool does, even after the step's code has ended, because the step waits for that tool.
+   * Opens a journal for the calls inside a tool. Call `closeInner` on it when the tool has ended.
+   * The inner calls continue as long as their tool does, even after the step's code has ended,
+   * because the step waits for that tool.
    * @param n the number of the tool's record
    */
   openInner(n: number): EffectJournal {
@@ -136,7 +157,10 @@ export class EffectJournal implements StepJournal {
     this.start.heldFailures.record();
   }
 
-  /** This start will never go on. Once no call runs, its other branches free what they hold. */
+  /**
+   * Call this if the start will never continue. Once no call is running, it rejects the open calls,
+   * so that the code can release its locks (open-calls.ts).
+   */
   async release(): Promise<void> {
     await this.start.activity.untilNoCalls();
     this.onRelease?.();
@@ -164,7 +188,7 @@ export class EffectJournal implements StepJournal {
     const { sought } = read;
     let found = matcher.find(sought);
     if (found === "unsure") {
-      // Other branches of the code take their own records first.
+      // Other branches of the code first claim the records that match exactly.
       await activity.untilIdle("match");
       if (phase.isOver) return never();
       found = matcher.decide(sought, (record) => codeChanges.mayMatchByWords(record));
@@ -190,7 +214,7 @@ export class EffectJournal implements StepJournal {
       : this.runMatched(pending, verdict, origin, undoing);
   }
 
-  /** Runs a call whose record is known, and tells the replay's progress about it. */
+  /** Continues once the search for the call's record is over, and updates the replay's progress. */
   private runMatched(
     pending: PendingCall,
     match: Match,
@@ -199,7 +223,8 @@ export class EffectJournal implements StepJournal {
   ): Promise<unknown> {
     const { progress, guard } = this.start.codeChanges;
     if (typeof match !== "string") progress.noteClaim(match);
-    // A crash may have come between the intent of a skipped call and its outcome.
+    // An operator has skipped this effect, but a crash may have come before its outcome was
+    // recorded.
     const isSkipped =
       typeof match !== "string" && match.kind === "note" && pending.call.kind === "effect";
     const result =
@@ -214,7 +239,10 @@ export class EffectJournal implements StepJournal {
     return result;
   }
 
-  /** See replay/changed-code/write-guard.ts. */
+  /**
+   * Handles a call during the dry run of replay/changed-code/write-guard.ts. Nothing is really
+   * called.
+   */
   private async runDry({ call }: PendingCall, match: Match, goesOn: boolean): Promise<unknown> {
     if (goesOn && typeof match === "string")
       return call.order === undefined ? undefined : { output: "", facts: {} };
@@ -236,7 +264,8 @@ export class EffectJournal implements StepJournal {
     const { dispatch, matcher, activity, queue } = this.start;
     const { call, input, invoke } = pending;
     if (this.start.hasMismatch) {
-      // Other branches first claim the records that were lent, so that one more run is enough.
+      // Other branches first reclaim their tentatively matched records, so that one more run is
+      // enough.
       await activity.untilIdle("match");
       return this.start.exitOnMismatch();
     }
@@ -262,7 +291,8 @@ export class EffectJournal implements StepJournal {
 
   private carryOut(decision: CallDecision, pending: PendingCall): Promise<unknown> {
     const { call, input } = pending;
-    // Also in a replay, so that the round's other calls start as they did before the answer.
+    // A tool that waits stops blocking the other calls of its round. This also applies in a replay,
+    // so that those calls start in the same order as before.
     const { endedBy } = getCallKind(call);
     const isForPerson = endedBy === "person" || decision.kind === "askPerson";
     const isOvertaken = endedBy !== "worker" && this.start.ports.defaults.overtakesWaitingCalls;
@@ -284,7 +314,7 @@ export class EffectJournal implements StepJournal {
     }
   }
 
-  /** The journal breaks, so that a loop which catches each error ends too. */
+  /** At the limit, the whole journal breaks, so that even a loop that catches every error ends. */
   private countModelCall(): void {
     const { modelCallsMax = Number.POSITIVE_INFINITY } = this.start.ports;
     if (++this.modelCalls <= modelCallsMax || this.start.undoing !== undefined) return;
@@ -298,7 +328,7 @@ export class EffectJournal implements StepJournal {
     if (warning !== undefined) ports.warn(warning);
   }
 
-  /** The question is an effect with its own number. */
+  /** Asks a person whether this call is one of the candidates. The question gets its own record. */
   private askWhetherDone(
     { call, input }: PendingCall,
     candidates: readonly RecordedEffect[],
@@ -317,8 +347,9 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * Records a value that the step itself made, before any call that may depend on it. `make` gets
-   * the `seq` of the last result that the code got.
+   * Records a value that the step has computed itself, such as the time, before any call that may
+   * depend on it. A replay returns the recorded value.
+   * @param make gets the `seq` of the last result that the code has received
    */
   note<T>(name: string, make: (after: number) => T, about: NoteFields = { kind: "note" }): T {
     const { ports, matcher, queue } = this.start;
@@ -334,14 +365,17 @@ export class EffectJournal implements StepJournal {
     const outcome = createOutcome({ name }, value);
     this.whenConfirmed(() => {
       const ref = record ?? this.start.allocateRecord(input.sought);
-      // The next call waits for both records (J1).
+      // Nothing is awaited here, because the next call waits until both commands are in the log.
       void this.log.propose(ref, call, input);
       this.log.record(ref.n, outcome, 0);
     });
     return value;
   }
 
-  /** The first result for a name counts for the whole step, and is recorded. */
+  /**
+   * Implements `turn.patched`. The first result for a name is recorded, and holds for the whole
+   * step.
+   */
   patched(name: string): boolean {
     const about = { kind: "note", id: name, input: name } as const;
     checkCall(this, { ...about, name: PATCHED_NOTE, onDoubt: "sameKey" });
@@ -351,12 +385,18 @@ export class EffectJournal implements StepJournal {
     return isPatched;
   }
 
-  /** For a name without a record. An undo only replays, so the task has passed every position. */
+  /**
+   * Decides a patch that has no record. An undo only replays, so its task has passed every
+   * position.
+   */
   protected decidePatch(_name: string): boolean {
     return this.start.undoing === undefined && !this.start.codeChanges.progress.isInPast;
   }
 
-  /** The function of a call does not run in a replay, so its random values need no record. */
+  /**
+   * Returns the source of the step's next random value, which may be a recorded one. Code inside a
+   * call does not run in a replay, so its random values need no record.
+   */
   recallDraw(derived: DrawSource): DrawSource {
     return journalOfRunningCall.getStore() === this ? derived : this.start.codeChanges.draw(derived);
   }
@@ -365,7 +405,7 @@ export class EffectJournal implements StepJournal {
     return readInput(call, this.start.ports.begin).sought.like;
   }
 
-  /** See CodeChanges. */
+  /** Runs `show` once the code is known to match its records. See CodeChanges. */
   whenConfirmed(show: () => void): void {
     this.start.codeChanges.whenConfirmed(show);
   }
@@ -377,8 +417,8 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * Undoes what the step did, for a start that does nothing else.
-   * @param code the end of its replay
+   * Undoes what the step did, in a start that does nothing else.
+   * @param code the promise of the replayed code
    */
   async undo(code: unknown, timeoutMs: number): Promise<void> {
     const { undoing, activity } = this.start;
@@ -387,7 +427,7 @@ export class EffectJournal implements StepJournal {
     await undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
   }
 
-  /** The undo has left something for a person, and has not asked yet. */
+  /** Whether the undo has postponed a question to a person. */
   get hasUndoQuestions(): boolean {
     return this.start.undoing?.hasQuestions === true;
   }
@@ -422,14 +462,17 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * The cluster is being told that the step waits for a person. From now on, the step's code must
-   * not notice how this start ends.
+   * Whether the cluster is deciding if the step must wait for a person. From then on, the step's
+   * code must not notice how this start ends.
    */
   get isAsking(): boolean {
     return this.start.phase.gate !== undefined;
   }
 
-  /** Whether the suspended step is worth keeping. After a single call, one replay is cheaper. */
+  /**
+   * Whether to keep the suspended code in memory. That pays only if it would be replayed many
+   * times: it waits for several subagents, or has made many calls.
+   */
   get canBeKept(): boolean {
     const { undoing, matcher, waits, agentCalls, isIdleSinceSuspension } = this.start;
     const hasReplayedAll = undoing !== undefined || matcher.left.length === 0;
@@ -445,7 +488,10 @@ export class EffectJournal implements StepJournal {
     return isStored && isIdleSinceSuspension && !undoing && codeChanges.progress.findAhead() === undefined;
   }
 
-  /** Gives a kept step the new answers. Returns false if it must be replayed instead. */
+  /**
+   * Delivers new results to suspended code that is still in memory. Returns false if it must be
+   * replayed.
+   */
   resume(next: Dispatch): boolean {
     const { phase, waits, isIdleSinceSuspension } = this.start;
     if (!isIdleSinceSuspension || phase.is !== "suspended" || !waits.canDeliver(next)) return false;
@@ -456,7 +502,9 @@ export class EffectJournal implements StepJournal {
     return true;
   }
 
-  /** The code has moved. If the step is suspended, it was woken by something that no log has. */
+  /**
+   * Notes that the code has run. If the step is suspended, something outside the log has woken it.
+   */
   noteActivity(): void {
     this.start.isIdleSinceSuspension = false;
   }
@@ -526,22 +574,26 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * A called agent had its own attempts. Another attempt of this step would open a new task, which
-   * repeats what the failed one had done. A call that was tried again in place had its own too.
+   * Whether one of these failed calls rules out another attempt of the step. A call with retries
+   * has used them up. A subagent has had its own attempts, and a new task would repeat what the
+   * failed one did.
    */
   includesExhaustedCall(effects: readonly number[]): boolean {
     const repeated = this.listRepeated(effects);
     return (repeated.length > 0 ? repeated : effects).some((n) => this.results.exhaustedCalls.has(n));
   }
 
-  /** Each further attempt repeats all of these calls, so all of their errors must allow that. */
+  /**
+   * Whether the step gets a minute of attempts. Each attempt repeats all of these calls, so all of
+   * their errors must allow that.
+   */
   mayBeTransient(effects: readonly number[]): boolean {
     const repeated = this.listRepeated(effects);
     const { errorKinds } = this.results;
     return repeated.length > 0 && repeated.every((n) => errorKinds.get(n) === "unrecognized");
   }
 
-  /** The next attempt gets a final error from its record. */
+  /** Leaves out the calls with a final error, which the next attempt only replays. */
   private listRepeated(effects: readonly number[]): readonly number[] {
     return effects.filter((n) => this.results.errorKinds.get(n) !== "final");
   }
@@ -552,7 +604,10 @@ export class EffectJournal implements StepJournal {
     return reason && ` (${reason})`;
   }
 
-  /** Names the option `retry`, if it would have retried an error that the step has failed with. */
+  /**
+   * Returns a hint at the option `retry`, if it would have retried the error that has failed the
+   * step.
+   */
   suggestRetry(thrown: unknown, again: readonly number[]): string | undefined {
     const { attemptEnd, ports } = this.start;
     if (!ports.defaults.handlesUnknownErrors || this.mayBeTransient(again)) return undefined;

@@ -1,5 +1,6 @@
 /**
  * Writes a step's calls to the cluster's log: the intent before a call, and the outcome after it.
+ * Writing an outcome is not awaited. Whatever depends on it awaits `allRecorded`.
  */
 
 import { hash } from "node:crypto";
@@ -29,7 +30,7 @@ import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
 import { prepareRequestRecord } from "./recorded-request.ts";
 
-/** A call's number in the log, recorded or new. */
+/** Identifies the record of a call, whether it is in the log already or about to be written. */
 export interface RecordRef {
   readonly n: number;
   readonly name: string;
@@ -44,17 +45,21 @@ type IntentOrder = Pick<
 >;
 
 export class EffectLog {
-  /** Why nothing more can be recorded. */
+  /**
+   * Set once nothing more can be recorded, for example because the cluster has rejected a command.
+   */
   broken: TriadError | undefined;
-  /** The cluster has said so with an intent. Other steps may have spent it. */
+  /**
+   * The cluster has replied to an intent that the task's budget is used up, perhaps by other steps.
+   */
   isBudgetSpent = false;
   /** This start has sent an intent. */
   hasWritten = false;
   /** Resolves when all outcomes so far are acknowledged. */
   allRecorded: Promise<void> = Promise.resolve();
-  /** They are recorded with the next outcome, by their keys. */
+  /** The MCP sessions to record with the next outcome, by their keys. */
   readonly sessions: Map<string, McpSession> = new Map();
-  /** By the model's id of a call that has no effect of its own. */
+  /** The last record inside each tool with `effect: false`, by the model's id for the tool call. */
   private readonly lastRecords = new Map<string, ToolRecord>();
   private readonly dispatch: Dispatch;
   private readonly recorder: EffectRecorder;
@@ -66,12 +71,13 @@ export class EffectLog {
     this.room = room;
   }
 
-  /** Nothing more can be recorded. Returns the first reason. */
+  /** Marks the log as broken. Returns the first error with which that was done. */
   break(error: TriadError): TriadError {
     this.broken ??= error;
     return this.broken;
   }
 
+  /** Sends the intent to make a call, and resolves with the cluster's reply. */
   propose(
     { n, name, inputDigest }: RecordRef,
     call: EffectCall,
@@ -123,8 +129,8 @@ export class EffectLog {
   }
 
   /**
-   * Ids for the task that a call opens, in the caller's space. They depend on the fence: if a
-   * replay calls again, it opens another task.
+   * Creates the ids for a subagent's task, in the caller's tenant. They depend on the fence, so a
+   * later start that repeats the call opens another task.
    */
   private mintTaskIds(n: number): { readonly task: string; readonly conversation: string } {
     const { task, fence } = this.dispatch;
@@ -136,7 +142,9 @@ export class EffectLog {
     return { task: idOf("task"), conversation: idOf("conversation") };
   }
 
-  /** Returns the outcome as the log keeps it. */
+  /**
+   * Sends the outcome of a call. Returns it as the log stores it, where an error may be shortened.
+   */
   record(
     n: number,
     outcome: EffectOutcome,
@@ -178,7 +186,7 @@ export class EffectLog {
     return kept;
   }
 
-  /** This start has reached a record. It may be the last one of a tool's call. */
+  /** Remembers the last record inside a tool with `effect: false`, for `recordToolEnd`. */
   noteRecord(record: ToolRecord, call: EffectCall): void {
     const isOfTool = describeEnclosingTool(call) !== undefined;
     const toolCall = isOfTool ? enclosingTool.getStore()?.toolCallId : call.toolCall;
@@ -188,6 +196,10 @@ export class EffectLog {
       this.lastRecords.set(toolCall, record);
   }
 
+  /**
+   * Records the end of a tool with `effect: false`, by attaching it to the last record inside that
+   * tool.
+   */
   recordToolEnd(toolCall: string, readOutcome: () => EffectOutcome): void {
     const { task, step, member, fence } = this.dispatch;
     const last = this.lastRecords.get(toolCall);

@@ -1,6 +1,6 @@
 /**
- * A tool with `effect: false` has no record. So each effect inside it names the tool's call, and
- * the cluster can tell a model that this call has begun.
+ * A tool with `effect: false` has no record of its own. So each effect inside it names the tool's
+ * call, which lets the cluster tell a model that this call has begun.
  */
 
 import { ASK, type EffectIntended, type Json, type KindName, limits } from "@triad/protocol";
@@ -12,12 +12,15 @@ export interface EnclosingTool {
   readonly input: Json;
   readonly toolCallId: string;
   readonly digest: string | undefined;
-  /** Triad has made it for a skill in `calls`. */
+  /** Triad has generated this tool for a skill in the agent's `calls`. */
   readonly callsSkill: boolean;
   readonly isReadOnly: boolean;
-  /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
+  /**
+   * Gives a `turn.effect` inside the tool the rules of a tool call.
+   * @param hasPolicy the effect has its own `onDoubt`
+   */
   applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
-  /** An effect inside it has failed, and may have happened. */
+  /** An effect inside the tool has thrown, and may have happened. */
   hasUnknownOutcome: boolean;
 }
 
@@ -26,7 +29,10 @@ export const enclosingTool: StepStorage<EnclosingTool> = new StepStorage();
 /** The tools that Triad has made for skills in `calls`. An author's tool may have such a name too. */
 export const skillTools: WeakSet<object> = new WeakSet();
 
-/** These stand for a call of their own, or do nothing. */
+/**
+ * These kinds never name their enclosing tool. They are tool calls themselves, or have no side
+ * effect.
+ */
 const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
   "tool",
   "approval",
@@ -34,7 +40,7 @@ const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
   "note",
   "data",
 ]);
-/** No note shows more. */
+/** A model is never shown more of a tool's input than this. */
 const INPUT_LENGTH_MAX = 512;
 
 export function describeEnclosingTool({
@@ -45,7 +51,8 @@ export function describeEnclosingTool({
   const tool = enclosingTool.getStore();
   if (tool === undefined || UNMARKED.has(kind) || parent !== undefined) return undefined;
   const { name, input, toolCallId, digest } = tool;
-  // The tools for an agent's `calls` are known by the call of that agent or skill.
+  // A tool that was generated for `calls` needs no mention, because the subagent's call identifies
+  // it.
   if (order !== undefined && (tool.callsSkill || name === ASK + order.to)) return undefined;
   return {
     name,

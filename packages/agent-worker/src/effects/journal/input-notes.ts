@@ -1,6 +1,7 @@
 /**
- * Writes the notes that hold a step's parsed input, and the input of its hand-off. The matcher never
- * sees them, so they play no part in the rules for edited code.
+ * Writes the notes that hold a step's parsed input, and the input of its hand-off. A note is a
+ * record of a value, for which nothing is called. The matcher never sees these two kinds, so they
+ * play no part in the rules for changed code.
  */
 import {
   type Dispatch,
@@ -23,7 +24,7 @@ import { readInput } from "../replay/effect-input.ts";
 import type { EffectLog, RecordRef } from "./effect-log.ts";
 import type { Phase } from "./phase.ts";
 
-/** What this needs of a StepStart. */
+/** The part of StepStart that this class needs. Importing that class would be a cycle. */
 interface Start {
   readonly dispatch: Dispatch;
   readonly ports: JournalPorts;
@@ -36,6 +37,7 @@ interface Start {
   exitOnMismatch(): Promise<never>;
 }
 
+/** Describes why a step stops after a change of its agent's `input` schema. */
 export interface InputStop {
   readonly reason: string;
   /** The step could go on with its recorded input. */
@@ -73,8 +75,8 @@ export class InputNotes {
   }
 
   /**
-   * Records a parsed input before the step's next new call, wait or end. By then the code is known
-   * to fit its records, so no dry run writes anything. `undefined` takes it back.
+   * Schedules a parsed input to be recorded before the step's next new call, wait or end. By then
+   * the code is known to match its records, so a dry run writes nothing. `undefined` cancels it.
    */
   deferParsed(record: string | undefined): void {
     this.pending = record;

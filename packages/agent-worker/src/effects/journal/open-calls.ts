@@ -1,10 +1,14 @@
 /**
- * The calls of an ended start never return, so a limiter or a lock around them would stay taken for
- * all steps of the thread. If the start will never go on, they are rejected instead.
+ * Tracks the promises that a step's code is awaiting. The calls of a start that has ended never
+ * return, so a limiter or a lock around them would stay taken for all steps of the thread. So if
+ * the start will never continue, they are rejected.
  */
 import { TriadError } from "@triad/protocol";
 
-/** A loop that catches each error must come to rest. */
+/**
+ * After this many rejections, calls stay pending. Otherwise a loop that catches every error would
+ * never end.
+ */
 const REJECTIONS_MAX = 20_000;
 
 export class StartEnded extends TriadError {

@@ -1,15 +1,19 @@
 /**
- * What a step's code awaits from the cluster: called agents, questions and sleeps. When the code has
- * nothing else to do, the step is suspended. If its thread keeps it, answers of agents arrive here.
+ * Tracks what a step's code awaits from the cluster: subagents, questions and sleeps. When the code
+ * has nothing else to do, the step is suspended. If its thread keeps the suspended code in memory,
+ * the results of subagents and sleeps are delivered here, without a replay.
  */
 import type { Dispatch, JournalEntry } from "@triad/protocol";
 import { never } from "../effect-call.ts";
 import type { StepActivity } from "./step-activity.ts";
 
 export class OpenWaits {
-  /** By the numbers of their effects, like `questions`. */
+  /** The open calls of subagents, by the numbers of their records. */
   private readonly calls = new Map<number, (answer: JournalEntry) => void>();
-  /** With the means to end it, if it is a sleep or a wait for a signal. */
+  /**
+   * The open questions and sleeps, by their numbers. Only a sleep or a wait for a signal has a
+   * resolver.
+   */
   private readonly questions = new Map<number, ((end?: JournalEntry) => void) | undefined>();
   /** Sleeps whose time came while the step was suspended. */
   private readonly overdue: number[] = [];
@@ -27,13 +31,15 @@ export class OpenWaits {
     return this.calls.size > 0;
   }
 
-  /** Stays pending for ever unless the step is kept. */
+  /**
+   * Waits for a subagent. This stays pending for ever, unless the suspended step is kept in memory.
+   */
   awaitAnswer(n: number): Promise<JournalEntry> {
     void this.suspendWhenIdle("subagent");
     return new Promise((resolve) => this.calls.set(n, resolve));
   }
 
-  /** Whether something is awaited that a kept step can be given. */
+  /** Whether the code awaits something that can be delivered without a replay. */
   get canResume(): boolean {
     return this.hasCalls || [...this.questions.values()].some((end) => end !== undefined);
   }
@@ -62,7 +68,10 @@ export class OpenWaits {
     this.questions.delete(n);
   }
 
-  /** Whether only agents have answered, and only sleeps have ended. */
+  /**
+   * Whether all new results can be delivered without a replay: they are those of subagents and
+   * sleeps.
+   */
   canDeliver({ effects = [], openEffects = [] }: Dispatch): boolean {
     const known = new Set([...effects, ...openEffects].map(({ n }) => n));
     const isAwaited = (n: number): boolean =>

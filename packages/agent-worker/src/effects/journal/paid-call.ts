@@ -1,6 +1,6 @@
 /**
- * Tells the cluster what a call of a model has cost, if no outcome says so: the call was cut off,
- * or its answer came after the end of its step.
+ * Reports the cost of a model call that no recorded outcome accounts for, because the call was
+ * interrupted, or its response arrived after the end of its step.
  */
 import type { CallPaid, Dispatch } from "@triad/protocol";
 import type { EffectRecorder } from "../../ports.ts";

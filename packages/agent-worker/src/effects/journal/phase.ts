@@ -1,14 +1,14 @@
 /**
- * Where one start of a step stands.
+ * The phase of one start of a step.
  *
  *     running ⇄ asking
  *        ↓         ↓
  *     suspended, returned, threw
  *
- * A suspended step that its thread has kept runs again, as the next start.
+ * A suspended step that its thread has kept in memory returns to `running`, as the next start.
  *
- * An abort can come in any phase, and changes none: the code of an aborted step runs on, and gets
- * errors from its calls.
+ * An abort can come in any phase, and does not change it. The code of an aborted step keeps
+ * running, and its calls throw.
  */
 
 type Ended = "suspended" | "returned" | "threw";
@@ -30,7 +30,10 @@ export class Phase {
     cause?: { readonly reason: unknown };
   };
 
-  /** @param outer for the calls inside a tool: the phase whose abort they share */
+  /**
+   * @param outer for the journal of a tool's inner calls: the step's phase, whose abort this one
+   *   shares
+   */
   constructor(outer?: Phase) {
     this.abortion = outer?.abortion ?? Promise.withResolvers<never>();
     // Without this, the rejection is unhandled if no call waits for it.
@@ -65,7 +68,8 @@ export class Phase {
   }
 
   /**
-   * Waits for the place of a call with limits. Undefined if the step's code has ended first.
+   * Waits for a slot of a call's limits, and returns the function that releases it. Returns
+   * undefined if the step's code has ended first.
    * @throws the reason of an abort
    */
   async waitForLimit(

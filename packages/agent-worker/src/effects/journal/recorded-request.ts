@@ -1,6 +1,7 @@
 /**
- * Cuts the request of a round to the size that the command with its outcome can carry. The worker's
- * main thread then replaces the texts that the cluster already has (process/cluster/text-sharer.ts).
+ * Shortens the request of a round so that it fits into the command that records the outcome. The
+ * worker's main thread later replaces the texts that the cluster already has
+ * (process/cluster/text-sharer.ts).
  */
 import {
   cutWithMark,

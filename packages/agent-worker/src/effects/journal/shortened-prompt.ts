@@ -8,7 +8,7 @@ import { utf8Length } from "@triad/protocol";
 const TEXT_LENGTH_MIN = 80;
 /** Lists get shorter together with the texts. */
 const LENGTH_PER_ITEM = 16;
-/** The share of the length that is left in the next smaller one. */
+/** Each candidate length is this fraction of the previous one. */
 const SHRINK = 0.7;
 
 function shortenItem(item: unknown, length: number): unknown {

@@ -1,7 +1,8 @@
 /**
- * The end of a sleep while other calls of the step run. The cluster ends sleeps, and a waiting step
- * learns of it in its next start. But a sleep that limits a call must end before the call does. So
- * the worker ends it too, and the log takes the order in which the code got both.
+ * Ends a sleep on the worker while other calls of the step are running. Normally the cluster ends a
+ * sleep, and the step learns of it in its next start. But a sleep that is raced against a call must
+ * be able to win. So the worker has a timer too, and the log records which result the code got
+ * first.
  */
 import { type EffectCall, getCallKind, never } from "../effect-call.ts";
 
@@ -9,8 +10,8 @@ import { type EffectCall, getCallKind, never } from "../effect-call.ts";
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * Resolves when the sleep is over. Never, if the call is none.
- * @param until its end, if an earlier start began it
+ * Resolves when the sleep is over. It never resolves for a call that is not a plain sleep.
+ * @param until the end of the sleep, if an earlier start began it
  */
 export function awaitEndOfSleep(call: EffectCall, until?: number): Promise<"over"> {
   // Only the cluster knows whether the signal came in time.

@@ -1,27 +1,32 @@
 /**
  * Detects when a step is idle: no call is running, and every branch of its code has come as far as
- * it can. Whatever waits for that moment is released one at a time, because each release may set
- * other branches going.
+ * it can. The waiters for that moment are released one at a time, because each of them may let
+ * other branches continue.
  *
- * A call in its backoff counts as running, so the step keeps its worker. But only a new start gets a
- * person's answer. So once a question is open, the step is suspended during a backoff too.
+ * A call in its backoff counts as running, so the step keeps its worker. But only a new start can
+ * get a person's answer. So once a question is open, the step is also suspended during a backoff.
  */
 
 /**
- * Why something waits, in the order of release. `match`: a call looks for its record among those
- * that are left. `write`: a new write of edited code is held (replay/changed-code/write-guard.ts). `doubt`: a
- * person is to say whether a call has happened. The others suspend the step, for a service, for an
- * answer or a sleep, and for a called agent.
+ * Why something waits for the step to be idle. Waiters are released in this order:
+ *
+ * - `match`: a call looks for its record among those that no other call has claimed.
+ * - `write`: a new write of changed code is held (replay/changed-code/write-guard.ts).
+ * - `outage`: the step will be suspended until a service is back.
+ * - `unknownOutcome`: a person will be asked whether a call has happened.
+ * - `question`: the step will be suspended for an answer or a sleep.
+ * - `subagent`: the step will be suspended for a subagent.
  */
 export type IdleReason = "match" | "write" | "outage" | "unknownOutcome" | "question" | "subagent";
 const RELEASE_ORDER: readonly IdleReason[] = ["match", "write", "outage", "unknownOutcome", "question", "subagent"];
 /**
- * Iterations of the event loop without a call. By then, pending promises and pipes have done their
- * work.
+ * The step is idle after this many iterations of the event loop without a call. By then, pending
+ * promises and streams have done their work.
  */
 const ITERATIONS = 4;
 /**
- * A branch may pause briefly between two calls. The step waits for a person only after this time.
+ * A branch may pause briefly between two calls, so the step waits for a person only after this
+ * time.
  */
 const ASK_AFTER_MS = 50;
 
@@ -31,6 +36,7 @@ export class StepActivity {
   private runningCalls = 0;
   private readonly backoffs = new Set<{ readonly endsAt: number }>();
   private ignoresBackoffs = false;
+  /** Grows whenever anything happens. If it stays the same for a while, the step is idle. */
   private activityCount = 0;
   private isWatched = false;
   private readonly waiting: { readonly reason: IdleReason; readonly release: () => void }[] = [];
@@ -90,7 +96,7 @@ export class StepActivity {
     return promise.finally(() => this.endCall());
   }
 
-  /** The step's code has made a call, whatever its result. */
+  /** Notes that the step's code has made a call or received a result. */
   noteActivity(): void {
     this.activityCount++;
   }
@@ -101,8 +107,8 @@ export class StepActivity {
   }
 
   /**
-   * Resolves when no call is running, no branch has moved for a while, and nothing of an earlier
-   * rank waits.
+   * Resolves when no call is running, nothing has happened for a while, and no waiter comes before
+   * this one.
    */
   untilIdle(reason: IdleReason): Promise<void> {
     this.activityCount++;
@@ -121,7 +127,7 @@ export class StepActivity {
       const next = this.findNextWaiter();
       if ((next?.reason === "unknownOutcome" || next?.reason === "question") && this.activityCount === activityCount)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
-      // The branch that was released last may have begun a call before `moves` was read.
+      // The branch that was released last may have begun a call before `activityCount` was read.
       if (this.activityCount !== activityCount || this.isBusy || next === undefined) continue;
       if (next.reason !== "match" && this.isDelivering()) continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);

@@ -1,9 +1,9 @@
 /**
- * The state of one start of a step, which the parts of the journal share. It also ends the start
- * when the step must wait.
+ * The state of one start of a step, which all parts of the journal share. This class also ends the
+ * start when the step must wait, start again or stop for an operator.
  *
- * The calls inside a recorded tool have a StepStart of their own, with only their records. It shares
- * the log, the numbers of calls and results, and the abort with that of the step.
+ * The calls inside a recorded tool have a StepStart of their own, with only their records. It
+ * shares the log, the numbering of calls and results, and the abort with the StepStart of the step.
  */
 import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
@@ -28,7 +28,7 @@ import { StepActivity } from "./step-activity.ts";
 
 /** A recorded tool whose code runs. */
 export interface ParentCall {
-  /** That of the step itself, also for a tool inside another. */
+  /** The StepStart of the step itself, even for a tool inside another tool. */
   readonly root: StepStart;
   readonly n: number;
 }
@@ -50,14 +50,17 @@ export class StepStart {
   readonly inputNotes: InputNotes;
   /** Set if the step starts only to undo what it did. */
   readonly undoing: UndoWork | undefined;
-  /** Numbers of the calls of agents, in all starts. */
+  /** The record numbers of the calls of subagents, from this start and earlier ones. */
   readonly agentCalls: Set<number>;
   /** The highest effect number of earlier starts. */
   readonly lastRecordedNumber: number;
   private readonly recordsByParent: ReadonlyMap<number | undefined, readonly RecordedEffect[]>;
   private lastNumber: number;
   private replayIdle: Promise<void> | undefined;
-  /** Set while the step is suspended, and its code stands where a replay would come to stand. */
+  /**
+   * Set while the step is suspended, and its code stands exactly where a replay would come to a
+   * halt.
+   */
   isIdleSinceSuspension = false;
 
   constructor(dispatch: Dispatch, ports: JournalPorts, parent?: ParentCall) {
@@ -79,7 +82,8 @@ export class StepStart {
       this.activity.noteActivity();
       ports.onResult?.();
     });
-    // Once the approved try has a result, no start reaches such a question again.
+    // No result may wait for the question about a second approval, because a replay does not reach
+    // it once the approved try has a result.
     for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.noteReached(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.lastRecordedNumber =
@@ -93,14 +97,15 @@ export class StepStart {
     this.inputNotes = root?.inputNotes ?? new InputNotes(this, all);
   }
 
-  /** A cluster at level 8 can't store the kind of an error, or wake a step after a backoff. */
+  /** A cluster below feature level 9 can't store an `errorKind`, or wake a step after a backoff. */
   get hasLevel9(): boolean {
     return (this.dispatch.level ?? 0) >= 9;
   }
 
   /**
    * Whether the step keeps its worker while it asks whether a call has happened, so that it can ask
-   * about several calls. An undo must not begin before the answer, so it gives its worker up.
+   * about several calls at once. An undo must not begin before the answer, so it gives up its
+   * worker.
    */
   get asksWhileRunning(): boolean {
     return this.hasLevel9 && this.undoing === undefined;
@@ -130,7 +135,8 @@ export class StepStart {
     if (guard === undefined) return;
     guard.dismissAnsweredWrites();
 
-    // A step at its limit of effects rather stops again than fails.
+    // At the limit of effects, the decisions stay unrecorded. It is better to stop again than to
+    // fail.
     while (this.lastNumber + 1 < limits.EFFECTS_MAX) {
       const decisions = answers.takeUnrecorded();
       if (decisions.length === 0) return;
@@ -159,12 +165,14 @@ export class StepStart {
     return never();
   }
 
-  /** The code does not fit its records, so it must not go on. */
+  /** Whether the code was found not to match its records, so that it must not continue. */
   get hasMismatch(): boolean {
     return this.codeChanges.changedCalls.mismatch !== undefined && !this.phase.isAborted;
   }
 
-  /** Once its running calls have ended, the code runs again, or the step stops. */
+  /**
+   * Waits for the running calls. Then the code runs again, or the step stops and asks an operator.
+   */
   async exitOnMismatch(): Promise<never> {
     const { mismatch } = this.codeChanges.changedCalls;
     if (this.phase.isOver || mismatch === undefined) return never();
@@ -176,7 +184,9 @@ export class StepStart {
     await this.log.allRecorded;
 
     if (mismatch === "rerun") {
-      // After a write, the code needs a new dispatch. Only progress makes that free, so it can't loop.
+      // Once this start has written to the log, the code needs a new dispatch with those records.
+      // The new start is free of charge only if this one has added a record, which prevents an
+      // endless loop.
       if (this.lastNumber > this.lastRecordedNumber) this.ports.halt("replay");
       else this.ports.halt(this.log.hasWritten ? "again" : "rerun");
       return never();
@@ -214,7 +224,10 @@ export class StepStart {
     await this.queue.end();
   }
 
-  /** Starts the step anew when its running calls have ended, so that it can ask a person. */
+  /**
+   * Starts the step again once its running calls have ended, so that the new start can ask a
+   * person.
+   */
   async restart(): Promise<never> {
     this.phase.end("suspended");
     this.heldFailures.record();
@@ -230,7 +243,10 @@ function listRecords({ effects = [], openEffects = [], undoes }: Dispatch): Reco
   return [...ended, ...openEffects];
 }
 
-/** An undo makes no failed call again. But the code has never got the error of a mere try. */
+/**
+ * An undo repeats no failed call, so it ignores `again`. The exception is a call between two
+ * retries, whose error the code has never received.
+ */
 function keepFailureFinal(entry: JournalEntry): RecordedEffect {
   const { again: _, ...final } = entry;
   return entry.retryAt === undefined ? final : entry;

@@ -1,7 +1,7 @@
 /**
  * The rules for calls that Triad makes at most once: those with `onDoubt: "ask"`, and approved ones
- * without `onDoubt`. Triad can't see SQL, SMTP or a file, so an error says nothing about the lines
- * before it. The outcome is unknown unless there is proof that the call has failed.
+ * without `onDoubt`. Triad can't see SQL, SMTP or file access, so an error says nothing about what
+ * the code did before it threw. Such a call therefore counts as failed only if there is proof.
  */
 import type { EffectCall } from "../effect-call.ts";
 import { toStepFailure } from "../step-failure.ts";

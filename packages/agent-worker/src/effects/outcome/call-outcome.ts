@@ -30,7 +30,7 @@ import type { RetryAssessment } from "../retry/transient-errors.ts";
  *
  * `unknown`: the code has thrown, and the call may have happened, as after a timeout.
  * - With `onDoubt: "sameKey"`, to another try with the same idempotency key, if the call's retries
- *   allow it. Without retries, it is repeated once, but only if `shownBy` is "error". If that repeat
+ *   allow it. Without retries, it may be repeated once if `shownBy` is "error". If that repeat
  *   throws too, the outcome stays `unknown`, whatever its own state was.
  * - With `onDoubt: "ask"`, an operator is asked whether it has happened.
  * - An approved call needs another approval before it is repeated.

@@ -1,4 +1,6 @@
-/** Converts the result of a call to an outcome within the log's size limits. */
+/**
+ * Converts the result of a call to the outcome that the log stores, within the log's size limits.
+ */
 import {
   type CommandResult,
   type Defaults,
@@ -23,17 +25,20 @@ import type { CallMarks } from "../journal/call-marks.ts";
 
 /** How much of a value the log holds if the value is stored in chunks. */
 export const BEGINNING_BYTES_MAX = 256;
-/** The reference's own fields, and one chunk hash. */
+/**
+ * The estimated size of a reference to a value in chunks: its own fields, and one hash for each
+ * chunk.
+ */
 const REFERENCE_BYTES = 160;
 const HASH_BYTES = 68;
-/** Length of an error message when there is hardly any room left. */
+/** The length to which an error message is cut when the step's journal is nearly full. */
 const SHORT_LENGTH = 100;
 /** Up to this size, a value that each step repeats is not worth the requests for a chunk. */
 const REPEATED_BYTES_MAX = 2_048;
 
 /**
- * If the result can't be stored, the call is still not made again. Its author gets an error that
- * says what to return instead.
+ * If the result can't be stored, the outcome is an error that tells the author what to return
+ * instead. That error is marked with `isDone`, so that the call is not made again.
  */
 export function createOutcome(
   { name, facts: own }: Pick<EffectCall, "name" | "facts">,
@@ -109,7 +114,9 @@ export function readUsage(answer: unknown): { readonly usage?: Usage; readonly f
   };
 }
 
-/** Whether the call was made, although its record is an error. */
+/**
+ * Whether the call has succeeded, and is recorded as an error only because of an unstorable result.
+ */
 export function wasMade(outcome: EffectOutcome): boolean {
   if (outcome.kind !== "threw") return false;
   const { details } = outcome.error;
@@ -121,6 +128,7 @@ export function wasMade(outcome: EffectOutcome): boolean {
   );
 }
 
+/** The error for a command that the cluster has rejected. */
 export function toRefusalError(result: CommandResult): TriadError {
   return errorFromBody({
     code: result.code ?? "TRIAD_INTERNAL",
@@ -129,7 +137,8 @@ export function toRefusalError(result: CommandResult): TriadError {
 }
 
 /**
- * Tracks the size of a step's outcomes in the log, because a replay is sent all of them at once.
+ * Tracks how much room a step's outcomes take in the log. The total is limited, because the
+ * dispatch of a replay carries all of them in one message.
  */
 export class JournalRoom {
   private bytes = 0;
@@ -137,15 +146,17 @@ export class JournalRoom {
 
   constructor(entries: readonly JournalEntry[]) {
     for (const { outcome, call } of entries) {
-      // A call of an agent leaves the step as many other effects as before.
+      // The call of a subagent takes room, but does not earn the allowance that each effect adds.
       if (call === undefined) this.add(countOutcomeBytes(outcome));
       else this.bytes += countOutcomeBytes(outcome);
     }
   }
 
   /**
-   * Fits the outcome into the room that is left. `isApart`: its value is to be stored in chunks.
-   * @param isRepeated many steps have the same value. Chunks are stored once, by their hash
+   * Fits the outcome into the room that is left. If `isApart` is set in the result, the value is
+   * too large and must be stored in chunks.
+   * @param isRepeated many steps have the same value, so chunks are cheaper: they are stored only
+   *   once
    */
   take(
     outcome: EffectOutcome,
@@ -172,7 +183,9 @@ export class JournalRoom {
     };
   }
 
-  /** The same for a failed try, whose outcome the next try replaces. */
+  /**
+   * Like `take`, but uses up no room. This is for a failed try, whose record the next one replaces.
+   */
   takeTemporarily(outcome: EffectOutcome): ReturnType<JournalRoom["take"]> {
     const { bytes, count } = this;
     const taken = this.take(outcome);
@@ -200,8 +213,7 @@ export class JournalRoom {
     return leastBytes <= this.available ? extended : outcome;
   }
 
-  /**
-   * The bytes that the next outcome may have. */
+  /** The number of bytes that the next outcome may have. */
   private get available(): number {
     // Each effect adds room for a small result.
     const bytes = limits.INLINE_RESULTS_BYTES + this.count * limits.SMALL_RESULT_BYTES - this.bytes;
@@ -236,7 +248,7 @@ function countOutcomeBytes(outcome: EffectOutcome): number {
   return utf8Length(outcome.value) + countExtraBytes(outcome) + countJsonBytes(outcome.body);
 }
 
-/** Keeps the note that the call was made. */
+/** Drops the details, except for the mark `isDone`, which prevents a repeat of the call. */
 function shortenError({ code, message, details }: TaskError): TaskError {
   const isDone = typeof details === "object" && details !== null && "isDone" in details;
   return {

@@ -17,25 +17,32 @@ const READING_METHODS: ReadonlySet<string> = new Set([
 /** A long part of a path may be a secret, as in the address of a webhook. */
 const LONG_SEGMENT = /[^/]{20,}/g;
 
-/** Counts the beginnings and answers of requests, to tell what came first. */
+/** A counter that orders the starts of requests, their responses and the errors of calls. */
 let logicalTime = 0;
 
 export const nextLogicalTime = (): number => ++logicalTime;
 
-/** A request, and what has come of it so far. */
+/** An HTTP request, and what is known of its response so far. Its times are logical times. */
 export class Exchange {
   readonly begunAt: number = nextLogicalTime();
   readonly isWrite: boolean;
-  /** When its status came, or it broke. */
+  /** When the status arrived, or the request broke. */
   answeredAt: number | undefined;
+  /** One of the request's headers contains an idempotency key of the call. */
   hasKey = false;
+  /** The request has left this process, at least in part. */
   wasSent = false;
   status: number | undefined;
+  /**
+   * Whether the whole response has arrived, or the connection broke. Undefined while neither is so.
+   */
   end: "whole" | "broken" | undefined;
   error: unknown;
   /** The response's `Retry-After`. */
   retryAfter: string | undefined;
-  /** Reads what no channel reports. It is removed when the request has closed. */
+  /**
+   * Polls the state that no diagnostics channel reports. It is removed when the request has closed.
+   */
   refresh: (() => void) | undefined;
   private readonly target: Target;
   private readonly keys: readonly string[];
@@ -54,6 +61,7 @@ export class Exchange {
     return `${method} ${host}${shownPath}`.slice(0, WRITE_LENGTH_MAX).toWellFormed();
   }
 
+  /** The response's status, or `unsent` if the request never left, or else `unanswered`. */
   get answer(): WritingRequest["answer"] {
     this.refresh?.();
     const { wasSent, status, end } = this;
@@ -63,7 +71,7 @@ export class Exchange {
     return end === "whole" || (end === undefined && status >= 400) ? status : "unanswered";
   }
 
-  /** Its answer may still come. */
+  /** Whether the response may still arrive. */
   get isOpen(): boolean {
     return this.answer === "unanswered" && this.end === undefined;
   }
@@ -92,13 +100,15 @@ export interface Target {
   readonly path: string;
 }
 
-/** Called in the async context of a new request. Undefined if nobody wants to know of it. */
+/**
+ * Called in the async context of a new request. Returns undefined if the request is to be ignored.
+ */
 type Begin = (target: Target) => Exchange | undefined;
 
-/** By the client's own object for the request. */
+/** The keys are the HTTP clients' own request objects. */
 const exchanges = new WeakMap<object, Exchange>();
 
-/** Call this once. */
+/** Subscribes to the channels of all three clients. Call this only once in a thread. */
 export function followRequests(begin: Begin): void {
   followUndici(begin);
   followHttp(begin);
@@ -207,7 +217,10 @@ function followHttp2(begin: Begin): void {
   });
 }
 
-/** A long call must not keep all its requests in memory. */
+/**
+ * `refresh` refers to the request, so it is removed at the close. A long call would otherwise keep all
+ * its requests in memory.
+ */
 function refreshUntilClose(
   exchange: Exchange,
   request: Pick<NodeJS.EventEmitter, "once">,

@@ -1,4 +1,8 @@
-/** Runs the code of one call for a step, and judges what its error means. */
+/**
+ * Runs the code of one call while watching its HTTP requests, and classifies how it has ended
+ * (call-outcome.ts). If the call got no response and has no retries, it is repeated once right
+ * here, with the same idempotency key.
+ */
 import {
   addTry,
   type FailedTry,
@@ -31,22 +35,26 @@ interface InvocationPorts {
   readonly journal: StepJournal;
   /** The idempotency keys, if the call's requests are to be watched. */
   readonly watchedKeys: readonly string[] | undefined;
-  /** Its requests decide whether it may have happened. */
+  /** The call's requests count as evidence of whether it has happened. */
   readonly judgesRequests: boolean;
   readonly hasRetries: boolean;
-  /** Its key is that of an earlier call, which may have happened. */
+  /** The call has taken over the key of an earlier, equal call whose outcome is unknown. */
   readonly sharesKey: boolean;
-  /** Collects the notes of all its tries. */
+  /** Collects what the model must know about the key, over all tries of the call. */
   readonly keyNotes: Set<KeyNote> | undefined;
   /** An earlier try with the same idempotency key may have happened. */
   readonly followsUnknownTry: boolean;
   /** The tool's `once` option has prevented the call, so it has not begun and needs no proof. */
   readonly isDuplicate: boolean;
+  /**
+   * Whether the immediate repeat is left out, because other retries replace it or their time is
+   * over.
+   */
   isRetriedLater(failure: CallFailure): boolean;
-  /** Stops the step's clock until the returned function is called. */
+  /** Pauses the step's timeout until the returned function is called. */
   pauseStepTimeout(): () => void;
   nowMs(): number;
-  /** The step was ended from outside, so the call stays in doubt. */
+  /** Whether the step was ended from outside. The call then gets no recorded outcome. */
   isAborted(): boolean;
 }
 
@@ -111,7 +119,10 @@ async function tryOnce(
   }
 }
 
-/** No answer could help if the error itself leaves a doubt. */
+/**
+ * Whether to wait for open requests that may only report the error, for example to a monitoring
+ * service. If the error already makes the outcome unknown, their responses can't change that.
+ */
 function waitsForErrorReports(call: EffectCall, error: unknown, watch: RequestWatch): boolean {
   if (error instanceof OutcomeUnknown || classifyError(error) === "unanswered") return false;
   return watch.hasOnlyOpenErrorReports(call.onDoubt === "ask" || call.approval !== undefined);
@@ -178,7 +189,7 @@ function readEvidence(call: EffectCall, failed: FailedTry): Evidence {
 const createKeyReport = (keyUse: KeyUse, writes: readonly string[]): KeyReport =>
   writes.length === 0 ? { keyUse } : { keyUse, writes };
 
-/** With `sameKey`, a call that has ended without an answer is made once more. */
+/** With `sameKey`, a call whose error says that no response came is made once more. */
 function isRepeatedAtOnce(call: EffectCall, failure: CallFailure): boolean {
   const { error } = failure;
   if (isNonRetryable(error) || isAtMostOnce(call)) return false;
@@ -187,6 +198,9 @@ function isRepeatedAtOnce(call: EffectCall, failure: CallFailure): boolean {
   return isUnknownByError(failure) && mayRepeat && getCallKind(call).work !== "model";
 }
 
+/**
+ * The first try may have happened, so the outcome stays unknown whatever the second one has thrown.
+ */
 function joinFailures(first: CallFailure, second: CallFailure): CallFailure {
   const { keyUse } = second.keyReport;
   return {

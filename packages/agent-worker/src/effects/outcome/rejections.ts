@@ -1,7 +1,8 @@
 /**
  * Decides whether a call's error is a rejection: an HTTP 4xx other than 408, 409 and 429. The
  * service has understood the request and has not carried it out, so repeating it does not help.
- * Nothing here depends on a library's classes or messages. Without evidence, an error is no rejection.
+ * Nothing here depends on a library's classes or messages. An error counts as a rejection only with
+ * evidence.
  */
 
 import { toStepFailure } from "../step-failure.ts";
@@ -14,7 +15,7 @@ export interface EndedTry {
   readonly exchanges: readonly Exchange[];
   /** Writes that were sent during the try outside of any call, for example by a client's queue. */
   readonly unattributed: readonly Exchange[];
-  /** The moment of the error. Reports may have been answered since. */
+  /** The logical time of the error. Responses to error reports may have arrived since. */
   readonly threwAt: number;
 }
 
@@ -72,8 +73,11 @@ function listCauses(error: unknown): readonly Record<string, unknown>[] {
 }
 
 /**
- * The request that the code has heard of last, or has given up waiting for. An open one without the
- * key may be a report that nobody waits for, and one with a status has only an unread body.
+ * Finds the request that has most likely caused the error: the last one whose response the code
+ * got, or that it gave up waiting for. Two kinds of open requests are ignored. A write without the
+ * key may be an error report that nobody awaits, and a request with a status only has an unread
+ * body.
+ * @param lacksAnswer the error says that a response is missing, so these two kinds count too
  */
 export function findLastRequest(
   { exchanges, threwAt }: EndedTry,

@@ -1,14 +1,15 @@
 /**
  * Watches the HTTP requests of one try of a call. Clients wrap their errors in many ways, so only
- * the requests show whether a payment may have gone through, and whether an error may pass.
+ * the requests show whether a payment may have gone through, and whether an error is transient.
  *
- * - W1: A write without the key that is still open when the call throws is mostly a report of that
- *   error. It gets two seconds for its answer.
- * - W2: It may also be a payment that the tool has raced against a timer. If a person decides about
- *   repeats, W1 holds only for what follows a refusal.
- * - W3: A client's queue sends a request in the async context of an earlier call, or of none. Such
- *   a stray request may belong to any call that was running.
- * - W4: The requests of a tool inside another tool count for both.
+ * - A write without the idempotency key that is still open when the call throws is usually an error
+ *   report, for example to a monitoring service. It gets two seconds for its response, so that it
+ *   doesn't make the outcome unknown.
+ * - Such a write may also be a payment that the tool has raced against a timer. So if a person
+ *   decides about repeats, it counts as an error report only if it follows a rejected request.
+ * - A client with a queue sends a request in the async context of an earlier call, or of none. Such
+ *   a write is unattributed: it may belong to any call that was running at the time.
+ * - The requests of a tool inside another tool count for both tools.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isRefusal, isUnclear, WRITES_KEPT, type WritingRequest } from "@triad/protocol/internal";
@@ -21,8 +22,9 @@ const READS_KEPT = 64;
 const UNATTRIBUTED_KEPT = 1_024;
 
 export interface SeenRequests {
+  /** The writes, in the order in which they began. */
   readonly requests: readonly WritingRequest[];
-  /** The labels of the successful ones. */
+  /** The labels of the successful writes. */
   readonly successes: readonly string[];
   /** All writes, and the latest reads. */
   readonly exchanges: readonly Exchange[];
@@ -30,14 +32,15 @@ export interface SeenRequests {
 
 const watches = new AsyncLocalStorage<RequestWatch>();
 
-/** W3: a list of the thread's stray writes, oldest first. */
+/** A linked list of the thread's unattributed writes, oldest first. */
 interface UnattributedList {
   next?: { readonly write: Exchange; readonly rest: UnattributedList };
 }
 
 /**
- * Only a watch refers to the strays that follow its start. So they are freed when no call needs
- * them, and a user's name in an address does not stay in memory.
+ * This module holds only the end of the list, and each watch holds the part since its own start. So
+ * a write is freed when no running call needs it, and a user's name in a URL does not stay in
+ * memory.
  */
 let endOfUnattributed: UnattributedList = {};
 let isFollowing = false;
@@ -48,7 +51,7 @@ export class RequestWatch {
   private readonly outer: RequestWatch | undefined = watches.getStore();
   private readonly writes: Exchange[] = [];
   private readonly reads: Exchange[] = [];
-  /** The writes that have followed a refused read in this iteration of the event loop. */
+  /** The writes that have followed a rejected read in this iteration of the event loop. */
   private readonly justBegun: Exchange[] = [];
   private unattributed: UnattributedList = endOfUnattributed;
   private isOpen = true;
@@ -61,7 +64,9 @@ export class RequestWatch {
     followRequests(RequestWatch.begin);
   }
 
-  /** The running call also uses this key, as for an inner tool that has no watch of its own. */
+  /**
+   * Adds a key to the running call, for example that of an inner tool without a watch of its own.
+   */
   static addKey(key: string): void {
     watches.getStore()?.keys.push(key);
   }
@@ -90,7 +95,7 @@ export class RequestWatch {
     return exchange;
   }
 
-  /** W1, W2: whether the call has open writes, and all of them may be reports. */
+  /** Whether the call has open writes, and all of them may be error reports. */
   hasOnlyOpenErrorReports(doesPersonDecide: boolean): boolean {
     const open = this.writes.filter(({ isOpen }) => isOpen);
     const mayBeReport = (write: Exchange): boolean =>
@@ -99,8 +104,9 @@ export class RequestWatch {
   }
 
   /**
-   * A request to the refused address is another try. A refused read may only have shown that the
-   * payment is still due, so it counts only if no timer can have fired since.
+   * Whether the write may be the report of a rejection. A write to the rejected URL is a retry
+   * instead. A rejected read may only have shown that the payment is still due, so it counts only
+   * if no timer can have fired between the read and the write.
    */
   private followsRejection(write: Exchange): boolean {
     const rejected = this.writes.filter(
@@ -110,7 +116,7 @@ export class RequestWatch {
     return rejected.every(({ label }) => label !== write.label);
   }
 
-  /** W1 */
+  /** Waits up to two seconds for the responses to the open writes. */
   async awaitErrorReports(): Promise<void> {
     this.stopAdding();
     for (let waitedMs = 0; waitedMs < REPORT_MS; waitedMs += POLL_MS) {
@@ -119,13 +125,16 @@ export class RequestWatch {
     }
   }
 
-  /** W3: unless a refusal explains the call's error, the strays with an unclear end count for it. */
+  /**
+   * Counts the unattributed writes with an unclear end as this call's own, unless a rejection
+   * already explains the call's error.
+   */
   adoptUnattributed(): void {
     if (this.writes.some(isRefusal)) return;
     this.writes.push(...this.listUnattributed().filter((one) => !one.isOpen && isUnclear(one)));
   }
 
-  /** W3: the stray writes that have begun during the call. Call this before `close`. */
+  /** Lists the unattributed writes that have begun during the call. Call this before `close`. */
   listUnattributed(): readonly Exchange[] {
     const unattributed: Exchange[] = [];
     for (let { next } = this.unattributed; next !== undefined; next = next.rest.next)
@@ -147,7 +156,10 @@ export class RequestWatch {
     };
   }
 
-  /** A timer that the call has started keeps its context, and may send requests for ever. */
+  /**
+   * Later requests count as unattributed. A timer that the call has started keeps the call's async
+   * context, and may send requests for ever.
+   */
   private stopAdding(): void {
     if (!this.isOpen) return;
     this.isOpen = false;

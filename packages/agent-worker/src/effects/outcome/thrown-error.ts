@@ -1,5 +1,5 @@
 /**
- * Converts what a call threw to a record in the log, and back. The agent's code may decide by an
+ * Converts what a call threw to a record in the log, and back. The agent's code may branch on an
  * error's `name`, `code` or `status`. A replay must get an error with the same values, or it would
  * take another path.
  */
@@ -14,10 +14,10 @@ import {
 import { isNonRetryable, NonRetryableError } from "../../authoring/non-retryable-error.ts";
 import { toStepFailure } from "../step-failure.ts";
 
-/** For the error's own fields as JSON. Further fields are left out. */
+/** The limit for an error's own fields as JSON. Further fields are left out. */
 const FIELDS_LENGTH_MAX = 2048;
 const PLAIN_CODE = "TRIAD_STEP_FAILED";
-/** So that `instanceof` also works in a replay. */
+/** These classes are restored, so that `instanceof` also works in a replay. */
 const OWN_KINDS = {
   TypeError,
   RangeError,
@@ -68,7 +68,9 @@ export function recordToError(error: TaskError): unknown {
   return Object.assign(thrown, kept.fields);
 }
 
-/** The error that a replay will get, with the stack of the original for the log. */
+/**
+ * Returns the error that a replay would get, but with the original's stack for the worker's log.
+ */
 export function rebuildError(record: TaskError, original: unknown): unknown {
   const error = recordToError(structuredClone(record));
   if (error instanceof Error && original instanceof Error && original.stack !== undefined)
@@ -76,12 +78,12 @@ export function rebuildError(record: TaskError, original: unknown): unknown {
   return error;
 }
 
-/** A copy whose message begins with words for the model. Code still finds its class and fields. */
+/** Returns a copy with a prefix before its message. The copy keeps the error's class and fields. */
 export function prefixError(words: string, error: unknown): Error {
   return rewordError(words + messageOf(error), error);
 }
 
-/** A copy with the same class and fields. */
+/** Returns a copy with another message, and with the same class and fields. */
 export function rewordError(message: string, error: unknown): Error {
   const copy = new Error(message, { cause: error });
   if (!(error instanceof Error)) return copy;
@@ -95,7 +97,8 @@ function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
       ? { value: thrown }
       : {};
-  // Of its causes, only the words are recorded.
+  // Only the messages of the causes are recorded, so a NonRetryableError among them needs this
+  // field.
   const fields: Record<string, Json> = isNonRetryable(thrown) ? { isNonRetryable: true } : {};
   let length = 0;
   // The code of a DOMException is inherited, not an own field.

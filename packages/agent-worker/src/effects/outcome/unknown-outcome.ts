@@ -1,10 +1,11 @@
 /**
- * Decides whether a call that threw may have happened. An error of the network only says that no
- * answer came. So it is in doubt, unless it is known to come before the request was sent. For any other
- * error, the call's HTTP requests decide (request-watch.ts).
+ * Decides from an error alone whether the call that threw it may have happened. A network error
+ * only says that no response came. So the outcome is unknown, unless that error is known to occur
+ * before a request is sent. For any other error, the call's HTTP requests decide
+ * (request-watch.ts).
  *
  * Don't extend the lists in this file. They can never be complete, so an error that they don't know
- * gets the safe treatment elsewhere (at-most-once.ts, and R4 of call-retries.ts).
+ * is handled safely elsewhere (at-most-once.ts, and rule 4 of retry/call-retries.ts).
  */
 import type { JournalEntry } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
@@ -28,7 +29,10 @@ const UNSENT_CODE = anyOf(
  */
 const UNSENT_MESSAGE =
   /^(?:bad port|unknown scheme|Proxy response \(\d+\) !== 200.*|.* before secure TLS connection was established|.*NGHTTP2_REFUSED_STREAM.*)$/;
-/** A host that can't be reached on an open connection has perhaps got the request. */
+/**
+ * These codes mean "unsent" only while connecting. On an open connection, the request may have
+ * arrived.
+ */
 const UNREACHABLE = /^E(?:HOST|NET)(?:UNREACH|DOWN)$/;
 /**
  * The codes of the system's sockets, of Node's HTTP, HTTP/2 and TLS, of undici, axios and MySQL, by
@@ -52,14 +56,14 @@ const FETCH_MESSAGE = /^(?:fetch failed|terminated)$/;
 const UNANSWERED_MESSAGE =
   /^(?:connection terminated(?: unexpectedly)?|socket closed unexpectedly|\d+ (?:DEADLINE_EXCEEDED|UNAVAILABLE: (?!no connection|name resolution)|INTERNAL: received RST_STREAM).*)$/i;
 /**
- * The client of Postgres never got a connection. The cause of this error has the message for a lost
- * one.
+ * The Postgres client never got a connection. This message is checked first, because the error's
+ * cause has the message of a lost connection.
  */
 const UNCONNECTED_MESSAGE = /^connection terminated due to connection timeout$/i;
 /** Nested errors: under `fetch failed`, a reset connection is two levels deep. */
 const DEPTH_MAX = 8;
 
-/** The author's `certain` decides. Without it, the error does. */
+/** Whether the call may have happened. The author's `certain` takes precedence over the error. */
 export function isOutcomeUnknown({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
   if (error instanceof OutcomeUnknown) return true;
   return !(certain?.(error) ?? !mayHaveHappened(error));
@@ -68,7 +72,7 @@ export function isOutcomeUnknown({ certain }: Pick<EffectCall, "certain">, error
 /** Marks a record whose failure proves that the call did not happen. */
 export function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt, isWatchDoubt } = entry;
-  // Records before level 3 don't store their doubt.
+  // The error is classified again, because records from before feature level 3 have no `doubt`.
   const didNotHappen =
     again === true &&
     doubt !== true &&
@@ -82,11 +86,15 @@ export function mayHaveHappened(thrown: unknown): boolean {
   return classifyError(thrown) === "unanswered";
 }
 
-/** Whether the call never reached the server. Then it also says nothing about an earlier call. */
+/** Whether the request never reached the server. Such an error says nothing about earlier tries. */
 export function neverArrived(thrown: unknown): boolean {
   return classifyError(thrown) === "unsent";
 }
 
+/**
+ * Returns `unsent` if no request has left, `unanswered` if one may have left without getting a
+ * response, and undefined if the error is not recognized as a network error.
+ */
 export function classifyError(thrown: unknown): "unanswered" | "unsent" | undefined {
   try {
     return classifyNested(thrown, DEPTH_MAX);
@@ -119,7 +127,7 @@ function classifyNested(error: unknown, depth: number): "unanswered" | "unsent" 
   if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "unsent";
   const isOfNetwork =
     NETWORK_CODE.test(ofCode) || GATEWAY_STATUSES.has(status) || GATEWAY_STATUSES.has(statusCode);
-  // A recorded error has only the words of its cause, so it can't be judged again.
+  // A recorded error has only the message of its cause, which is too little to classify it again.
   const isOfFetch = FETCH_MESSAGE.test(ofMessage) && typeof cause !== "string";
   return isOfNetwork ||
     isOfFetch ||
@@ -133,7 +141,7 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(`^(?:${patterns.map(({ source }) => source).join("|")})$`);
 }
 
-/** A model that takes such a call for failed would make it again. */
+/** Tells a model that the call may have happened. Otherwise the model would simply call again. */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
 
@@ -142,6 +150,6 @@ export class OutcomeUnknown extends Error {
   }
 }
 
-/** The tool's own error, for a call whose request got no clear answer. */
+/** Adds the same warning to a tool's own error, if one of its requests got no clear response. */
 export const prefixUnknownOutcome = (error: unknown): Error =>
   prefixError("The outcome is unknown. The call may have happened despite this error: ", error);

@@ -1,6 +1,6 @@
 /**
- * Decides whether a call is made, and what follows if it fails. These functions only decide. The
- * journal acts. The labels are those of effect-journal.ts.
+ * Decides whether a call is replayed, made or repeated, given the record that was found for it.
+ * These functions only decide, and journal/effect-journal.ts acts on the decision.
  */
 import type { EffectOutcome } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect, SoughtEffect } from "../../core/index.ts";
@@ -8,7 +8,10 @@ import { isUnmarkedFailure } from "../compat/old-records.ts";
 import type { EffectCall } from "../effect-call.ts";
 import { wasMade } from "../outcome/effect-outcome.ts";
 
-/** A call's record. `unsure`: it may be one of the records that have another input. */
+/**
+ * The record of a call. `new`: no start has made it. `unsure`: it may be a record with another
+ * input.
+ */
 export type Match = RecordedEffect | "new" | "unsure";
 
 export type CallDecision =
@@ -16,7 +19,7 @@ export type CallDecision =
   | { readonly kind: "replay"; readonly record: RecordedEffect; readonly outcome: EffectOutcome }
   /** The call gets a new record, and with it a new key. */
   | { readonly kind: "call"; readonly because: "new" | "harmless" | "reworded" }
-  /** The call was cut off, or its failure has ended an attempt. It keeps its record. */
+  /** The call was interrupted, or its failure has ended an attempt. It keeps its record. */
   | { readonly kind: "callAgain"; readonly record: RecordedEffect }
   /** Only a person can say whether the call is one of these. */
   | { readonly kind: "askPerson"; readonly candidates: readonly RecordedEffect[] };
@@ -60,7 +63,13 @@ export function decideCall(
   return { kind: "replay", record: question, outcome: question.outcome };
 }
 
-/** What a call needs before it is made again (J7). `failAsUnknown`: it is not made. */
+/**
+ * Decides what must happen before a call is repeated, because one approval allows only one try.
+ *
+ * - `call`: it is simply made again.
+ * - `approveAgain`: a person must approve it again first.
+ * - `failAsUnknown`: it is not made, and fails with an unknown outcome.
+ */
 export function decideRepeat(
   call: EffectCall,
   { outcome, doubt, isWatchDoubt, question, isUndoneElsewhere }: RecordedEffect,

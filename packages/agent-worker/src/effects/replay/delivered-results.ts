@@ -1,6 +1,6 @@
 /**
- * Numbers the new results of a start, and knows which result the step's code got last, and when
- * (result-order.ts of the protocol).
+ * Gives each new result of a start its sequence number `seq` (result-order.ts of the protocol). It
+ * also tracks what the step's code has received so far and when, which `turn.now()` is based on.
  */
 import { advanceSeq, type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
@@ -30,12 +30,12 @@ export class DeliveredResults {
     this.timeRule = getTimeRule(dispatch);
   }
 
-  /** The time of `turn.now()`, if a result has moved it. */
+  /** The value of `turn.now()`, if a result has advanced it. */
   get movedTo(): number | undefined {
     return { waits: this.waitedAt, all: this.latestAt, none: undefined }[this.timeRule];
   }
 
-  /** A kept step goes on as this start. */
+  /** Suspended code that was kept in memory continues as the start with this number. */
   resume(start: number): void {
     this.seq = seqOfOwn(start);
   }
@@ -52,12 +52,15 @@ export class DeliveredResults {
     if (endedBy !== "worker") this.waitedAt = Math.max(this.waitedAt ?? 0, at);
   }
 
-  /** For an outcome that the code never gets. A start has numbers only for one result per call. */
+  /**
+   * The `seq` for a failed try that is retried. A start has only enough numbers for one result per
+   * call.
+   */
   get newestSeq(): number {
     return this.seq;
   }
 
-  /** The place and the time of a new result. */
+  /** Returns the sequence number and the time for a new result. */
   next(): Required<Delivery> {
     this.seq = advanceSeq(this.seq);
     return { seq: this.seq, at: Math.max(this.latestAt ?? 0, Date.now()) };

@@ -1,8 +1,8 @@
 /**
- * Random values that are the same in every start of a step. They are derived
- * from the step's key and from the path of effect calls that led to the current code. A plain
- * counter would not do: parallel branches run in any order, and one could get another's values. So
- * each effect call begins a new path. An edit may change the paths (replay/changed-code/recorded-draws.ts).
+ * Random values that are the same in every start of a step. Each is derived from the step's key and
+ * from the path of calls that led to the current code. A plain counter would not work: parallel
+ * branches run in any order, so one could get another's values. That is why each call begins a new
+ * path. A code change may alter the paths, which changed-code/recorded-draws.ts handles.
  */
 
 import { hash } from "node:crypto";

@@ -1,6 +1,6 @@
 /**
- * Converts an effect's input to what the log keeps: digests, and the beginning of the text for
- * people.
+ * Converts a call's input to what the log stores of it: the digests by which a replay finds the
+ * record, and the beginning of the text for people to read.
  */
 import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
@@ -12,6 +12,7 @@ import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
 
 export interface ReadInput {
+  /** What the matcher needs to find the call's record. */
   readonly sought: SoughtEffect;
   /** The random values that are recorded with the call. */
   readonly draws?: readonly DrawRun[];
@@ -51,7 +52,7 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   };
 }
 
-/** For a call that may be a recorded one with another input. */
+/** Marks a call that gets a new record although it may be a recorded call with another input. */
 export function markPossibleRepeat(input: ReadInput): ReadInput {
   return { ...input, sought: { ...input.sought, like: addRepeatMark(input.sought.like) } };
 }

@@ -13,7 +13,7 @@ export const combineDigests = (digests: readonly string[]): string =>
 
 const partDigests = new WeakMap<InputPart, string>();
 
-/** Reads a part only once. */
+/** Hashes each part only once. */
 export function hashInputPart(name: string, part: InputPart): string {
   const digest = partDigests.get(part) ?? hashJson(serializeInput(name, part.value).value);
   partDigests.set(part, digest);
@@ -21,8 +21,8 @@ export function hashInputPart(name: string, part: InputPart): string {
 }
 
 /**
- * Uses JSON, by which the first release compared inputs. Inputs that JSON can't tell apart, such as
- * two maps, use the format of stored-value.ts.
+ * Serializes an input as JSON, which must not change because stored digests depend on it. Inputs
+ * that JSON can't tell apart, such as two maps, use the format of stored-value.ts.
  */
 export function serializeInput(
   name: string,

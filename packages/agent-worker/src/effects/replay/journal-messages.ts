@@ -1,7 +1,4 @@
-/**
- * Texts for people about calls that do not match their records. A person is asked when nobody can
- * know whether a call was made, because its input differs from the recorded one.
- */
+/** The questions, warnings and hints with which the journal explains a replay to people. */
 
 import { cutWithMark, limits } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
@@ -13,6 +10,9 @@ const SHOWN_LENGTH_MAX = 1_000;
 const OTHERS_MAX = 5;
 const SHOWN_SHORT = 200;
 
+/**
+ * The question for a call whose input differs from the recorded one, so that it may have been made.
+ */
 export function writeWasItMadeQuestion(
   name: string,
   input: string,
@@ -35,7 +35,7 @@ export function writeWasItMadeQuestion(
  * removed them, or the data changed.
  */
 export function describeUnreachedCalls(records: readonly RecordedEffect[]): string | undefined {
-  // A recorded tool does not run again, so it shows no data again, and needs no second yes.
+  // A recorded tool does not run again, so a replay never reaches its data or its second approval.
   const calls = records.filter(({ kind, name }) => kind !== "data" && name !== ASK_AGAIN);
   const made = calls.filter(
     ({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)),
@@ -61,7 +61,7 @@ export function describeCaughtFailure(failure: unknown): string {
   return ` (the call that failed with "${said.slice(0, SHOWN_SHORT)}" is not repeated, because the step continued after it; to repeat it, throw that error or set it as \`cause\`)`;
 }
 
-/** The same, if the attempt had the same answers of models. */
+/** Appended instead if the attempt only replayed the same responses of models. */
 export const KEPT_ANSWER_NOTE =
   " (all attempts had the same answer of the model, because the step called something after it or threw its own error; to have a bad answer replaced, pass `check` or `schema` to turn.generate)";
 

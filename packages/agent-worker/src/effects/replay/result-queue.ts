@@ -1,10 +1,11 @@
 /**
- * Delivers results to a step's code one at a time. After each, the code runs until it waits: one
- * iteration of the event loop. The order is that of ResultOrder, so a replay takes the same way.
+ * Delivers results to a step's code one at a time. After each result, the code gets one iteration
+ * of the event loop to run until it waits again. ResultOrder decides the order, so that a replay
+ * takes the same path as the original run.
  */
 import { type DueResult, type RecordedEffect, ResultOrder } from "../../core/index.ts";
 
-/** How long a result waits for calls that once came before it. */
+/** How long a result waits for the code to reach the calls that originally came before it. */
 const LATE_CALL_MS = 100;
 
 interface Waiting extends DueResult {
@@ -21,7 +22,7 @@ export class ResultQueue {
   private isRunning = false;
   private isOver = false;
   private nextIteration: Promise<void> | undefined;
-  /** Ends a pause of the loop. */
+  /** Wakes `deliverAll` if it is waiting for a change. */
   private wake: () => void = () => undefined;
 
   /** @param onDelivery called whenever the code gets a result */
@@ -77,7 +78,9 @@ export class ResultQueue {
     }
   }
 
-  /** The code has ended and gets nothing more. Resolves when those who waited have gone on. */
+  /**
+   * Call this when the code has ended. Resolves when all callers of `awaitDelivery` have continued.
+   */
   async end(): Promise<void> {
     this.isOver = true;
     for (const { deliver } of this.waiting.splice(0)) deliver();
@@ -86,8 +89,8 @@ export class ResultQueue {
   }
 
   /**
-   * Begins the wait of `end` before a result is recorded. If that result is the last one, the step
-   * ends before the record leaves the thread, so both share a message and a commit.
+   * Starts the wait of `end` early, before a result is recorded. If that result is the last one,
+   * the step ends before the record leaves the thread, so both share one message and one commit.
    */
   private prepareEnd(): void {
     this.nextIteration = new Promise((resolve) => {
@@ -115,7 +118,7 @@ export class ResultQueue {
     this.isRunning = false;
   }
 
-  /** Waits until something changes. Returns false if nothing has, for a moment. */
+  /** Waits until something changes. With `isLimited`, it returns false if nothing does in time. */
   private async awaitChange(isLimited: boolean): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const timer = isLimited ? setTimeout(() => resolve(false), LATE_CALL_MS) : undefined;

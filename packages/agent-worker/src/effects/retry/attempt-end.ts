@@ -1,16 +1,20 @@
 /**
- * Tracks which effects ended an attempt, so that the next attempt calls those again and no others.
+ * Finds the calls that caused an attempt to fail, so that the next attempt repeats those and
+ * replays all others.
  *
- * - A1: A failure ended the attempt if the step threw it, directly, as a `cause` or in an
- *   AggregateError, and if the step called nothing after it.
- * - A2: If no failure did, a model's answer after which nothing was called ended it: the answer was
- *   unusable. But a NonRetryableError is the step's own decision. With `defaults: "0.9"`, so is a
- *   plain Error without a cause, unlike that of a parser.
- * - A3: A failure is not repeated if the step has compensated for it. Example: a step books a room,
- *   the payment fails, and the step gives the room back. The next attempt must not pay for it.
- * - A4: A call is a compensation if something had been done before, the failure was the last result
- *   that the step got, and no call of that name came earlier. An agent can both do and undo. So a
- *   call of any other agent counts too, until what had failed is called again, as in a loop.
+ * 1. A failed call is a cause if the step threw its error (directly, as a `cause` or in an
+ *    AggregateError), or if the step made no call after it.
+ * 2. If no failed call is a cause, a model's response after which nothing was called counts as
+ *    unusable, and the model is asked again. But the response stays if the step has thrown a
+ *    NonRetryableError or a plain Error without a cause, because that is the step's own decision.
+ *    (Before `defaults: "0.9"`, a plain Error does not keep the response.)
+ * 3. A failed call is not repeated if the step has compensated for it. For example, a step books a
+ *    room, the payment fails, and the step cancels the booking. The next attempt must not pay for
+ *    the room.
+ * 4. A call is a compensation if the step had already done some work, the last result that it got
+ *    was the failure, and no earlier work had the call's name. A subagent can both do and undo
+ *    work. So the call of any other subagent counts too, until the failed call is made again, as in
+ *    a loop.
  */
 
 import type { Defaults } from "@triad/protocol";
@@ -28,32 +32,32 @@ interface Action {
   readonly label: string;
 }
 
-/** A failure is known by the number of its effect. */
+/** The fields below identify a failure by the number of its record. */
 export class AttemptEnd {
   /** Whether this start has made a call that no earlier start made. */
   hasCalled = false;
-  /** By the error that was thrown into the step's code. */
+  /** The keys are the errors that were thrown into the step's code. */
   private readonly failures = new Map<unknown, number>();
   private readonly failuresSinceLastCall = new Set<number>();
   private readonly answersSinceLastCall = new Set<number>();
-  /** They came after the step's code had ended. */
+  /** The failures that came after the step's code had ended. */
   private readonly lateFailures = new Set<number>();
-  /** Both by the failure. */
+  /** The keys of this map and the next one are failures. */
   private readonly failedActions = new Map<number, Action | undefined>();
   private readonly compensations = new Map<number, Action>();
   /**
-   * Questions, sleeps and model calls with which the step met a failure. What it calls after their
-   * results still follows that failure.
+   * The questions, sleeps and model calls that directly followed a failure. An action after their
+   * results still counts as following that failure.
    */
   private readonly failureBefore = new WeakMap<EffectCall, number>();
-  /** By label: what an action was when the step first called it. */
+  /** What each action was when the step first called it. The keys are labels. */
   private readonly roles = new Map<string, "work" | "compensation">();
   private hasDoneWork = false;
   private hasModelAnswers = false;
   /** The failure that the step's code got last, unless it has got a result since. */
   private lastFailure: number | undefined;
 
-  /** The step's code makes another call, so it has gone on after everything it was given. */
+  /** The step's code makes another call, so it has handled all results that it got so far. */
   noteNextCall(call: EffectCall): void {
     this.failuresSinceLastCall.clear();
     this.answersSinceLastCall.clear();
@@ -64,7 +68,7 @@ export class AttemptEnd {
       return;
     }
 
-    // A4: what had failed is called again, so the agents in between were no compensation.
+    // The failed call is being repeated, so the subagents in between were no compensation (rule 4).
     for (const [failure, { kind }] of this.compensations)
       if (kind === "subagent" && this.isRetryOf(failure, action))
         this.compensations.delete(failure);
@@ -75,7 +79,7 @@ export class AttemptEnd {
       this.roles.set(action.label, isCompensation ? "compensation" : "work");
   }
 
-  /** A4 */
+  /** Applies rule 4. */
   private compensatesFor(failure: number, action: Action): boolean {
     if (!this.hasDoneWork) return false;
     if (action.kind === "subagent") return !this.isRetryOf(failure, action);
@@ -92,7 +96,7 @@ export class AttemptEnd {
     this.failuresSinceLastCall.add(n);
   }
 
-  /** The last result that the code has got is a failure. */
+  /** Whether the last result that the code got was a failure. */
   get hasJustFailed(): boolean {
     return this.lastFailure !== undefined;
   }
@@ -113,7 +117,7 @@ export class AttemptEnd {
     this.answersSinceLastCall.add(n);
   }
 
-  /** A1 to A3 */
+  /** Returns the numbers of the calls that the next attempt repeats, by rules 1 to 3. */
   listCallsToRepeat(thrown: unknown, { keepsRejectedAnswer }: Defaults): readonly number[] {
     const uncompensated = this.findFailuresIn(thrown).filter((n) => !this.compensations.has(n));
     const failures = [...uncompensated, ...this.failuresSinceLastCall];
@@ -122,7 +126,10 @@ export class AttemptEnd {
     return [...new Set([...causes, ...this.lateFailures])].sort((a, b) => a - b);
   }
 
-  /** The failures of A3 that the step has thrown, each with the label of its compensation. */
+  /**
+   * Lists the thrown failures that the step has compensated for, each with its compensation's
+   * label.
+   */
   listCompensatedFailures(thrown: unknown): readonly (readonly [number, string])[] {
     const thrownFailures = new Set(this.findFailuresIn(thrown));
     return [...this.compensations]
@@ -130,7 +137,10 @@ export class AttemptEnd {
       .map(([failure, { label }]) => [failure, label]);
   }
 
-  /** The failures that the step has thrown, or else those that an attempt without progress has met. */
+  /**
+   * Lists the failures that the step has thrown. If it has thrown none of them and has made no new
+   * call, this returns the last failure that it got.
+   */
   listUnrepeatedFailures(thrown: unknown): readonly number[] {
     const thrownFailures = this.findFailuresIn(thrown);
     if (thrownFailures.length > 0 || this.hasCalled || isNonRetryable(thrown))
@@ -139,8 +149,8 @@ export class AttemptEnd {
   }
 
   /**
-   * Text for the error message of an attempt that repeated the previous one: it called nothing new
-   * and threw an error of its own.
+   * Returns a hint for the error message of an attempt that only repeated the previous one: it made
+   * no new call, and threw an error of its own.
    */
   explainLackOfProgress(thrown: unknown): string | undefined {
     if (this.hasCalled) return undefined;

@@ -1,16 +1,20 @@
 /**
- * Decides what follows a failed try of a call, before anybody gets its error.
+ * Decides whether a failed call is retried, and after which backoff. The step's code gets the error
+ * only after the last try.
  *
- * - R1: A call with its own `retry` is retried after any error but a final one.
- * - R2: With `defaults: "0.9"`, a step's effect is retried if its error is known to be transient and
- *   the repeat is safe (passing-errors.ts). So is an undo, and the call of a remote agent.
- * - R3: A call that is made at most once is retried only by its own `retry`, and only with proof
- *   (at-most-once.ts). A call that would get a new key is retried only if it has done nothing.
- * - R4: With `defaults: "1.0"`, the code gets any other error of an effect at once. If the step
- *   throws it, the step gets a minute of attempts, unless the error is known to be permanent.
- * - R5: An undo gets three tries for any other error. Once an undo or a remote call has used up the
- *   retries of R2, the next ones of that name get none until one succeeds.
- * - R6: No retry begins after the call's `retryForMs`.
+ * 1. A call with its own `retry` option is retried after any error that is not terminal.
+ * 2. Without that option, a step's effect, an undo and the call of a remote agent get the default
+ *    retries, if the error is known to be transient and a repeat is safe (transient-errors.ts).
+ *    Teams before `defaults: "0.9"` have no default retries.
+ * 3. An at-most-once call is retried only by its own `retry`, and only with proof that the try did
+ *    nothing (outcome/at-most-once.ts). A call whose retry would get a new key also must have done
+ *    nothing.
+ * 4. The code gets any other error of an effect at once. If the step does not catch it, the step
+ *    gets about a minute of attempts, unless the error is known to be permanent. Teams before
+ *    `defaults: "1.0"` get only their ordinary attempts.
+ * 5. An undo gets three tries for any other error. Once an undo or a remote call has used up its
+ *    default retries, later ones of that name or URL get none until one of them succeeds.
+ * 6. No retry begins after the call's `retryForMs`.
  */
 import { limits } from "@triad/protocol";
 import type { RetryOptions } from "../../authoring/retry-options.ts";
@@ -21,16 +25,22 @@ import { neverArrived } from "../outcome/unknown-outcome.ts";
 import { toStepFailure } from "../step-failure.ts";
 
 const JITTER = 0.25;
-/** A backoff keeps the step's slot. Only a call's own `retry` waits longer for `Retry-After`. */
+/**
+ * The limit for `Retry-After` in default retries, because the step occupies its worker during a
+ * backoff. A call's own `retry` may wait longer.
+ */
 const DEFAULT_BACKOFF_MS_MAX = 60_000;
 export const UNDO_TRIES = 3;
 export const UNDO_BACKOFF_MS = 500;
 
-/** The backoff before the next try. `spent`: it had its tries. `none`: this error gets none. */
+/**
+ * A number is the backoff before the next try, in milliseconds. `exhausted`: the call has used up
+ * its retries. `none`: this error is not retried.
+ */
 type RetryDecision = number | "exhausted" | "none";
 
 export class CallRetries {
-  /** Undefined for an older team. */
+  /** The attempts and the backoff of the default retries. Undefined if the team has none. */
   private readonly defaultOptions: RetryOptions | undefined;
   private readonly retriesUnrecognizedErrors: boolean;
   private readonly exhaustedServices = new Set<string>();
@@ -38,7 +48,8 @@ export class CallRetries {
   constructor({ defaults, agentRetry = {} }: JournalPorts) {
     const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
     const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
-    // An agent's `retry` only adds patience, unless it asks for fewer attempts than a step has anyway.
+    // An agent's `retry` can only raise the defaults, unless it asks for fewer attempts than a step
+    // gets anyway.
     const wantsFewer = attempts < limits.RETRY_ATTEMPTS_DEFAULT;
     const raised = {
       attempts: Math.max(attempts, limits.OUTAGE_ATTEMPTS),
@@ -52,7 +63,7 @@ export class CallRetries {
     return retry !== undefined || (defaultRetries !== undefined && this.defaultOptions !== undefined);
   }
 
-  /** Whether these tries take the place of the single repeat of a call without an answer. */
+  /** Whether these retries replace the immediate repeat of a call that got no response. */
   replacesRepeat(call: EffectCall, failure: CallFailure): boolean {
     if (call.retry !== undefined) return true;
     return this.hasDefaultRetries(call, failure) && this.defaultOptions?.attempts !== 1;
@@ -63,8 +74,8 @@ export class CallRetries {
   }
 
   /**
-   * @param tries how many have failed, with this one
-   * @param until the end of the call's `retryForMs`
+   * @param tries the number of failed tries, including this one
+   * @param until the time at which the call's `retryForMs` ends
    */
   decide(call: EffectCall, failure: CallFailure, tries: number, until?: number): RetryDecision {
     const decision = this.decideByError(call, failure, tries);
@@ -74,12 +85,14 @@ export class CallRetries {
     return isLimited && nextAt >= end ? "exhausted" : decision;
   }
 
-  /** R4 */
+  /** Whether the step gets a minute of attempts for this error (rule 4). */
   isUnrecognized(call: EffectCall, { assessment }: CallFailure): boolean {
     return this.retriesUnrecognizedErrors && hasOnlyDefaultRetries(call) && assessment?.mayBeTransient === true;
   }
 
-  /** Says which request has kept an effect from its default retries, if one has. */
+  /**
+   * If a write without the idempotency key has prevented the default retries, this says which one.
+   */
   explainMissingRetries(call: EffectCall, failure: CallFailure): string | undefined {
     const { unsafeWrite } = failure.assessment ?? {};
     if (unsafeWrite === undefined || !hasOnlyDefaultRetries(call) || call.onDoubt !== "sameKey")
@@ -120,14 +133,14 @@ export class CallRetries {
 
 export const RETRY_ADVICE = "if a repeat is safe, give the effect `retry`";
 
-/** Whether the call is an effect of a step that could have `retry`, and has only the default retries. */
+/** Whether the call is a step's effect for which the option `retry` could be suggested. */
 export const hasOnlyDefaultRetries = (call: EffectCall): boolean =>
   call.defaultRetries?.of === "effect" && call.retry === undefined && !isAtMostOnce(call);
 
 const getServiceName = ({ name, defaultRetries }: EffectCall): string =>
   defaultRetries?.address ?? name;
 
-/** R1, R3 */
+/** Whether it is safe to repeat the call after this failure (rules 1 and 3). */
 function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
   const { error, keyReport } = failure;
   if (toStepFailure(error).terminal) return false;
@@ -142,6 +155,7 @@ function computeBackoff(retry: RetryOptions, tries: number, askedMs: number): nu
   const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = limits.OUTAGE_BACKOFF_MS } = retry;
   if (tries >= attempts) return "exhausted";
   const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
-  // A draw of `Math.random` would count as one of the step's (replay/changed-input/random-values.ts).
+  // The jitter avoids `Math.random`, whose value would be taken for one that the step's code has
+  // drawn (replay/changed-input/random-values.ts).
   return Math.round(Math.max(exponentialMs, askedMs) * (1 + JITTER * (performance.now() % 1)));
 }

@@ -1,6 +1,7 @@
 /**
- * Failures with `onDoubt: "repeat"` whose calls may have happened. They are recorded once the step
- * has gone on. If one ends the attempt, it stays unrecorded, and the next attempt calls with a new
+ * Delays the record of a call with `onDoubt: "repeat"` whose outcome is unknown. If the step
+ * handles the error and continues, the failure is recorded, so that a replay gets it too. If the
+ * error ends the attempt, it stays unrecorded, and the next attempt repeats the call with a new
  * key.
  */
 
@@ -28,7 +29,7 @@ export class HeldFailures {
     this.held.push(failure);
   }
 
-  /** Records all but those that ended the attempt. */
+  /** Records all held failures, except for those that have ended the attempt. */
   record(ended: readonly number[] = []): void {
     const caught = this.held.filter(({ n }) => !ended.includes(n));
     this.held = this.held.filter(({ n }) => ended.includes(n));

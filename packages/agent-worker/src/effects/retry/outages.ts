@@ -1,6 +1,7 @@
 /**
- * Decides whether a failed call makes its step wait for a service. The code that knows the service
- * marks the error. The journal then suspends the step, whose code never gets that error.
+ * Decides whether a failed call makes its step wait for an unavailable service. The code that knows
+ * the service marks the error with `markOutage`. The journal then suspends the step, and the step's
+ * code never gets that error.
  */
 import { type Dispatch, isStoreOutage, limits, messageOf, type Outage } from "@triad/protocol";
 import type { Suspicion } from "@triad/protocol/internal";
@@ -8,7 +9,10 @@ import { addControl, isRequestsFault } from "../../core/failures/fault.ts";
 import { callMarks } from "../journal/call-marks.ts";
 
 interface MarkedOutage extends Omit<Outage, "reason" | "waitMs"> {
-  /** The server has answered a control since. The calls of models count their strikes themselves. */
+  /**
+   * Set if the server has answered a probe since the failure. That is a strike against the request:
+   * it may itself be the cause. The calls of models count their strikes themselves.
+   */
   readonly strike?: { readonly isOverload: boolean };
 }
 
@@ -19,11 +23,13 @@ const STORE_OUTAGE: MarkedOutage = {
 };
 
 const marked = new WeakMap<object, MarkedOutage>();
-/** The past waits whose call has ended. A start has several OutageWaits. */
+/**
+ * The `pastWaits` whose call has ended. They are kept here because a start has several OutageWaits.
+ */
 const endedWaits = new WeakSet<object>();
 const serverCalls = new WeakSet<object>();
 
-/** Says that this error passes when a service is back. Returns the same error. */
+/** Marks an error that will go away when its service is back. Returns the same error. */
 export function markOutage<E extends object>(error: E, outage: MarkedOutage): E {
   marked.set(error, outage);
   return error;
@@ -33,15 +39,15 @@ export function readOutage(error: unknown): MarkedOutage | undefined {
   return isStoreOutage(error) ? STORE_OUTAGE : marked.get(error as object);
 }
 
-/** Says that a service has answered the running call. */
+/** Notes that a service has responded to the running call. */
 export function markReached(service: string): void {
   const marks = callMarks.getStore();
   if (marks !== undefined) marks.reached = service;
 }
 
 /**
- * Says that a tool's `execute` does nothing but call its server. An author's function around it may
- * have done more before the server failed, so that one is not called again.
+ * Marks a tool's `execute` that does nothing but call its server. An author's wrapper around it
+ * lacks the mark, and is not repeated, because it may have done more before the server failed.
  */
 export function markServerCall<F extends object>(execute: F): F {
   serverCalls.add(execute);
@@ -52,7 +58,7 @@ export function isServerCall(execute: object | undefined): boolean {
   return execute !== undefined && serverCalls.has(execute);
 }
 
-/** What one start of a step may wait for. */
+/** Knows for which services one start of a step may wait, and how its earlier waits have ended. */
 export class OutageWaits {
   /** 0 if the step waits for nothing. */
   readonly waitMs: number;
@@ -64,6 +70,9 @@ export class OutageWaits {
     this.past = pastWaits;
   }
 
+  /**
+   * Returns the evidence from earlier starts that the request, and not the service, is at fault.
+   */
   findSuspicion(service: string): Suspicion {
     const suspicions =
       this.past === undefined || endedWaits.has(this.past) ? [] : this.past.suspicions;
@@ -92,7 +101,7 @@ export class OutageWaits {
     return this.past?.ended.find((ended) => ended.service === service)?.why ?? "allowed";
   }
 
-  /** Undefined if the step's code is to get the error. */
+  /** Returns the outage to wait for, or undefined if the step's code must get the error. */
   findOutage(error: unknown): Outage | undefined {
     const outage = readOutage(error);
     const services = outage?.services.filter((service) => this.judge(service) === "allowed") ?? [];

@@ -1,6 +1,7 @@
 /**
- * Finds the failed effect that a step's own loop repeats, so that the cluster can pass its key on.
- * Only an `id` says that two calls are one: a loop may give each of its rows the input `{}`.
+ * Recognizes when a step's own retry loop repeats a failed effect, so that the cluster can give the
+ * repeat the same idempotency key. This needs an `id`. Equal inputs are not enough, because a loop
+ * over rows may call the effect with the input `{}` for each of them.
  */
 import type { EffectCall } from "../effect-call.ts";
 import { hashJson, serializeInput } from "../replay/input-digest.ts";

@@ -1,4 +1,6 @@
-/** Google's APIs name the pause in the error itself. */
+/** Reads how long a service asks its clients to wait before a retry. */
+
+/** Google's APIs name the delay in the body of the error. */
 const RETRY_DELAY = /"retryDelay"\s*:\s*"([\d.]+)s"/;
 
 /**

@@ -1,4 +1,7 @@
-/** Judges by a failed try's HTTP requests whether its error may pass, and whether a repeat is safe. */
+/**
+ * Decides from the error and the HTTP requests of a failed try whether the error is transient, and
+ * whether a retry is safe. call-retries.ts acts on this assessment.
+ */
 
 import type { Exchange } from "../outcome/http-exchanges.ts";
 import {
@@ -13,10 +16,11 @@ import { CallTimeout } from "../timeouts/call-timeouts.ts";
 import { readRetryAfter } from "./retry-after.ts";
 
 export interface RetryAssessment {
+  /** The error is known to be transient, such as a 503. */
   readonly isTransient: boolean;
-  /** If a service has failed: the label of a write that a repeat could make twice. */
+  /** If a service has failed: the label of a write that a retry could make twice. */
   readonly unsafeWrite: string | undefined;
-  /** The pause that a service has asked for, or 0. */
+  /** The backoff that a service has asked for with `Retry-After`, or 0. */
   readonly retryAfterMs: number;
   /** Nothing shows that the error is permanent, or that a repeat would write twice. */
   readonly mayBeTransient: boolean;
@@ -24,13 +28,13 @@ export interface RetryAssessment {
 
 interface RetriedTry extends EndedTry {
   readonly isReadOnly: boolean;
-  /** Its repeat has the same idempotency key. */
+  /** A retry would have the same idempotency key. */
   readonly keepsKey: boolean;
-  /** An earlier try with its key may have happened. */
+  /** An earlier try with the same key may have happened. */
   readonly followsUnknownTry: boolean;
 }
 
-/** A wrong address or certificate does not pass. */
+/** The transient errors of connecting. A wrong host name or certificate is permanent. */
 const UNREACHABLE = /ECONNREFUSED|EAI_AGAIN|UNREACH|E(?:HOST|NET)DOWN|ETIMEDOUT|Connect Timeout/;
 
 const isUnreachable = (error: unknown): boolean =>
@@ -63,7 +67,7 @@ export function assessRetry(ended: RetriedTry): RetryAssessment {
   return { isTransient, unsafeWrite: unsafe?.label, retryAfterMs, mayBeTransient };
 }
 
-/** The effect's own timeout counts, because each further try would take as long. */
+/** The effect's own timeout counts as permanent, because each further try would take as long. */
 function isPermanent(ended: EndedTry): boolean {
   const { error } = ended;
   const isOwnFault = error instanceof CallTimeout || isBug(error);
@@ -80,14 +84,15 @@ function hasTransientFault({ answer, status = 0, error }: Exchange, followsUnkno
 function isTransientError(ended: RetriedTry, failures: readonly Exchange[]): boolean {
   const { error, exchanges, isReadOnly } = ended;
   const { status, code } = Object(error);
-  // The time limit of the call itself, or of an undo.
+  // The timeout of the call itself, or that of an undo, is not transient.
   if (error instanceof CallTimeout || code === "TRIAD_STEP_TIMEOUT") return false;
   const errorKind = classifyError(error);
   if (errorKind === "unsent") return isUnreachable(error);
-  // Without a failed request, it was another protocol, such as SMTP, whose key nobody sees.
+  // A read is always safe to retry. A write needs a failed HTTP request, because Triad can't see
+  // whether another protocol, such as SMTP, has carried the key.
   if (errorKind === "unanswered" && isReadOnly) return true;
 
-  // A test's stand-in sends no request.
+  // A mock in a test sends no request, so only the error's status counts.
   if (exchanges.length === 0) return isOverloaded(status);
   if (status !== undefined && failures.some((one) => one.status === status)) return true;
   const last = findLastRequest(ended, errorKind === "unanswered");

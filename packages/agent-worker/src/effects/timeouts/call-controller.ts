@@ -1,10 +1,10 @@
-/** Lets one call of a step be aborted alone, or with its step. */
+/** Creates an AbortController for one call, which is also aborted when its step is. */
 import { setMaxListeners } from "node:events";
 
 /**
- * Node holds a signal of `AbortSignal.any` as long as it has a listener and a source. A listener
- * that a tool or a provider leaves behind would then keep its whole step in memory for ever. This
- * controller is collected with the step.
+ * This avoids `AbortSignal.any`, because Node keeps such a signal alive as long as it has a
+ * listener and a source. A listener that a tool or a provider leaves behind would keep the whole
+ * step in memory for ever. This controller is collected with the step.
  */
 export function createCallController(stepSignal: AbortSignal): AbortController {
   const controller = new AbortController();

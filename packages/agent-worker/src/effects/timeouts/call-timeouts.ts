@@ -1,12 +1,13 @@
 /**
- * The time limits of a step's tools and effects. A call that is cut off by any limit gets a
- * CallTimeout, so its outcome is unknown. It is never repeated as after a crash.
+ * The timeouts of a step's tools and effects. A call that times out throws a CallTimeout, so its
+ * outcome is unknown. Unlike a call that a crash has interrupted, it has a recorded failure.
  *
- * - C1: With `defaults: "0.8"`, a call runs until its own `timeoutMs`, or else its agent's. The
- *   step's time stands still meanwhile, and counts from its last result (steps/step-runner.ts).
- * - C2: For an older team, the step's limit cuts off its running tools.
- * - C3: Code may ignore its signal. Its repeat then waits for its end, for one more time limit at
- *   most, and is then made.
+ * - A call may run for its own `timeoutMs`, or else for its agent's. The step's timeout is paused
+ *   meanwhile, and counts from the step's last result (steps/step-deadline.ts).
+ * - Code may ignore its abort signal, and still run after its timeout. Such a call is overdue. A
+ *   repeat waits until it has ended, but at most for one more timeout.
+ *
+ * Teams before `defaults: "0.8"` have other rules: see compat/whole-step-timeout.ts.
  */
 import { StepStorage } from "../../step-storage.ts";
 
@@ -18,15 +19,17 @@ export interface TimedCall {
   readonly kind: "tool" | "effect";
   readonly name: string;
   readonly timeoutMs: number | undefined;
-  /** A repeat shares one of these with it: its key, or its task and input. */
+  /**
+   * Lists the texts by which a repeat is recognized: the call's key, and its task with its input.
+   */
   listIdentities(): readonly string[];
-  /** The step's, or that of a framework's loop. */
+  /** The abort signal of the step, or of a framework's loop. */
   readonly signal: AbortSignal;
-  /** Resolves if the code has asked a person. It never goes on then. */
+  /** Resolves if the call's code has asked a person. That run of the code never continues. */
   readonly asked?: Promise<unknown> | undefined;
 }
 
-/** Shows the limits of the running calls to the thread's watchdog. */
+/** Shows the deadlines of the running calls to the watchdog, which ends a blocked thread. */
 export interface DeadlineBoard {
   begin<T>(call: CallTimer, runUntilAwait: () => T): T;
   end(call: CallTimer): void;
@@ -34,17 +37,19 @@ export interface DeadlineBoard {
 
 export interface TimeoutPorts {
   readonly agentTimeoutMs: number;
-  /** The calls of this thread that were cut off and still run, by their identities. */
+  /**
+   * The overdue calls of this thread, by their identities. Each promise resolves at the call's end.
+   */
   readonly overdue: Map<string, Promise<unknown>>;
   readonly deadlines: DeadlineBoard | undefined;
-  /** The step's time without its pauses. */
+  /** The current time, minus the time for which the step's timeout has been paused. */
   ownMs(): number;
 }
 
 /** A timer that is this late shows that the thread was blocked. */
 export const BLOCKED_MS = 1_000;
 
-/** The clock of the call whose code runs here. */
+/** The timer of the call whose code runs in this async context. */
 export const callTimer: StepStorage<CallTimer> = new StepStorage();
 
 export class CallTimeouts {
@@ -134,7 +139,7 @@ export class CallTimeouts {
     }
   }
 
-  /** C3. Code that has not ended after another time limit counts as dead. */
+  /** Makes repeats wait for an aborted call. After one more timeout, the call counts as ended. */
   protected keepOverdue(call: TimedCall, running: Promise<unknown>): void {
     const { overdue } = this.ports;
     const { promise: ended, resolve } = Promise.withResolvers<void>();
@@ -146,12 +151,15 @@ export class CallTimeouts {
     };
     const handle = setTimeout(release, call.timeoutMs ?? this.ports.agentTimeoutMs).unref();
     for (const id of identities) overdue.set(id, ended);
-    // Its late result or error counts for nothing: the call has a recorded outcome.
+    // A late result or error is ignored, because the call already has a recorded outcome.
     Promise.race([running, call.asked ?? running]).then(release, release);
   }
 }
 
-/** One listener serves all calls of a signal. Adding each of 10,000 would scan those before it. */
+/**
+ * One listener serves all calls of a signal. Node scans a signal's listeners whenever one is added,
+ * which would be slow with 10,000 calls.
+ */
 const followers = new WeakMap<AbortSignal, Set<CallTimer>>();
 
 function followSignal(signal: AbortSignal, timer: CallTimer): () => void {
@@ -165,6 +173,9 @@ function followSignal(signal: AbortSignal, timer: CallTimer): () => void {
   return () => timers.delete(timer);
 }
 
+/**
+ * The timeout and the abort signal of one running call. Without a limit, it never fires by itself.
+ */
 export class CallTimer {
   readonly call: TimedCall;
   onAbort: (() => void) | undefined;
@@ -188,6 +199,7 @@ export class CallTimer {
     return this.controller.signal;
   }
 
+  /** Rejects with a CallTimeout when the time is over. */
   get timeout(): Promise<never> {
     return this.expiry.promise;
   }
@@ -200,7 +212,7 @@ export class CallTimer {
     return this.pauses > 0 ? this.leftAtPauseMs : this.dueAtMs - performance.now();
   }
 
-  /** Stops the clock until the returned function is called, as for a rate limit. */
+  /** Pauses the timer until the returned function is called, for example during a rate limit. */
   pause(): () => void {
     this.leftAtPauseMs = this.leftMs;
     this.pauses++;
@@ -238,7 +250,8 @@ export class CallTimer {
     this.dueAtMs = performance.now() + leftMs;
     this.handle = setTimeout(
       () => {
-        // Its answer may have come while another call blocked the thread. It gets that time, once.
+        // If another call has blocked the thread, this call's response may be waiting to be read.
+        // So the call gets the lost time back, but only once.
         const lateMs = -this.leftMs;
         if (lateMs < BLOCKED_MS || this.wasBlocked) this.expire(`did not end within ${limitMs} ms`);
         else this.startTimer(Math.min(lateMs, limitMs));

@@ -1,9 +1,10 @@
+/** Lets a step wait, for example in a backoff, without using up its timeout. */
 import { setTimeout as sleepFor } from "node:timers/promises";
 import type { Sleep } from "../../ports.ts";
 
 export interface PausePorts {
   signal(): AbortSignal;
-  /** Stops the step's clock until the returned function is called. */
+  /** Pauses the step's timeout until the returned function is called. */
   pause(): () => void;
   /** Default: a timer. */
   readonly sleep?: Sleep | undefined;
@@ -11,7 +12,7 @@ export interface PausePorts {
 
 export const sleepOnTimer: Sleep = (ms, signal) => sleepFor(ms, undefined, { signal });
 
-/** Waits while the step's clock stands still. @throws the reason of the step's signal */
+/** @throws the reason of the step's signal, if the step is aborted meanwhile */
 export async function pauseStep(ms: number, ports: PausePorts): Promise<void> {
   const { sleep = sleepOnTimer } = ports;
   const resumeTimeout = ports.pause();

@@ -1,18 +1,18 @@
 /**
- * Undoes what a step did. The functions that undo are in the step's code, so the code is replayed:
- * it gets its recorded results, and makes no new call. Then each undo runs as an effect, newest
- * first.
+ * Undoes what a step did. The `undo` functions are closures in the step's code, so the code is
+ * replayed first: it gets its recorded results, and makes no new call. Then each undo runs as an
+ * effect of its own, newest first.
  *
- * - U1: In the end, each call with `undo` is undone, or was never made, or a person is asked about
- *   it.
- * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again
- *   with its key, which gives the result. With a new key it would happen twice, so a person is
- *   asked. So is one if only the watch of its requests has found the doubt.
- * - U3: Each try of an undo has the agent's time limit for itself, or its call's if that is longer.
- * - U4: With `asksLater`, nobody is asked. The step starts again for its questions when the task
- *   has undone all else (undo-passes.ts of the coordinator).
- * - U5: If an operator answers "retry", the coordinator reopens the record of the failed undo, so
- *   the next start runs it again with the same key (failed-undos.ts there).
+ * - In the end, each call with `undo` is undone, or was never made, or a person is asked about it.
+ * - A call with an unknown outcome has no result to pass to its undo. With `sameKey`, it is
+ *   repeated with its key to get that result. A person is asked instead if the repeat would get a
+ *   new key, or if only the call's HTTP requests have shown that the outcome is unknown.
+ * - Each try of an undo may take the agent's whole timeout, or its call's timeout if that is
+ *   longer.
+ * - If the dispatch has `asksLater`, nobody is asked yet. The step starts again for its questions
+ *   when the task has undone everything else (undo-passes.ts of the coordinator).
+ * - If an operator answers "retry", the coordinator reopens the record of the failed undo, so the
+ *   next start runs it again with the same key (failed-undos.ts of the coordinator).
  */
 import { cutWithMark, type Defaults, type Dispatch, limits, TriadError } from "@triad/protocol";
 import { isQuestionOutcome, UNDO_BY_HAND } from "@triad/protocol/internal";
@@ -45,17 +45,17 @@ const STOPPED_MS = 1_000;
 const AGENT_CALL = "call";
 
 export class UndoWork {
-  /** U4 */
+  /** Set if `asksLater` has postponed a question to a person. */
   hasQuestions = false;
-  /** The calls of which a person must first say whether they were made. */
+  /** The calls about which a person must first say whether they were made. */
   private readonly unasked = new Set<number>();
-  /** The calls whose undo has failed, and may work another time. */
+  /** The calls whose undo has failed, and might succeed if an operator retries it. */
   private readonly retryable = new Set<number>();
   private readonly dispatch: Dispatch;
   /** Newest first. */
   private readonly records: readonly RecordedEffect[];
   private readonly reached = new Map<number, Reached>();
-  /** Records that can't be undone without the code. */
+  /** The records with an undo that the replay has not reached yet. */
   private readonly missing: Set<number>;
   private readonly allReached: PromiseWithResolvers<void> = Promise.withResolvers<void>();
   private readonly stopped: PromiseWithResolvers<void> = Promise.withResolvers<void>();
@@ -74,8 +74,9 @@ export class UndoWork {
   }
 
   /**
-   * Notes a call of the code. Returns whether the code gets nothing from it.
-   * @param found its record
+   * Notes that the replay has reached a call. Returns true if the code must not get past it,
+   * because the call has no final outcome or the undos have begun.
+   * @param found the call's record, if it has one
    */
   stopsAt(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
     if (this.hasBegun) return true;
@@ -103,8 +104,8 @@ export class UndoWork {
   }
 
   /**
-   * Resolves when the code has reached all calls with `undo`, or never will. However it ends, what
-   * counts is what it did.
+   * Resolves when the code has reached all calls with `undo`, or never will. Whether the code
+   * returns or throws does not matter, because only its calls are undone.
    */
   async awaitReplay(code: unknown, timeoutMs: number): Promise<void> {
     using limit = startTimer(timeoutMs);
@@ -116,7 +117,10 @@ export class UndoWork {
     await Promise.race([this.allReached.promise, ended, limit.over, grace.over]);
   }
 
-  /** U1. @param run makes an effect that is not of the step's code */
+  /**
+   * Runs all undos, and asks a person about each call that could not be undone.
+   * @param run makes a call that belongs to the undo, and not to the step's code
+   */
   async undoAll(run: StepJournal["run"], timeoutMs: number): Promise<void> {
     this.hasBegun = true;
     const questions: EffectCall[] = [];
@@ -130,7 +134,7 @@ export class UndoWork {
     )) {
       const { n, name } = record;
       const id = record.attempt === 1 ? `${n}` : `${n} ${record.attempt}`;
-      // Other code may reach the call by now, and must not undo it a second time.
+      // After a deployment, the code may reach a call that an operator has already undone by hand.
       const isUndoneByHand = confirmed.size > 0 && confirmed.has(hashJson({ id }));
       if (isUndoneByHand) continue;
 
@@ -156,7 +160,9 @@ export class UndoWork {
     await Promise.all(questions.map((question) => run(question, () => undefined)));
   }
 
-  /** Returns what a person must know, if the call is not undone. */
+  /**
+   * Undoes one call. If that is not possible, it returns the reason, for the question to a person.
+   */
   private async undo(
     record: RecordedEffect,
     run: StepJournal["run"],
@@ -185,7 +191,7 @@ export class UndoWork {
       return "it has happened, but its result could not be stored";
     if (record.doubt && isQuestionOutcome(record.outcome))
       return "an earlier try may have happened, and has no result";
-    // Follows U2.
+    // These calls must not be repeated to get their results.
     const isUnanswered =
       needsApprovalAfterCrash(call) ||
       record.isWatchDoubt === true ||
@@ -217,7 +223,7 @@ export class UndoWork {
     );
   }
 
-  /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
+  /** Returns false for a call without `undo`, and for one that an earlier undo has reverted. */
   private needsUndo(
     { undo, outcome, doubt, again, kind, isUndoneElsewhere }: RecordedEffect,
     call: EffectCall | undefined,
@@ -234,8 +240,8 @@ export class UndoWork {
 }
 
 /**
- * A call that is made again after its undo has another `seq`, or another attempt. So its next undo
- * is another effect.
+ * Describes the effect that runs an undo. A call that is made again after its undo has another
+ * `seq` or another attempt, so its next undo gets another id.
  */
 function createUndoEffect(
   { n, name, attempt }: RecordedEffect,
@@ -253,7 +259,7 @@ function createUndoEffect(
   };
 }
 
-/** The task of a called agent, which undoes its own work. One that failed has done so already. */
+/** Finds the task of a subagent, which undoes its own work. A failed task has done so already. */
 function findCalledTask(
   { name, call, outcome }: RecordedEffect,
   reached: Reached | undefined,

@@ -1,16 +1,19 @@
 /**
- * Checks that a step's code still fits its records (docs/steps/code-changes.md). One call can't show
- * whether it is a changed call or an added one. What follows it can. And a replay calls nothing, so
- * it can try a match first.
+ * Checks that a step's changed code still matches its records (docs/steps/code-changes.md). A call
+ * without a record may be a recorded call that was changed, or one that was added. The call itself
+ * does not show which, but the calls after it do. And a replay has no side effects, so it can try a
+ * match first.
  *
- * - E1: A call without a record borrows a free record of its kind at its place. Nothing new is
- *   called until the code reaches a record that followed the borrowed one.
- * - E2: If a later call owns that record, or the code can't get so far, the code runs again without
- *   the loan. The new call is then the record's rival, and only models and reads may run.
- * - E3: A loan holds if the call is only reworded (C2 of the matcher), or if an operator says "keep".
- * - E4: The step stops if a new value would replace one that other records have followed.
- * - E5: These rules apply to records of another version. With `isStrict`, they also apply to each
- *   record that a wait has followed.
+ * 1. A call without a record is tentatively matched with an unclaimed record of its kind at its
+ *    position. Nothing new is called until the code reaches a record that followed that one.
+ * 2. If a later call turns out to own that record, or the code does not get that far, the code runs
+ *    again without the tentative match. The new call then counts as a possible replacement of the
+ *    record, and only models and reads may run until that is resolved.
+ * 3. A tentative match is accepted if the call is only reworded (rule 2 of the matcher), or if an
+ *    operator has answered "keep".
+ * 4. The step stops if a new result would replace one that later records have depended on.
+ * 5. These rules apply to the records of another version. With `isStrict`, they also apply to each
+ *    record that a wait has followed.
  */
 import type { KindName } from "@triad/protocol";
 import {
@@ -28,14 +31,26 @@ import type { OperatorAnswers } from "./operator-answers.ts";
 import { follows, isUsable, type RecordedHistory } from "./recorded-history.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
-/** What earlier runs of this start have shown. It only grows, so the runs come to an end. */
+/**
+ * What earlier runs of the code have shown in this start. It only grows, so the reruns come to an
+ * end.
+ */
 export interface Findings {
-  /** The records that calls have found as their own after they were lent, or in the dry run. */
+  /**
+   * The records that a call has claimed as its own, after a tentative match with another call or in
+   * the dry run.
+   */
   readonly owned: Set<number>;
-  /** The names of the effects that had borrowed such a record. They are added, and not renamed. */
+  /**
+   * The names of the effects that were wrongly matched with such a record. They are added, not
+   * renamed.
+   */
   readonly addedEffects: Set<string>;
+  /** A run with tentative matches has failed, so later runs make none. */
   hasTentativeMatchFailed: boolean;
-  /** See recorded-draws.ts. */
+  /**
+   * The code may take random values before their recorded position (rule 3 of recorded-draws.ts).
+   */
   drawsEarly: boolean;
   /** A record whose random values go to an added call. */
   misdrawn?: number;
@@ -50,7 +65,7 @@ interface ChangedCallsParts {
   readonly findings: Findings;
   readonly answers: OperatorAnswers;
   readonly isStrict: boolean;
-  /** An undo borrows records to find its calls, and never stops. */
+  /** An undo uses tentative matches to find its calls, but never stops. */
   readonly isUndoing: boolean;
   /** Whether the records of reads have `readOnly`. */
   readonly knowsReads: boolean;
@@ -59,14 +74,19 @@ interface ChangedCallsParts {
 interface TentativeMatch {
   readonly recorded: RecordedEffect;
   readonly current: CurrentCall;
-  /** Why it holds (E3). Without a reason, it only shows whether a later call owns the record. */
+  /**
+   * Why the match is accepted (rule 3). If undefined, it only tests whether a later call owns the
+   * record.
+   */
   readonly acceptedAs: "reworded" | "kept" | undefined;
 }
 
+/** A new call that may replace an unclaimed record (rule 2). */
 interface Replacement {
   readonly current: CurrentCall;
-  /** Its own number, if an earlier start has made it. */
+  /** The number of the call's own record if an earlier start has made it, and otherwise NEW. */
   readonly n: number;
+  /** Only models and reads may run while the record is unclaimed. */
   readonly blocksActions: boolean;
 }
 
@@ -80,36 +100,39 @@ const describeSkipped = ({ name }: RecordedEffect): string =>
   `it skips a recorded "${name}", and another call of that name is new or changed`;
 
 export class ChangedCalls {
-  /** Once this is set, the start makes no further call. */
+  /** Once this is set, no further call is made. The code runs again, or the step stops. */
   mismatch: "rerun" | Stop | undefined;
   private readonly parts: ChangedCallsParts;
-  /** Those that `check` has not confirmed yet. */
+  /** The tentative matches that `check` has not confirmed yet. */
   private tentativeMatches: TentativeMatch[] = [];
   private readonly tentativeByIdentity = new Map<string, TentativeMatch>();
-  /** By the free record that the call may have replaced. */
+  /** The keys are the unclaimed records that the calls may have replaced. */
   private readonly replacements = new Map<RecordedEffect, Replacement>();
 
   constructor(parts: ChangedCallsParts) {
     this.parts = parts;
   }
 
-  /** The code may hold a result that is not its own. */
+  /** Whether the code may have received the result of another call. */
   get hasTentativeMatches(): boolean {
     return this.tentativeMatches.length > 0;
   }
 
-  /** The matcher still finds the records that can't be borrowed by their words. */
+  /**
+   * The matcher may match by similar words only those records that this class does not match
+   * tentatively.
+   */
   mayMatchByWords(record: RecordedEffect): boolean {
     const { history, answers } = this.parts;
     const isCovered =
       WORDED.has(record.kind) && record.after !== undefined && history.isOfOtherCode(record);
     if (!isCovered || !isUsable(record)) return true;
 
-    // After "redo" nothing is borrowed, but a reworded call still keeps its result.
+    // After "redo" there are no tentative matches, but a reworded call still keeps its result.
     return answers.has("redo");
   }
 
-  /** Takes what the matcher has found for a call, and returns what counts. */
+  /** Takes what the matcher has found for a call, and returns the final match. */
   review(current: CurrentCall, found: Match): Match {
     if (typeof found !== "string") {
       this.noteOwnRecord(current, found);
@@ -122,11 +145,11 @@ export class ChangedCalls {
 
     this.checkRepair(current);
     const mayReplace = this.addReplacement(current, NEW);
-    // Its record is then marked, so that later starts know it as a rival too.
+    // "unsure" marks the call's record, so that later starts know it as a possible replacement too.
     return mayReplace && current.call.kind === "model" ? "unsure" : found;
   }
 
-  /** Call this before anything new is called, and before the start ends (E1, E4). */
+  /** Applies rules 1 and 4. Call this before anything new is called, and before the start ends. */
   check(next?: EffectCall): void {
     if (this.hasTentativeMatches) this.checkTentativeMatches();
 
@@ -144,6 +167,7 @@ export class ChangedCalls {
     this.tentativeMatches = [];
   }
 
+  /** Stops the step, unless an operator has answered "redo" for this version. */
   stop(stop: Stop): void {
     if (!this.parts.answers.has("redo")) this.stopDespiteRedo(stop);
   }
@@ -163,7 +187,10 @@ export class ChangedCalls {
     this.mismatch ??= "rerun";
   }
 
-  /** A wrong loan may be the cause, so the code first runs without loans (E2). */
+  /**
+   * Stops the step. But if a wrong tentative match may be the cause, the code first runs again
+   * (rule 2).
+   */
   rerunOrStop(stop: Stop): void {
     if (this.parts.isUndoing || this.mismatch !== undefined) return;
     if (!this.hasTentativeMatches) {
@@ -190,13 +217,15 @@ export class ChangedCalls {
     history.noteReached(record);
   }
 
-  /** The loan of the call's own record to another call. */
+  /** Finds the tentative match that has given this call's own record to another call. */
   findTentativeMatch({ input }: CurrentCall): TentativeMatch | undefined {
     if (!this.hasTentativeMatches) return undefined;
     return listIdentities(input.sought).flatMap((one) => this.tentativeByIdentity.get(one) ?? [])[0];
   }
 
-  /** Returns whether the call's own record is lent (E2). */
+  /**
+   * If another call has taken this call's record, this schedules a rerun and returns true (rule 2).
+   */
   private reclaim(current: CurrentCall): boolean {
     const taken = this.findTentativeMatch(current);
     if (taken === undefined) return false;
@@ -209,7 +238,7 @@ export class ChangedCalls {
     return true;
   }
 
-  /** Follows E1 and E3. */
+  /** Looks for a record to match the call with tentatively (rules 1 and 3). */
   private matchTentatively(current: CurrentCall): RecordedEffect | undefined {
     const { history, matcher, findings, answers } = this.parts;
     const { call, input } = current;
@@ -239,7 +268,7 @@ export class ChangedCalls {
 
   private checkTentativeMatches(): void {
     const { history, answers } = this.parts;
-    // An operator has seen and accepted the others.
+    // The matches that an operator has accepted need no check.
     const tentativeMatches = this.tentativeMatches.filter(({ current }) => !answers.covers("keep", current));
     const toStop = ({ recorded, current }: TentativeMatch): Stop => ({
       reason: describeReplaced(recorded),
@@ -262,7 +291,10 @@ export class ChangedCalls {
     }
   }
 
-  /** A model is asked to repair an answer that the old code has accepted and used. */
+  /**
+   * Stops the step if a model is asked to repair a response that the old code has accepted and
+   * used.
+   */
   private checkRepair(current: CurrentCall): void {
     const { history, positions } = this.parts;
     const recorded = history.get(positions.findPrevious(current.position));
@@ -292,7 +324,7 @@ export class ChangedCalls {
       this.replacements.set(record, { current, n, blocksActions: isHere && call.kind !== "effect" });
     }
 
-    // The call may also have been moved to a later place of the past.
+    // The call may also be a recorded one that an edit has moved to a later position.
     const mayBeMoved = ahead.n < n && (call.kind === "model" || call.kind === "agent");
     const recorded = mayBeMoved ? this.findSkipped(call) : undefined;
     if (recorded) this.stop({ reason: describeSkipped(recorded), recorded, current });
@@ -312,7 +344,9 @@ export class ChangedCalls {
     return [...this.parts.history.listFree(call.kind)].filter((record) => this.mayBe(record, call));
   }
 
-  /** The candidates at the call's place. It reads no record of a later place. */
+  /**
+   * Lists the candidates at the call's position, without reading the records of later positions.
+   */
   private listHere({ call, position }: CurrentCall, countMax: number): readonly RecordedEffect[] {
     const { history, positions } = this.parts;
     const here: RecordedEffect[] = [];
@@ -325,14 +359,17 @@ export class ChangedCalls {
     return here;
   }
 
-  /** Whether the call may be this free record, in a changed form. */
+  /** Whether the call may be a changed form of this unclaimed record. */
   private mayBe(record: RecordedEffect, call: EffectCall): boolean {
     const { history, findings } = this.parts;
     const isTaken = findings.owned.has(record.n) || history.isPassed(record);
     return !isTaken && isUsable(record) && this.isGuarded(record, call);
   }
 
-  /** Follows E5. write-guard.ts handles a write with another input. */
+  /**
+   * Whether these rules apply to the record (rule 5). write-guard.ts handles a write with another
+   * input.
+   */
   private isGuarded(record: RecordedEffect, call: EffectCall): boolean {
     const { history, isStrict, knowsReads } = this.parts;
     const isSameName = record.name === call.name;

@@ -1,8 +1,13 @@
 /**
- * What the journal does about edits of a step's code. past-fit.ts finds the records of changed
- * calls, write-guard.ts checks new writes and the end of the step, and recorded-draws.ts the random
- * values. If they find a misfit, the start ends: the code runs again with what was found, or the
- * step stops and asks an operator.
+ * The journal's entry point for code that has changed since a step's records were made
+ * (docs/steps/code-changes.md). It combines three checks:
+ *
+ * - changed-calls.ts finds the records of calls that have changed.
+ * - write-guard.ts checks new writes, and the end of the step.
+ * - recorded-draws.ts keeps the step's random values the same.
+ *
+ * If one of them finds a mismatch, the current run of the code ends. The code then runs again with
+ * what was learned, or the step stops and asks an operator.
  */
 import type { Dispatch, TaskError } from "@triad/protocol";
 import {
@@ -26,9 +31,11 @@ import { ReplayProgress } from "./replay-progress.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";
 
-/** Where the code stood when it made a call. */
+/** Where in the replay the code was when it made a call. */
 export interface CallOrigin {
+  /** The number of results that the code had received. */
   readonly position: number;
+  /** The random values that it had drawn since its previous call. */
   readonly drawn: Drawn | undefined;
   /** See ReplayProgress. */
   readonly isBeforeSuspension: boolean;
@@ -37,7 +44,9 @@ export interface CallOrigin {
 /** From this feature level on, a dispatch says which recorded calls only read. */
 const READ_ONLY_LEVEL = 9;
 
-/** What outlasts a run of the code. All runs of one start have the same dispatch. */
+/**
+ * What is kept when the code runs again within one start. All those runs have the same dispatch.
+ */
 const keptByStart = new WeakMap<Dispatch, { findings: Findings; answers: OperatorAnswers }>();
 
 export class CodeChanges {
@@ -52,7 +61,10 @@ export class CodeChanges {
   private readonly draws: RecordedDraws;
   private readonly recordsDraws: boolean;
   private readonly mayStop: boolean;
-  /** What edited code has shown while it is not known to fit. */
+  /**
+   * The output that changed code has emitted, held back until the code is known to match its
+   * records.
+   */
   private held: (() => void)[] | undefined;
 
   constructor(
@@ -65,8 +77,8 @@ export class CodeChanges {
     const records = all.filter((record) => !isOperatorRecord(record));
     this.matcher = matcher;
     this.mayStop = ports.stops !== undefined;
-    // Release 0.8.0 recorded no random values. In a step that began on it, a changed value must not
-    // outlast a rollback.
+    // Releases up to 0.8.0 recorded no random values. A step that began on one records none now
+    // either, because a changed value would otherwise survive a rollback.
     this.recordsDraws = records.every(({ like }) => compareVersion(like, version) !== "unknown");
 
     const { findings, answers } = keptByStart.get(dispatch) ?? {
@@ -76,7 +88,7 @@ export class CodeChanges {
     if (records.length > 0) keptByStart.set(dispatch, { findings, answers });
     this.answers = answers;
 
-    // A call that is repeated after an error may lead elsewhere (C4 of the matcher).
+    // A call that is repeated after an error may lead to other calls (rule 4 of the matcher).
     const isRetry =
       records.some(({ again }) => again) ||
       records.every(({ attempt }) => attempt < dispatch.attempt);
@@ -109,6 +121,7 @@ export class CodeChanges {
     return { position: this.positions.position, drawn: this.draws.takeDrawn(), isBeforeSuspension };
   }
 
+  /** Whether the matcher may give this record to a call only because their words are similar. */
   mayMatchByWords(record: RecordedEffect): boolean {
     if (!this.mayStop || this.guard?.isInDryRun === true) return true;
     // After "redo", a question that differs in each replay is asked once more.
@@ -117,7 +130,10 @@ export class CodeChanges {
     return this.changedCalls.mayMatchByWords(record);
   }
 
-  /** Returns the record that counts for a call, and its input with the new random values. */
+  /**
+   * Reviews what the matcher has found for a call. Returns the final match, and the call's input
+   * with the new random values that its record must store.
+   */
   review(
     call: EffectCall,
     input: ReadInput,
@@ -153,7 +169,10 @@ export class CodeChanges {
     for (const show of held) show();
   }
 
-  /** Edited code must not throw before the end of its records: an undo could not reach them. */
+  /**
+   * Changed code must not throw before it has reached all its records, because an undo could not
+   * reach them either.
+   */
   checkThrow(error: TaskError): void {
     const recorded = this.guard && this.progress.findAhead();
     if (recorded === undefined) return;
@@ -162,7 +181,9 @@ export class CodeChanges {
     this.changedCalls.rerunOrStop({ reason, recorded, end: error });
   }
 
-  /** Shows something to readers, but not while it may come from another call's result. */
+  /**
+   * Runs `show`, which emits output. That is delayed while the code may hold another call's result.
+   */
   whenConfirmed(show: () => void): void {
     if (this.changedCalls.hasTentativeMatches || this.changedCalls.mismatch !== undefined) this.held ??= [];
     if (this.held === undefined) show();
@@ -176,7 +197,10 @@ export class CodeChanges {
     return record && this.matcher.claim(record);
   }
 
-  /** The matcher gives a question that differs in each replay the answer to its repeat (C5). */
+  /**
+   * Stops the step if a question differs in each replay. The matcher would otherwise give it an answer
+   * to another text (rule 5 of the matcher).
+   */
   private checkQuestion(current: CurrentCall, recorded: RecordedEffect): void {
     const { call, input } = current;
     const isRepeat =

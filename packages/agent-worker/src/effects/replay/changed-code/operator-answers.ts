@@ -1,5 +1,6 @@
 /**
- * What operators have answered to the stops of a step, and what those answers have decided.
+ * Reads what operators have answered when a step stopped after a code change, and tracks what those
+ * answers have decided.
  *
  * An answer covers all calls with the name that its stop showed, as long as the version stays the
  * same. What it has decided for each call is recorded, so that it survives later deployments: a
@@ -17,7 +18,10 @@ import {
   type StopAnswer,
 } from "./stop-question.ts";
 
-/** The number of a record, and the call that keeps it. Without a call, the record is dismissed. */
+/**
+ * The number of a record, and the identity of the call that takes it over. Without a call, the
+ * record is dismissed: the code need not reach it any more.
+ */
 export type Decision = readonly [n: number, call?: string];
 
 export const DECISIONS_NOTE = "turn.stopDecisions";
@@ -27,7 +31,10 @@ const DECISIONS_PER_NOTE = 100;
 const isDecisionsNote = ({ kind, name }: RecordedEffect): boolean =>
   kind === "note" && name === DECISIONS_NOTE;
 
-/** No call of the step's code has such a record. */
+/**
+ * Whether the record is a stop or a note of decisions. Neither belongs to a call of the step's
+ * code.
+ */
 export const isOperatorRecord = (record: RecordedEffect): boolean =>
   isStop(record) || isDecisionsNote(record);
 
@@ -52,7 +59,9 @@ export class OperatorAnswers {
       for (const decision of (readValue(note) ?? []) as readonly Decision[]) this.apply(decision);
   }
 
-  /** Whether any stop of this version has got the answer. Keeping the input keeps no call. */
+  /**
+   * Whether any stop of this version got this answer. A "keep" for the task's input does not count.
+   */
   has(answer: StopAnswer): boolean {
     return this.list(answer).some(
       (stop) => this.isOfThisVersion(stop) && !(answer === "keep" && isAboutInput(stop)),
@@ -66,6 +75,7 @@ export class OperatorAnswers {
     );
   }
 
+  /** Whether a stop with this answer applies to the call. */
   covers(answer: StopAnswer, current: CurrentCall): boolean {
     return this.list(answer).some((stop) =>
       this.isOfThisVersion(stop)
@@ -84,7 +94,7 @@ export class OperatorAnswers {
     return this.list("redo").map(({ n }) => n);
   }
 
-  /** The numbers of the records that this call has been given. */
+  /** The numbers of the records that a "keep" has given to this call. */
   listKept(current: CurrentCall): readonly number[] {
     return this.keptByCall.size === 0 ? [] : (this.keptByCall.get(identifyCall(current)) ?? []);
   }

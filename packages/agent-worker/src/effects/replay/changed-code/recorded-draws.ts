@@ -1,14 +1,15 @@
 /**
- * Keeps the values of `turn.uuid()` and `turn.random()` across an edit. A value is derived from its
- * source: the path of calls before it, and a count (derived-randomness.ts). An added call changes
- * that path. So the sources are recorded with the next call.
+ * Keeps the values of `turn.uuid()` and `turn.random()` the same across a code change. A value is
+ * derived from its source: the path of calls before it, and a count (replay/derived-randomness.ts).
+ * An added call changes that path. So the sources are recorded with the next call, in runs of
+ * consecutive values.
  *
- * - D1: Code that takes the recorded path gets the values of that path. So unchanged code needs no
- *   guess, and never stops.
- * - D2: Other code gets the values that were drawn at its place.
- * - D3: If a recorded call is reached without its values, the call before them may be gone. The
- *   code runs again, and may then take values early.
- * - D4: If that does not help, or the values at a place are ambiguous, the step stops.
+ * 1. Code that takes the recorded path gets the values of that path. So unchanged code needs no
+ *    guess, and never stops.
+ * 2. Other code gets the values that were drawn at its position.
+ * 3. If a recorded call is reached without its values, the call before those values may have been
+ *    removed. The code runs again, and may then take values before their recorded position.
+ * 4. If that does not help, or the values at a position are ambiguous, the step stops.
  */
 import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
 import type { RecordedEffect } from "../../../core/index.ts";
@@ -22,8 +23,9 @@ import type { RecordedHistory } from "./recorded-history.ts";
 const STEP_RUNS_MAX = 20_000;
 
 interface RecordedRun extends DrawRun {
-  /** The record that has it. */
+  /** The number of the record that stores this run. */
   readonly n: number;
+  /** How many of its values the code has drawn again. */
   taken: number;
 }
 
@@ -75,7 +77,7 @@ export class RecordedDraws {
     }
   }
 
-  /** @param derived the source that today's path gives */
+  /** @param derived the source that follows from the path of the current code */
   draw(derived: DrawSource): DrawSource {
     this.drawn ??= { fresh: [], recorded: new Set() };
     const run = this.findOnPath(derived.path) ?? this.findAtPosition();
@@ -118,13 +120,16 @@ export class RecordedDraws {
     return own;
   }
 
-  /** If its call comes with other values, the call that had borrowed it has taken its own. */
+  /**
+   * A call has reclaimed its record from a tentative match. If it comes with other random values,
+   * the wrongly matched call has taken the recorded ones.
+   */
   noteReclaimed({ n }: RecordedEffect, drawn: Drawn | undefined): void {
     const isTaken = this.byRecord.get(n)?.some((run) => run.taken > 0 && !drawn?.recorded.has(run));
     if (isTaken && hasValues(drawn)) this.parts.findings.misdrawn ??= n;
   }
 
-  /** Follows D1. After an edit, the path may be that of a later place. */
+  /** Applies rule 1. After an edit, the same path may belong to a later position. */
   private findOnPath(path: string): RecordedRun | undefined {
     const { history, positions } = this.parts;
     const run = this.byPath.get(path)?.find((one) => this.left.has(one));
@@ -134,7 +139,7 @@ export class RecordedDraws {
     return isUnchangedSoFar || this.isHere(run) ? run : undefined;
   }
 
-  /** Follows D2. */
+  /** Applies rule 2. */
   private findAtPosition(): RecordedRun | undefined {
     if (!this.parts.history.isEdited) return undefined;
     const run =
@@ -183,7 +188,9 @@ export class RecordedDraws {
     this.lastAddedAt = Math.max(this.lastAddedAt, position);
   }
 
-  /** Follows D3. A call that is reached without its own values must have got no others instead. */
+  /**
+   * Applies rule 3. A call that is reached without its own values must not have got others instead.
+   */
   private checkOwnValues(record: RecordedEffect, drawn: Drawn | undefined): void {
     const own = this.byRecord.get(record.n);
     if (own === undefined) return;

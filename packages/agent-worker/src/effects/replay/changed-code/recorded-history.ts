@@ -1,4 +1,8 @@
-/** The records of a step's earlier starts, and how far this start's code has come through them. */
+/**
+ * An index of the records of a step's earlier starts, for changed-calls.ts. It also tracks how far
+ * the current code has come through them. A record is free while no call of this start has claimed
+ * it.
+ */
 import type { KindName } from "@triad/protocol";
 import {
   compareVersion,
@@ -36,7 +40,7 @@ export class RecordedHistory {
   private readonly freeByPosition: RecordedEffect[];
   private readonly last: RecordedEffect | undefined;
   private readonly lastWait: RecordedEffect | undefined;
-  /** The latest place of the records that calls have found as their own. */
+  /** The latest position among the records that calls have claimed as their own. */
   private reached = 0;
 
   constructor(
@@ -69,12 +73,14 @@ export class RecordedHistory {
     return compareVersion(like, this.version) === "other";
   }
 
-  /** No call of this start has claimed it. A call that only repeated another one does not count. */
+  /**
+   * Whether the record is still unclaimed. The record of a possible repeat never counts as free.
+   */
   isFree(record: RecordedEffect): boolean {
     return this.matcher.isFree(record) && !isPossibleRepeat(record.like);
   }
 
-  /** In the order of their places. */
+  /** Lists the free records of a kind, in the order of their positions. */
   *listFree(kind: KindName | undefined): Generator<RecordedEffect> {
     const group = this.freeByKind.get(kind);
     for (const record of group ?? []) {
@@ -83,7 +89,7 @@ export class RecordedHistory {
     }
   }
 
-  /** The last record that the code has yet to reach. Undefined at the end of the past. */
+  /** The last record that the code has yet to reach. Undefined once it has passed them all. */
   findAhead(): RecordedEffect | undefined {
     const last = this.findLastFree();
     return last === undefined || this.isPassed(last) || last.after! < this.reached

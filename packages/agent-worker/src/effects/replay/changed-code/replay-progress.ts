@@ -47,7 +47,10 @@ interface ProgressParts {
 
 export class ReplayProgress {
   private readonly parts: ProgressParts;
-  /** The records of the task's own path, without those that a later version added in its past. */
+  /**
+   * The records of the task's original run, without those that a later version inserted at passed
+   * positions.
+   */
   private readonly path: ReadonlySet<RecordedEffect>;
   /** The waits that have ended, and that no write or other wait has followed yet. */
   private readonly lastWaits: ReadonlySet<RecordedEffect>;
@@ -59,7 +62,10 @@ export class ReplayProgress {
   /** The highest `after` of the claimed records of `path`. */
   private reached = 0;
   private hasAwaitedResult = false;
-  /** Whether the latest result, and whether any result, goes back to one after the suspension. */
+  /**
+   * Whether the latest result is from after the last suspension, or follows from such a result. The
+   * next field says the same of any result so far.
+   */
   private isLatestResultNew = false;
   private hasNewResult = false;
 
@@ -88,7 +94,10 @@ export class ReplayProgress {
     return this.path.size > 0;
   }
 
-  /** Whether the code runs because of results from before the last suspension. Read it at once. */
+  /**
+   * Whether the code is running because of a result from before the last suspension. Read this
+   * synchronously when the code makes a call.
+   */
   get isBeforeSuspension(): boolean {
     return this.hasSuspension && !this.isLatestResultNew;
   }
@@ -155,7 +164,7 @@ export class ReplayProgress {
     return undefined;
   }
 
-  /** All of these writes, and the other records that may lie ahead. */
+  /** Lists all unclaimed writes of other versions, and the other records that may lie ahead. */
   listUnclaimed(): readonly RecordedEffect[] {
     return [...new Set([...this.expected, ...this.writes])].filter((one) => this.isUnclaimed(one));
   }

@@ -1,12 +1,16 @@
 /**
- * The recorded results that a replay has given to the step's code. They tell a call's place: the
- * result after which the code makes it. `seq` orders the results (result-order.ts of the protocol).
+ * Lists the results that the step's code has received, to tell the position of a call: the result
+ * after which the code makes it. A record stores that position as `after`, which is the `seq` of
+ * that result (result-order.ts of the protocol).
  */
 
 interface DeliveredResult {
   readonly n: number;
   readonly seq: number;
-  /** The highest `seq` up to this one. Moved calls get their results out of order. */
+  /**
+   * The highest `seq` up to this result. It can exceed `seq`, because moved calls get results out
+   * of order.
+   */
   readonly seqMax: number;
 }
 
@@ -20,7 +24,7 @@ export class ResultPositions {
   /** The highest number of an effect whose result the code has got, and the highest `seq`. */
   numberMax = 0;
   seqMax = 0;
-  /** The highest `seq` among the results of earlier starts. No later place is reached yet. */
+  /** The highest `seq` among the replayed results. The code has not reached any later position. */
   replayedSeqMax = 0;
   private readonly results: DeliveredResult[] = [];
   private readonly indexBySeq = new Map<number, number>();
@@ -49,7 +53,10 @@ export class ResultPositions {
     return this.results[position - 1]?.n;
   }
 
-  /** Whether this position follows the same result as the record did. Newer calls don't count. */
+  /**
+   * Whether a call at this position follows the same result as the record did. The results of calls
+   * that are newer than the record are ignored.
+   */
   isAtPosition({ n, after }: Positioned, position: number): boolean {
     if (after === undefined) return false;
     const isReached = after === 0 || (this.indexBySeq.get(after) ?? position) < position;

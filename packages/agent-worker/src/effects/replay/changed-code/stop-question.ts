@@ -1,4 +1,7 @@
-/** The question to an operator with which a step stops if its code no longer fits its records. */
+/**
+ * Builds the question with which a step stops when its code no longer matches its records, and
+ * recognizes the records of such questions. An operator answers it.
+ */
 import type { TaskError } from "@triad/protocol";
 import {
   hasLikeDigest,
@@ -28,11 +31,11 @@ const IDENTITY_LENGTH = 16;
 
 export type StopAnswer = "retry" | "keep" | "skip" | "redo";
 
-/** A call as today's code makes it. */
+/** A call as the current code makes it. */
 export interface CurrentCall {
   readonly call: EffectCall;
   readonly input: ReadInput;
-  /** See ResultPositions. */
+  /** The number of results that the code had received when it made the call. */
   readonly position: number;
 }
 
@@ -55,18 +58,21 @@ export interface Stop {
 export const isStop = ({ kind, name }: RecordedEffect): boolean =>
   kind === "question" && name === NAME;
 
-/** The same in each version in which the call has the same name, and the same `id` or input. */
+/**
+ * Returns a digest that is the same in each version in which the call has the same name, and the
+ * same `id` or input.
+ */
 export const identifyCall = ({ input }: CurrentCall): string =>
   hashJson(listIdentities(input.sought).at(-1) ?? "").slice(0, IDENTITY_LENGTH);
 
 /**
- * A replay gets only the digests of a stop's record. So the stop's `id` names the call, and the
- * lasting part of its input identifies the call.
+ * A replay gets only the digests of a stop's record. So the stop's `id` holds the name of the call,
+ * and its `stableInput` holds the identity of the call.
  */
 const toStopId = (name: string | undefined): string =>
   name === undefined ? "end" : `call ${name}`;
 
-/** @param name that of the call which the stop showed. Undefined for the end of the step */
+/** @param name the name of the call that the stop showed, or undefined for the end of the step */
 export const isAboutName = ({ inputDigest }: RecordedEffect, name?: string): boolean =>
   inputDigest === hashJson({ id: toStopId(name) });
 

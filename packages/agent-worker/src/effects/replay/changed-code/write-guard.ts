@@ -4,8 +4,10 @@
  * runs while a recorded write is unclaimed, because the two may be the same.
  *
  * At the first new write, the code has not yet shown which records it still claims. So it first
- * goes on in a dry run, in which new effects return `undefined` and nothing is called. Then it runs
- * again, and the guard decides.
+ * continues in a dry run, in which new effects return `undefined` and nothing is called. Then it
+ * runs again, and the guard decides.
+ *
+ * Teams before `defaults: "1.0"` have a weaker rule: see compat/lenient-write-guard.ts.
  */
 import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
@@ -63,7 +65,7 @@ export class WriteGuard {
     return isWrite(current.call) && this.findObjection(current) !== undefined;
   }
 
-  /** Returns what counts for a held call. It may instead stop the step, or begin the dry run. */
+  /** Returns the final match of a held call. It may instead stop the step, or begin the dry run. */
   decide(current: NewCall): Match | "skip" {
     const { answers, changedCalls, findings } = this.parts;
     changedCalls.check(current.call);
@@ -110,7 +112,7 @@ export class WriteGuard {
     return hasMoreToShow && isUsable(match);
   }
 
-  /** The step's code has returned. */
+  /** Stops the step if its code has returned too early, or hands off without a recorded write. */
   checkEnd(isHandoff: boolean): void {
     const { progress, answers, changedCalls, findings } = this.parts;
     if (this.isInDryRun) findings.dryRun = "returned";

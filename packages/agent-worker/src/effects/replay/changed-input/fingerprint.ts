@@ -1,7 +1,10 @@
 /**
- * The journal's guesses about changed inputs (docs/steps/effects.md, "What Triad guesses"). The journal
- * knows this folder only by `createFingerprint`. Programs rely on these guesses, so they stay. Add no
- * more: a call whose input changes in another way needs an `id`.
+ * Computes the fingerprint of a call, which the log stores as `like`. With it, a replay finds the
+ * record even if the input differs in a time, a random value or its wording (docs/steps/effects.md,
+ * "What Triad guesses").
+ *
+ * Programs rely on these heuristics, so they must stay. Don't add more: a call whose input changes
+ * in another way needs an `id`.
  */
 
 import type { Json } from "@triad/protocol";
@@ -11,19 +14,18 @@ import type { EffectCall, InputPart } from "../../effect-call.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
 import { type StepBegin, withoutVolatileValues } from "./volatile-values.ts";
 
-/** A sketch uses no more of a text's beginning, and of its end. */
+/**
+ * A sketch uses only this many characters from the beginning of a text, and as many from its end.
+ */
 const SKETCHED_LENGTH = 8_192;
 
 interface StableInput {
-  /** Of the value without what differs between starts. */
+  /** The digest of the input without the values that differ between starts. */
   readonly digest: string;
   readonly words?: { readonly text: string; readonly namesAndNumbers: string };
 }
 
-/**
- * Returns the `like` of a call, by which a replay finds its record if the input has changed.
- * @param input the call's input as JSON
- */
+/** @param input the call's input as JSON */
 export function createFingerprint(call: EffectCall, input: Json, begin: StepBegin): string {
   const { name, id, stableInput, parts } = call;
   const { digest, words } =
@@ -54,7 +56,7 @@ function describeInput(stableInput: Json, words: string | undefined, begin: Step
   };
 }
 
-/** A part belongs to one start of a step. */
+/** Caching is safe, because a part is used in only one start of a step. */
 const describedParts = new WeakMap<InputPart, StableInput>();
 
 function describePart(call: EffectCall, part: InputPart, begin: StepBegin): StableInput {
@@ -88,7 +90,7 @@ function takeSketchedTexts(texts: readonly string[]): string[] {
   return texts.slice(0, end === -1 ? texts.length : end + 1);
 }
 
-/** All rounds of a `turn.generate` have the same words. */
+/** Caches the last sketch, because all rounds of a `turn.generate` have the same words. */
 const lastSketch = new ExpiringMap<string>(1);
 
 function sketchOnce(text: string): string {

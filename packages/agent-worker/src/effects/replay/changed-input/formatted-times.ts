@@ -1,20 +1,21 @@
 /**
- * Remembers how this thread has lately written the current time, in any language, format and time
- * zone: "vrijdag 18 december om 18:36". A later start writes another time, but makes the same call.
+ * Remembers how this thread has lately formatted the current time, in any language, format and time
+ * zone, such as "vrijdag 18 december om 18:36". A later start formats another time, but makes the
+ * same call.
  *
- * Wraps the runtime's own formatting functions. Their results are unchanged.
+ * This wraps the runtime's own formatting functions, without changing their results.
  */
 
 /** Maximum time between reading the clock and formatting the result. */
 const READ_MS = 5_000;
 const KEPT = 256;
 /**
- * Shorter texts, such as the day of the month, are too common to tell. Names of weekdays are not.
+ * Shorter texts, such as the day of the month, are too common to be recognized. Names of weekdays are kept.
  */
 const LENGTH_MIN = 6;
 const NAME = /^\p{L}{3,}$/u;
 
-/** Text → when it was written. */
+/** Maps each text to the time at which it was formatted. */
 const written = new Map<string, number>();
 let isWatching = false;
 

@@ -1,9 +1,10 @@
 /**
  * Remembers the random values that this thread has drawn lately. A call whose input holds such a
- * value can then be matched with its record in a replay, which drew another one. Ids that came from
- * elsewhere, such as a row's key, look the same but must be compared: two rows are two calls.
+ * value can then be matched with its record in a replay, which draws another value. An id from
+ * elsewhere, such as a row's key, looks the same but must be compared, because two rows are two
+ * calls.
  *
- * Wraps Node's own random functions. Their results are unchanged.
+ * This wraps Node's own random functions, without changing their results.
  */
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
@@ -14,16 +15,16 @@ import { journalOfRunningCall } from "../../journal/running-call.ts";
  */
 const KEPT = 4096;
 /**
- * Numbers whose digits are searched for in texts. `Math.random().toString(36).slice(2)` is a common
- * way to make an id.
+ * How many numbers are kept to search for their digits in texts.
+ * `Math.random().toString(36).slice(2)` is a common way to make an id.
  */
 const WRITTEN_KEPT = 256;
 /** Shorter parts of such a text may occur by chance. */
 const PART_LENGTH_MIN = 6;
 
 /**
- * Numbers that may have been scaled to an integer, such as an invoice number. Integers below
- * SCALED_MIN are too common to tell.
+ * How many numbers are kept to detect that one was scaled to an integer, such as an invoice number.
+ * Integers below SCALED_MIN are too common to be recognized.
  */
 const SCALED_KEPT = 16;
 const SCALED_MIN = 10_000;
@@ -31,7 +32,7 @@ const SCALED_MIN = 10_000;
 /** Nobody makes an id from more bytes. */
 const ID_BYTES_MAX = 64;
 
-/** Value → how many values were drawn before it. */
+/** Maps each value to the number of values that were drawn before it. */
 const drawn = new Map<string | number, number>();
 /** The latest numbers, newest last. */
 const latestFractions: { readonly number: number; readonly before: number }[] = [];
@@ -127,7 +128,8 @@ function rememberValue<R extends string | number>(value: R): R {
   if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT)
     numbers.shift();
   drawn.set(value, count++);
-  // Many go at once, because finding a map's first key takes longer after each deletion.
+  // Old values are removed in batches, because finding a map's first key gets slower with each
+  // deletion.
   if (drawn.size >= 2 * KEPT) for (const old of [...drawn.keys()].slice(0, KEPT)) drawn.delete(old);
   return value;
 }

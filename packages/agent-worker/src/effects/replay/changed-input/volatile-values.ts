@@ -1,21 +1,22 @@
 /**
- * Removes from an effect's input what would differ in another start of the same step: the current
- * time, and random values that the step drew. The rest identifies the call. Dates and ids that came
- * from elsewhere stay, because they distinguish calls.
+ * Removes the volatile values from a call's input: those that would differ in another start of the
+ * same step. These are the current time, and the random values that the step has drawn. The rest
+ * identifies the call. Dates and ids that came from elsewhere stay, because they distinguish calls.
  */
 import type { Json } from "@triad/protocol";
 import { wasDrawn, watchRandomness } from "./random-values.ts";
 import { listFormattedTimes, watchFormattedTimes } from "./formatted-times.ts";
 
-/** Values made after this point belong to this start. */
+/** The moment at which a start began. Times and random values from after it count as volatile. */
 export interface StepBegin {
   /** By the wall clock. */
   readonly atMs: number;
   /** Number of random values drawn before it. */
   readonly drawn: number;
   /**
-   * Rendered prompts of the agent's template → the values that the step passed in. By the next
-   * start, the conversation in a prompt may have grown.
+   * Maps each rendered prompt of the agent's template to the values that the step passed in. Only
+   * those values are compared, because the conversation in a prompt may have grown by the next
+   * start.
    */
   readonly prompts?: ReadonlyMap<string, string>;
   /**
@@ -146,7 +147,7 @@ function parseTimeOfDay(
     : undefined;
 }
 
-/** The function before it is watched, because no step writes these dates. */
+/** The unwrapped function, so that these dates are not taken for ones that a step has formatted. */
 const writeDate = Date.prototype.toLocaleDateString;
 let today: { readonly day: string; readonly written: RegExp } | undefined;
 
