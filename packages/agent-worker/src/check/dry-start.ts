@@ -14,9 +14,9 @@ import {
 } from "@triad/protocol";
 import pino from "pino";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import { type JournalPorts, never } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/journal/effect-journal.ts";
+import { isStop } from "../effects/replay/changed-code/stop-question.ts";
 import type { EffectCommand, StepOutcome, TranscriptReader } from "../ports.ts";
 import { sealed, unsealed } from "../replay/seal.ts";
 import { sha256 } from "../sha256.ts";

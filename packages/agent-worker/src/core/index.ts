@@ -13,15 +13,15 @@ export {
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
 export {
+  addRepeatMark,
   EffectMatcher,
+  encodeLike,
   hasSameInput,
   hasSameStableInput,
   hasSameVersion,
   isIdentified,
-  encodeLike,
   type RecordedEffect,
   type SoughtEffect,
-  addRepeatMark,
   withoutRepeatMark,
 } from "./effects/effect-matcher.ts";
 export { extractNamesAndNumbers } from "./effects/names-and-numbers.ts";

@@ -136,8 +136,10 @@ export class ModelTries<T, Cut> implements ModelState {
     if (key !== undefined && this.waiting === "allowed")
       this.waiting = ports.outages.judge(key.service);
     // No operator can mend a customer's key.
-    const isOperators = key === undefined || (key.owner !== "customer" && !ports.defaults.asksPickedModel);
-    this.waitsForAccess = isOperators && ports.defaults.waitsForAccess && this.waiting === "allowed";
+    const isOperators =
+      key === undefined || (key.owner !== "customer" && !ports.defaults.asksPickedModel);
+    this.waitsForAccess =
+      isOperators && ports.defaults.waitsForAccess && this.waiting === "allowed";
     this.suspect = new SuspectRequest(this.service, ports);
     this.forms = new RequestForms(call.createCutter?.(model.declared));
   }
@@ -146,7 +148,8 @@ export class ModelTries<T, Cut> implements ModelState {
   get awaitedService(): string {
     const { key } = this.model;
     const isOwn =
-      key?.owner === "customer" || (key?.owner === "unknown" && this.ports.defaults.asksPickedModel);
+      key?.owner === "customer" ||
+      (key?.owner === "unknown" && this.ports.defaults.asksPickedModel);
     return isOwn && this.tries.at(-1)?.failure?.isOfAccount ? key.service : this.service;
   }
 

@@ -10,9 +10,9 @@ import {
   type JournalPorts,
   PATCHED_NOTE,
 } from "../effects/effect-call.ts";
-import type { StepBegin } from "../effects/replay/changed-input/volatile-values.ts";
 import { EffectJournal, type NoteFields } from "../effects/journal/effect-journal.ts";
 import { recordToError } from "../effects/outcome/thrown-error.ts";
+import type { StepBegin } from "../effects/replay/changed-input/volatile-values.ts";
 import { readInput } from "../effects/replay/effect-input.ts";
 import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { omitCutNoteFromCall } from "../loop/compat/cut-note.ts";
@@ -87,7 +87,13 @@ export class ReplayJournal extends EffectJournal {
       defaultRetries: undefined,
     };
     return super.run(
-      { ...call, ...facts, ...recordedFailure, acquireSlot: undefined, undo: undo && (() => undefined) },
+      {
+        ...call,
+        ...facts,
+        ...recordedFailure,
+        acquireSlot: undefined,
+        undo: undo && (() => undefined),
+      },
       answer,
       undoing,
     );

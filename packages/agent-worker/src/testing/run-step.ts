@@ -24,7 +24,10 @@ import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import { drawnSoFar } from "../effects/replay/changed-input/random-values.ts";
-import { type StepBegin, watchVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
+import {
+  type StepBegin,
+  watchVolatileValues,
+} from "../effects/replay/changed-input/volatile-values.ts";
 import type { StepOutcome } from "../ports.ts";
 import { givenStep } from "./given-transcript.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";

@@ -5,7 +5,10 @@
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { withoutRepeatMark } from "../core/index.ts";
-import { type StepBegin, withoutVolatileValues } from "../effects/replay/changed-input/volatile-values.ts";
+import {
+  type StepBegin,
+  withoutVolatileValues,
+} from "../effects/replay/changed-input/volatile-values.ts";
 import type { EffectRecorder, StepOutcome } from "../ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 

@@ -30,7 +30,8 @@ export async function callAsEffect(
   const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
   const common = { ...describeEffect(use, ports), facts };
   const explain = (error: unknown): never => {
-    const isReported = error instanceof CallTimeout ? !tool.readOnly : reportsUnknownOutcome(tool, ports);
+    const isReported =
+      error instanceof CallTimeout ? !tool.readOnly : reportsUnknownOutcome(tool, ports);
     const isForModel = isReported && !ports.signal().aborted && !endsStep(error, ports);
     throw isForModel ? explainUnknownOutcome(tool, error) : error;
   };

@@ -23,7 +23,11 @@ export class StaffTryJournal extends EffectJournal {
   private async askStaff(call: EffectCall, question: string): Promise<void> {
     checkCall(this, call);
     const options = { choices: ["yes", "no"], answeredBy: "staff" } as const;
-    const answer = await askPerson(fitQuestion(question, this.defaults.allowsLargeValues), options, this);
+    const answer = await askPerson(
+      fitQuestion(question, this.defaults.allowsLargeValues),
+      options,
+      this,
+    );
     if (answer === "yes") return;
     throw new TriadError("TRIAD_STEP_FAILED", `the staff did not allow the call "${call.name}"`, {
       retryable: false,

@@ -67,7 +67,9 @@ export async function runUnrecorded(
     return await enclosingTool.run(enclosing, execute);
   } catch (error) {
     const isExplained = error instanceof ToolRefused || endsStep(error);
-    throw reportsUnknownOutcome && enclosing.hasUnknownOutcome && !isExplained ? new OutcomeUnknown(error) : error;
+    throw reportsUnknownOutcome && enclosing.hasUnknownOutcome && !isExplained
+      ? new OutcomeUnknown(error)
+      : error;
   }
 }
 

@@ -3,7 +3,13 @@
  * a call has a timer only if it has its own `timeoutMs`. When the step's time is over,
  * steps/step-deadline.ts cuts off the tools that still run.
  */
-import { type CallTimer, CallTimeouts, type TimeoutPorts, callTimer, type TimedCall } from "../timeouts/call-timeouts.ts";
+import {
+  CallTimeouts,
+  type CallTimer,
+  callTimer,
+  type TimedCall,
+  type TimeoutPorts,
+} from "../timeouts/call-timeouts.ts";
 
 export class WholeStepTimeout extends CallTimeouts {
   constructor(ports: TimeoutPorts) {

@@ -96,7 +96,8 @@ export class CallMaker {
 
     // With "ask", the cluster replies to a second intent by asking a person whether the call was
     // made.
-    const needsDecision = record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
+    const needsDecision =
+      record !== undefined && (record.outcome === undefined || record.isWatchDoubt);
     const mayAsk = needsDecision === true && call.onDoubt === "ask";
     if (mayAsk) {
       orderedCall.getStore()?.stopBlocking();
@@ -172,7 +173,8 @@ export class CallMaker {
     const { call } = pending;
     let backoffMs = retryAt === undefined ? undefined : Math.max(0, retryAt - Date.now());
     for (;;) {
-      if (backoffMs !== undefined && !(await this.waitForBackoff(backoffMs, progress))) return undefined;
+      if (backoffMs !== undefined && !(await this.waitForBackoff(backoffMs, progress)))
+        return undefined;
       const ended = await this.makeTry(pending, progress);
       if (ended === undefined) return undefined;
       if (ended.state === "succeeded") {
@@ -202,7 +204,10 @@ export class CallMaker {
     }
   }
 
-  private async makeTry(pending: PendingCall, progress: CallProgress): Promise<CallOutcome | undefined> {
+  private async makeTry(
+    pending: PendingCall,
+    progress: CallProgress,
+  ): Promise<CallOutcome | undefined> {
     const { start } = this;
     const { phase, activity, log } = start;
     const { call, input } = pending;
@@ -379,7 +384,11 @@ export class CallMaker {
     // The worker's own timer has ended the sleep.
     if (phase.isOver) return never();
     await queue.awaitDelivery(ref.n, true);
-    return results.recordResult(ref.n, { state: "succeeded", value: undefined, serviceMs: 0 }, call);
+    return results.recordResult(
+      ref.n,
+      { state: "succeeded", value: undefined, serviceMs: 0 },
+      call,
+    );
   }
 }
 
@@ -405,7 +414,11 @@ function limitWait(wait: SlotWait, progress: CallProgress): SlotWait {
   };
 }
 
-function attachKeyNotes(call: EffectCall, ended: CallOutcome, { keyNotes: seen }: CallProgress): CallOutcome {
+function attachKeyNotes(
+  call: EffectCall,
+  ended: CallOutcome,
+  { keyNotes: seen }: CallProgress,
+): CallOutcome {
   if (seen === undefined) return ended;
   // Only a failure needs this note. A tool with `effect: false` may still throw after its effect.
   if (call.kind === "tool" && ended.state === "succeeded") seen.delete("written");

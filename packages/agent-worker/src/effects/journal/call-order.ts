@@ -60,7 +60,9 @@ export class CallOrder {
       this.waits.delete(changed);
     }
     if (this.waits.size === 0) return;
-    const holders = [...this.calls].filter(({ stage }) => stage !== "running" && stage !== "nonBlocking");
+    const holders = [...this.calls].filter(
+      ({ stage }) => stage !== "running" && stage !== "nonBlocking",
+    );
     // They are released in the order in which they began to wait, because a `readOnly` call may
     // build on the changes of the call that ended before it.
     for (const [call, wait] of this.waits) {

@@ -1,5 +1,12 @@
 /** Validates what an author has passed to a call, before the journal looks for its record. */
-import { checkValueSize, type Defaults, limits, type OnDoubt, TriadError, utf8Length } from "@triad/protocol";
+import {
+  checkValueSize,
+  type Defaults,
+  limits,
+  type OnDoubt,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import { isSmallQuestion } from "../compat/small-values.ts";
 import type { EffectCall, StepJournal } from "../effect-call.ts";
 import { journalOfRunningCall } from "./running-call.ts";

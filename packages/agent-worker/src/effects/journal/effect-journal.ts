@@ -41,7 +41,6 @@ import { type Defaults, type Dispatch, type EffectOutcome, TriadError } from "@t
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";
 import { textToValue } from "../../authoring/results/stored-value.ts";
 import type { RecordedEffect } from "../../core/index.ts";
-import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
 import {
   type EffectCall,
   getCallKind,
@@ -50,8 +49,8 @@ import {
   PATCHED_NOTE,
   type StepJournal,
 } from "../effect-call.ts";
-import { checkEncoding } from "./check-encoding.ts";
 import { createOutcome } from "../outcome/effect-outcome.ts";
+import type { CallOrigin } from "../replay/changed-code/code-changes.ts";
 import { type CallDecision, decideCall, type Match } from "../replay/decide-call.ts";
 import type { DeliveredResults } from "../replay/delivered-results.ts";
 import type { DrawSource } from "../replay/derived-randomness.ts";
@@ -64,16 +63,17 @@ import {
 import { RETRY_ADVICE } from "../retry/call-retries.ts";
 import { toStepFailure } from "../step-failure.ts";
 import type { UndoWork } from "../undo/undo-work.ts";
-import { checkCall } from "./check-call.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { CallMaker, type PendingCall } from "./call-maker.ts";
 import { orderedCall } from "./call-order.ts";
 import { CallResults } from "./call-results.ts";
+import { checkCall } from "./check-call.ts";
+import { checkEncoding } from "./check-encoding.ts";
 import type { EffectLog } from "./effect-log.ts";
 import type { InputNotes } from "./input-notes.ts";
 import { OpenCalls } from "./open-calls.ts";
-import { StepStart } from "./step-start.ts";
 import { journalOfRunningCall } from "./running-call.ts";
+import { StepStart } from "./step-start.ts";
 
 /**
  * A step with this many effects stays in memory during a sleep. A loop would otherwise replay them all
@@ -398,7 +398,9 @@ export class EffectJournal implements StepJournal {
    * call does not run in a replay, so its random values need no record.
    */
   recallDraw(derived: DrawSource): DrawSource {
-    return journalOfRunningCall.getStore() === this ? derived : this.start.codeChanges.draw(derived);
+    return journalOfRunningCall.getStore() === this
+      ? derived
+      : this.start.codeChanges.draw(derived);
   }
 
   readLike(call: EffectCall): string {
@@ -485,7 +487,12 @@ export class EffectJournal implements StepJournal {
   get hasCaughtUp(): boolean {
     const { ports, undoing, codeChanges, isIdleSinceSuspension, hasLevel9 } = this.start;
     const isStored = ports.stops !== undefined && hasLevel9;
-    return isStored && isIdleSinceSuspension && !undoing && codeChanges.progress.findAhead() === undefined;
+    return (
+      isStored &&
+      isIdleSinceSuspension &&
+      !undoing &&
+      codeChanges.progress.findAhead() === undefined
+    );
   }
 
   /**
@@ -580,7 +587,9 @@ export class EffectJournal implements StepJournal {
    */
   includesExhaustedCall(effects: readonly number[]): boolean {
     const repeated = this.listRepeated(effects);
-    return (repeated.length > 0 ? repeated : effects).some((n) => this.results.exhaustedCalls.has(n));
+    return (repeated.length > 0 ? repeated : effects).some((n) =>
+      this.results.exhaustedCalls.has(n),
+    );
   }
 
   /**

@@ -21,10 +21,10 @@ import {
 } from "@triad/protocol";
 import type { RecordedEffect } from "../../core/index.ts";
 import type { EffectRecorder } from "../../ports.ts";
+import { isPinned } from "../compat/unpinned-steps.ts";
 import type { EffectCall } from "../effect-call.ts";
 import { type JournalRoom, toRefusalError } from "../outcome/effect-outcome.ts";
 import type { ReadInput } from "../replay/effect-input.ts";
-import { isPinned } from "../compat/unpinned-steps.ts";
 import { COMMAND_BYTES } from "../step-command.ts";
 import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";

@@ -18,8 +18,8 @@ import {
 } from "@triad/protocol/internal";
 import type { RecordedEffect, SoughtEffect } from "../../core/index.ts";
 import { sha256 } from "../../sha256.ts";
-import type { CodeChanges } from "../replay/changed-code/code-changes.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
+import type { CodeChanges } from "../replay/changed-code/code-changes.ts";
 import { readInput } from "../replay/effect-input.ts";
 import type { EffectLog, RecordRef } from "./effect-log.ts";
 import type { Phase } from "./phase.ts";

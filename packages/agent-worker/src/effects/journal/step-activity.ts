@@ -18,7 +18,14 @@
  * - `subagent`: the step will be suspended for a subagent.
  */
 export type IdleReason = "match" | "write" | "outage" | "unknownOutcome" | "question" | "subagent";
-const RELEASE_ORDER: readonly IdleReason[] = ["match", "write", "outage", "unknownOutcome", "question", "subagent"];
+const RELEASE_ORDER: readonly IdleReason[] = [
+  "match",
+  "write",
+  "outage",
+  "unknownOutcome",
+  "question",
+  "subagent",
+];
 /**
  * The step is idle after this many iterations of the event loop without a call. By then, pending
  * promises and streams have done their work.
@@ -125,7 +132,10 @@ export class StepActivity {
       const { activityCount } = this;
       for (let i = 0; i < ITERATIONS; i++) await new Promise((resolve) => setImmediate(resolve));
       const next = this.findNextWaiter();
-      if ((next?.reason === "unknownOutcome" || next?.reason === "question") && this.activityCount === activityCount)
+      if (
+        (next?.reason === "unknownOutcome" || next?.reason === "question") &&
+        this.activityCount === activityCount
+      )
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
       // The branch that was released last may have begun a call before `activityCount` was read.
       if (this.activityCount !== activityCount || this.isBusy || next === undefined) continue;
@@ -137,7 +147,9 @@ export class StepActivity {
     this.isWatched = false;
   }
 
-  private findNextWaiter(): { readonly reason: IdleReason; readonly release: () => void } | undefined {
+  private findNextWaiter():
+    | { readonly reason: IdleReason; readonly release: () => void }
+    | undefined {
     for (const reason of RELEASE_ORDER) {
       const found = this.waiting.find((one) => one.reason === reason);
       if (found !== undefined) return found;

@@ -8,12 +8,12 @@
 import { type Dispatch, type JournalEntry, limits, type Outage } from "@triad/protocol";
 import { isInputNote } from "@triad/protocol/internal";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../../core/index.ts";
-import { CodeChanges } from "../replay/changed-code/code-changes.ts";
-import { DECISIONS_NOTE, isOperatorRecord } from "../replay/changed-code/operator-answers.ts";
-import { isStop, type Stop, toStopQuestion } from "../replay/changed-code/stop-question.ts";
 import { ASK_AGAIN, type EffectCall, type JournalPorts, never } from "../effect-call.ts";
 import { createOutcome, JournalRoom } from "../outcome/effect-outcome.ts";
 import { classifyRecord } from "../outcome/unknown-outcome.ts";
+import { CodeChanges } from "../replay/changed-code/code-changes.ts";
+import { DECISIONS_NOTE, isOperatorRecord } from "../replay/changed-code/operator-answers.ts";
+import { isStop, type Stop, toStopQuestion } from "../replay/changed-code/stop-question.ts";
 import { DeliveredResults } from "../replay/delivered-results.ts";
 import { readInput } from "../replay/effect-input.ts";
 import { ResultQueue } from "../replay/result-queue.ts";

@@ -65,7 +65,11 @@ export async function invokeCall(
   ports: InvocationPorts,
 ): Promise<CallOutcome> {
   const first = await tryOnce(call, invoke, ports, ports.followsUnknownTry);
-  if (first.state === "succeeded" || !isRepeatedAtOnce(call, first) || ports.isRetriedLater(first)) {
+  if (
+    first.state === "succeeded" ||
+    !isRepeatedAtOnce(call, first) ||
+    ports.isRetriedLater(first)
+  ) {
     return first;
   }
   const second = await tryOnce(call, invoke, ports, ports.judgesRequests);
@@ -171,7 +175,10 @@ function classifyFailure(
     ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : ordinary),
     followsUnknownTry,
     ownError: error instanceof OutcomeUnknown && error.cause instanceof Error ? error.cause : error,
-    error: needsPrefix && call.prefixUnknownOutcome !== undefined ? call.prefixUnknownOutcome(error) : error,
+    error:
+      needsPrefix && call.prefixUnknownOutcome !== undefined
+        ? call.prefixUnknownOutcome(error)
+        : error,
     keyReport: seen === undefined ? {} : createKeyReport(judgeTry(failed), seen.successes),
   };
 }

@@ -64,7 +64,10 @@ const UNCONNECTED_MESSAGE = /^connection terminated due to connection timeout$/i
 const DEPTH_MAX = 8;
 
 /** Whether the call may have happened. The author's `certain` takes precedence over the error. */
-export function isOutcomeUnknown({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
+export function isOutcomeUnknown(
+  { certain }: Pick<EffectCall, "certain">,
+  error: unknown,
+): boolean {
   if (error instanceof OutcomeUnknown) return true;
   return !(certain?.(error) ?? !mayHaveHappened(error));
 }

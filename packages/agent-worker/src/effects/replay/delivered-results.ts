@@ -3,8 +3,8 @@
  * also tracks what the step's code has received so far and when, which `turn.now()` is based on.
  */
 import { advanceSeq, type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
-import { type EffectCall, getCallKind } from "../effect-call.ts";
 import { getTimeRule } from "../compat/unpinned-steps.ts";
+import { type EffectCall, getCallKind } from "../effect-call.ts";
 
 export type Delivery = Pick<EffectDone, "seq" | "at">;
 

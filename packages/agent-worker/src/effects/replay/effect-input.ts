@@ -4,11 +4,11 @@
  */
 import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
-import { type SoughtEffect, addRepeatMark } from "../../core/index.ts";
+import { addRepeatMark, type SoughtEffect } from "../../core/index.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
+import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { createFingerprint } from "./changed-input/fingerprint.ts";
 import type { StepBegin } from "./changed-input/volatile-values.ts";
-import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
 
 export interface ReadInput {

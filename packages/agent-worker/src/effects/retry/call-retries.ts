@@ -60,7 +60,9 @@ export class CallRetries {
   }
 
   appliesTo({ retry, defaultRetries }: EffectCall): boolean {
-    return retry !== undefined || (defaultRetries !== undefined && this.defaultOptions !== undefined);
+    return (
+      retry !== undefined || (defaultRetries !== undefined && this.defaultOptions !== undefined)
+    );
   }
 
   /** Whether these retries replace the immediate repeat of a call that got no response. */
@@ -87,7 +89,11 @@ export class CallRetries {
 
   /** Whether the step gets a minute of attempts for this error (rule 4). */
   isUnrecognized(call: EffectCall, { assessment }: CallFailure): boolean {
-    return this.retriesUnrecognizedErrors && hasOnlyDefaultRetries(call) && assessment?.mayBeTransient === true;
+    return (
+      this.retriesUnrecognizedErrors &&
+      hasOnlyDefaultRetries(call) &&
+      assessment?.mayBeTransient === true
+    );
   }
 
   /**

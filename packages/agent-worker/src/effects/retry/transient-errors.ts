@@ -74,7 +74,10 @@ function isPermanent(ended: EndedTry): boolean {
   return isOwnFault || isRejection(ended) || followsRejectedRead(ended);
 }
 
-function hasTransientFault({ answer, status = 0, error }: Exchange, followsUnknownTry: boolean): boolean {
+function hasTransientFault(
+  { answer, status = 0, error }: Exchange,
+  followsUnknownTry: boolean,
+): boolean {
   if (answer === "unsent") return isUnreachable(error);
   if (status < 400) return answer === "unanswered";
   // With 409, a service says that the earlier try with this key still runs.

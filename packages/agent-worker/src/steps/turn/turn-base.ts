@@ -25,11 +25,11 @@ import type {
 import type { AgentTriple } from "../../core/index.ts";
 import { WholeStepTimeout } from "../../effects/compat/whole-step-timeout.ts";
 import type { EffectCall, JournalPorts } from "../../effects/effect-call.ts";
-import { drawnSoFar } from "../../effects/replay/changed-input/random-values.ts";
-import type { StepBegin } from "../../effects/replay/changed-input/volatile-values.ts";
 import { markKeyRead } from "../../effects/journal/call-marks.ts";
 import { EffectJournal } from "../../effects/journal/effect-journal.ts";
 import { enclosingTool } from "../../effects/journal/enclosing-tool.ts";
+import { drawnSoFar } from "../../effects/replay/changed-input/random-values.ts";
+import type { StepBegin } from "../../effects/replay/changed-input/volatile-values.ts";
 import { DerivedRandomness } from "../../effects/replay/derived-randomness.ts";
 import { hashJson, serializeInput } from "../../effects/replay/input-digest.ts";
 import { markOutage, OutageWaits } from "../../effects/retry/outages.ts";

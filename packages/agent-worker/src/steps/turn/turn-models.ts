@@ -22,10 +22,10 @@ import type {
   ToolGroup,
   Turn,
 } from "../../authoring/turn.ts";
+import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { StepJournal } from "../../effects/effect-call.ts";
 import { recordPaid } from "../../effects/journal/paid-call.ts";
 import { prefixError } from "../../effects/outcome/thrown-error.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { OutageWaits } from "../../effects/retry/outages.ts";
 import { isCancelled } from "../../effects/step-failure.ts";
 import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";

@@ -2,10 +2,10 @@
 import { type Dispatch, TriadError } from "@triad/protocol";
 import type { Recalled, RecallOptions } from "../../authoring/file-types.ts";
 import type { ByVectors } from "../../authoring/routing/vector-types.ts";
+import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { StepJournal } from "../../effects/effect-call.ts";
 import { markPrivate } from "../../effects/journal/call-marks.ts";
 import { journalOfRunningCall } from "../../effects/journal/running-call.ts";
-import { isPinned } from "../../effects/compat/unpinned-steps.ts";
 import type { ConversationMemory } from "../conversation-memory.ts";
 import { scoreByBuiltInVectors, scoreByEmbedding } from "../text-meaning.ts";
 import { type CosinesOf, findPlaces, needsMemory, type Place, readPlaces } from "../user-recall.ts";

@@ -26,9 +26,9 @@ import {
 } from "../../../core/effects/effect-matcher.ts";
 import type { EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
-import type { ResultPositions } from "./result-positions.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
 import { follows, isUsable, type RecordedHistory } from "./recorded-history.ts";
+import type { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 /**
@@ -208,7 +208,11 @@ export class ChangedCalls {
     for (const [recorded, replacement] of this.replacements) {
       const hasUsedOldValue = record.n < replacement.n && follows(record, recorded);
       if (!hasUsedOldValue || !history.isFree(recorded)) continue;
-      this.rerunOrStop({ reason: describeReplaced(recorded), recorded, current: replacement.current });
+      this.rerunOrStop({
+        reason: describeReplaced(recorded),
+        recorded,
+        current: replacement.current,
+      });
     }
 
     const wasReplacement = isPossibleRepeat(record.like) && record.kind === "model";
@@ -220,7 +224,9 @@ export class ChangedCalls {
   /** Finds the tentative match that has given this call's own record to another call. */
   findTentativeMatch({ input }: CurrentCall): TentativeMatch | undefined {
     if (!this.hasTentativeMatches) return undefined;
-    return listIdentities(input.sought).flatMap((one) => this.tentativeByIdentity.get(one) ?? [])[0];
+    return listIdentities(input.sought).flatMap(
+      (one) => this.tentativeByIdentity.get(one) ?? [],
+    )[0];
   }
 
   /**
@@ -262,21 +268,26 @@ export class ChangedCalls {
     const acceptedAs = isKept ? "kept" : reworded && "reworded";
     const tentative: TentativeMatch = { recorded, current, acceptedAs };
     this.tentativeMatches.push(tentative);
-    for (const identity of listIdentities(recorded)) this.tentativeByIdentity.set(identity, tentative);
+    for (const identity of listIdentities(recorded))
+      this.tentativeByIdentity.set(identity, tentative);
     return matcher.claim(recorded);
   }
 
   private checkTentativeMatches(): void {
     const { history, answers } = this.parts;
     // The matches that an operator has accepted need no check.
-    const tentativeMatches = this.tentativeMatches.filter(({ current }) => !answers.covers("keep", current));
+    const tentativeMatches = this.tentativeMatches.filter(
+      ({ current }) => !answers.covers("keep", current),
+    );
     const toStop = ({ recorded, current }: TentativeMatch): Stop => ({
       reason: describeReplaced(recorded),
       recorded,
       current,
     });
 
-    const unproven = tentativeMatches.find(({ recorded }) => history.hasUnreachedFollowers(recorded));
+    const unproven = tentativeMatches.find(({ recorded }) =>
+      history.hasUnreachedFollowers(recorded),
+    );
     if (unproven) this.rerunOrStop(toStop(unproven));
 
     const changed = tentativeMatches.find(({ acceptedAs }) => acceptedAs === undefined);
@@ -321,7 +332,11 @@ export class ChangedCalls {
     for (const record of used) {
       const isHere = positions.isAtPosition(record, position);
       if (!isHere && record.name !== call.name) continue;
-      this.replacements.set(record, { current, n, blocksActions: isHere && call.kind !== "effect" });
+      this.replacements.set(record, {
+        current,
+        n,
+        blocksActions: isHere && call.kind !== "effect",
+      });
     }
 
     // The call may also be a recorded one that an edit has moved to a later position.
@@ -382,7 +397,9 @@ export class ChangedCalls {
       const isReadForWrite = knowsReads && call.readOnly === true && record.readOnly !== true;
       return isStrictlyGuarded && history.isEdited && !isReadForWrite;
     }
-    return isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record));
+    return (
+      isSameName && WORDED.has(call.kind) && (isStrictlyGuarded || history.isOfOtherCode(record))
+    );
   }
 }
 

@@ -22,12 +22,12 @@ import type { EffectCall, JournalPorts } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
 import type { ReadInput } from "../effect-input.ts";
-import { ResultPositions } from "./result-positions.ts";
+import { ChangedCalls, type Findings } from "./changed-calls.ts";
 import { isOperatorRecord, OperatorAnswers } from "./operator-answers.ts";
-import { type Findings, ChangedCalls } from "./changed-calls.ts";
 import { type Drawn, RecordedDraws } from "./recorded-draws.ts";
 import { isUsable, RecordedHistory } from "./recorded-history.ts";
 import { ReplayProgress } from "./replay-progress.ts";
+import { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall } from "./stop-question.ts";
 import { WriteGuard } from "./write-guard.ts";
 
@@ -110,7 +110,8 @@ export class CodeChanges {
     this.changedCalls = changedCalls;
     this.progress = progress;
     const Guard = ports.defaults.stopsAtNewWrites ? WriteGuard : LenientWriteGuard;
-    this.guard = history.isEdited && !isUndoing ? new Guard({ ...parts, changedCalls, progress }) : undefined;
+    this.guard =
+      history.isEdited && !isUndoing ? new Guard({ ...parts, changedCalls, progress }) : undefined;
     this.draws = new RecordedDraws(records, { history, positions, findings, changedCalls });
     this.held = history.isEdited ? [] : undefined;
   }
@@ -146,7 +147,8 @@ export class CodeChanges {
     if (typeof matched !== "string") this.checkQuestion(current, matched);
 
     const match = this.changedCalls.review(current, found);
-    const taken = typeof found === "string" && match === found && this.changedCalls.findTentativeMatch(current);
+    const taken =
+      typeof found === "string" && match === found && this.changedCalls.findTentativeMatch(current);
     if (taken) this.draws.noteReclaimed(taken.recorded, drawn);
     const draws = this.draws.noteCall(match, position, drawn);
 
@@ -185,7 +187,8 @@ export class CodeChanges {
    * Runs `show`, which emits output. That is delayed while the code may hold another call's result.
    */
   whenConfirmed(show: () => void): void {
-    if (this.changedCalls.hasTentativeMatches || this.changedCalls.mismatch !== undefined) this.held ??= [];
+    if (this.changedCalls.hasTentativeMatches || this.changedCalls.mismatch !== undefined)
+      this.held ??= [];
     if (this.held === undefined) show();
     else this.held.push(show);
   }

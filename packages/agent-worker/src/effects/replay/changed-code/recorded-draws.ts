@@ -15,9 +15,9 @@ import { DRAW_RUNS_MAX, type DrawRun } from "@triad/protocol/internal";
 import type { RecordedEffect } from "../../../core/index.ts";
 import type { Match } from "../decide-call.ts";
 import type { DrawSource } from "../derived-randomness.ts";
-import type { ResultPositions } from "./result-positions.ts";
-import type { Findings, ChangedCalls } from "./changed-calls.ts";
+import type { ChangedCalls, Findings } from "./changed-calls.ts";
 import type { RecordedHistory } from "./recorded-history.ts";
+import type { ResultPositions } from "./result-positions.ts";
 
 /** Two for each effect that a step may make. The dispatch of a replay must hold them all. */
 const STEP_RUNS_MAX = 20_000;

@@ -25,8 +25,16 @@ export function follows(later: RecordedEffect | undefined, { seq }: RecordedEffe
 }
 
 /** A record that a replay can use without calling anything. */
-export function isUsable({ outcome, isOpen, again, didNotHappen, retryAt }: RecordedEffect): boolean {
-  return !again && !didNotHappen && retryAt === undefined && (outcome !== undefined || isOpen === true);
+export function isUsable({
+  outcome,
+  isOpen,
+  again,
+  didNotHappen,
+  retryAt,
+}: RecordedEffect): boolean {
+  return (
+    !again && !didNotHappen && retryAt === undefined && (outcome !== undefined || isOpen === true)
+  );
 }
 
 export class RecordedHistory {

@@ -13,11 +13,11 @@ import { limits } from "@triad/protocol";
 import type { EffectMatcher, RecordedEffect } from "../../../core/effects/effect-matcher.ts";
 import type { EffectCall } from "../../effect-call.ts";
 import type { Match } from "../decide-call.ts";
-import type { ResultPositions } from "./result-positions.ts";
+import type { ChangedCalls, Findings } from "./changed-calls.ts";
 import type { OperatorAnswers } from "./operator-answers.ts";
-import type { Findings, ChangedCalls } from "./changed-calls.ts";
 import { isUsable } from "./recorded-history.ts";
 import { isWait, isWrite, type ReplayProgress } from "./replay-progress.ts";
+import type { ResultPositions } from "./result-positions.ts";
 import type { CurrentCall, Stop } from "./stop-question.ts";
 
 export interface GuardParts {
@@ -91,7 +91,13 @@ export class WriteGuard {
     if (answers.covers("redo", current)) return this.redo(current);
 
     const recorded = same ?? stop.recorded ?? this.findRemoved();
-    changedCalls.stopDespiteRedo({ ...stop, recorded, current, mayKeep: same !== undefined, maySkip });
+    changedCalls.stopDespiteRedo({
+      ...stop,
+      recorded,
+      current,
+      mayKeep: same !== undefined,
+      maySkip,
+    });
     return current.found;
   }
 

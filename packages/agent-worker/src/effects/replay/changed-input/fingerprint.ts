@@ -46,7 +46,11 @@ export function createFingerprint(call: EffectCall, input: Json, begin: StepBegi
   });
 }
 
-function describeInput(stableInput: Json, words: string | undefined, begin: StepBegin): StableInput {
+function describeInput(
+  stableInput: Json,
+  words: string | undefined,
+  begin: StepBegin,
+): StableInput {
   const digest = hashJson(withoutVolatileValues(stableInput, begin));
   if (words === undefined) return { digest };
   const text = withoutVolatileValues(words, begin) as string;
@@ -63,7 +67,11 @@ function describePart(call: EffectCall, part: InputPart, begin: StepBegin): Stab
   if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
   const known =
     describedParts.get(part) ??
-    describeInput(serializeInput(call.name, part.stableInput ?? part.value).value, part.words, begin);
+    describeInput(
+      serializeInput(call.name, part.stableInput ?? part.value).value,
+      part.words,
+      begin,
+    );
   describedParts.set(part, known);
   return known;
 }

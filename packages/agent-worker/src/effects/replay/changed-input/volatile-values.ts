@@ -4,8 +4,8 @@
  * identifies the call. Dates and ids that came from elsewhere stay, because they distinguish calls.
  */
 import type { Json } from "@triad/protocol";
-import { wasDrawn, watchRandomness } from "./random-values.ts";
 import { listFormattedTimes, watchFormattedTimes } from "./formatted-times.ts";
+import { wasDrawn, watchRandomness } from "./random-values.ts";
 
 /** The moment at which a start began. Times and random values from after it count as volatile. */
 export interface StepBegin {
