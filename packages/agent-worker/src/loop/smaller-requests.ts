@@ -44,10 +44,10 @@ export class SmallerRequests {
     return {
       shorten: async (cut, tokensMax) => this.shorten(model, await orWhole(cut), tokensMax),
       summarize: async (cut) => this.summarize(model, await orWhole(cut)),
-      isOfSize: ({ plan }) => plan.less?.tokens !== undefined,
+      suggestsTooLarge: ({ plan }) => plan.less?.tokens !== undefined,
       reduce: async (cut, keepsTask) => this.reduce(model, await orWhole(cut), keepsTask),
       // If the provider is down, the request without the summary fails too, and nothing is lost.
-      isDispensable: async (cut) =>
+      canBeSkipped: async (cut) =>
         this.isLastChance && (await orWhole(cut)).plan.summaryUpTo !== undefined,
     };
   }
@@ -139,9 +139,9 @@ function listOmissions(history: History, refused: BuiltRequest): readonly Omissi
   const withoutSummary: Omissions = { ...less, events: unsummed, summary: "none" };
   const tokens =
     less.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(refused.tokens() * SAFE_SHARE));
-  const withoutSuspects = listSuspects(history).map(({ events, isOfSize }) => ({
+  const withoutSuspects = listSuspects(history).map(({ events, suggestsTooLarge }) => ({
     ...withoutSummary,
-    ...(isOfSize && { tokens }),
+    ...(suggestsTooLarge && { tokens }),
     events: [...unsummed, ...events],
   }));
   return isSummary
@@ -152,7 +152,7 @@ function listOmissions(history: History, refused: BuiltRequest): readonly Omissi
 /** The smallest loss comes first. */
 function listSuspects({
   entries,
-}: History): readonly { readonly events: readonly LeftOut[]; readonly isOfSize?: true }[] {
+}: History): readonly { readonly events: readonly LeftOut[]; readonly suggestsTooLarge?: true }[] {
   const [first, to] = [entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0];
   // No model has read what came after the last answer, nor the results of the last round.
   const last = entries.findLast(
@@ -176,7 +176,7 @@ function listSuspects({
   return [
     { events: [{ from: unread, to, what: "files" }] },
     // A model has taken these before. So if this works, the cause was the size.
-    { events: [olderHalf], isOfSize: true },
+    { events: [olderHalf], suggestsTooLarge: true },
     { events: [{ from: unread, to, what: "contents" }] },
     { events: [allFiles] },
     { events: [allFiles, newest] },

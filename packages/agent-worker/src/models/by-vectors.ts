@@ -11,7 +11,8 @@ import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
 import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import type { Embed, Model } from "../model.ts";
-import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+import { checkBudget } from "./ask-model.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import { requireEmbedder } from "./embed.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
 

@@ -13,13 +13,8 @@ import type { Asked, Model, ModelRequest } from "../model.ts";
 import type { LiveChannel, SdkPorts } from "../ports.ts";
 import { asJson } from "../tools/json-value.ts";
 import { validateToolCall } from "../tools/tool-input.ts";
-import {
-  askCounted,
-  type Billable,
-  type CountedRequest,
-  type ModelPorts,
-  type Spent,
-} from "./ask-model.ts";
+import { sendMeteredRequest, type Billable, type MeteredRequest } from "./ask-model.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { createTextRoute } from "./control-route.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
@@ -120,10 +115,10 @@ async function requestResponse(
   current.setRoute(
     createTextRoute(model, isStreamed, { ...request, maxOutputTokens: request.outputTokensMax }),
   );
-  const line = declared ?? model.label;
-  const counted: CountedRequest<ModelResponse> = {
+  const queue = declared ?? model.label;
+  const metered: MeteredRequest<ModelResponse> = {
     label: model.label,
-    line,
+    queue,
     content: [request.system, request.messages ?? request.prompt, request.rounds, request.tools],
     outputTokensMax: request.outputTokensMax,
     signal: ports.signal(),
@@ -135,7 +130,7 @@ async function requestResponse(
       return { ...raw, text: withoutThoughts(raw.text) };
     },
   };
-  const { result, ...spent } = await askCounted(counted, {
+  const { result, ...spent } = await sendMeteredRequest(metered, {
     ...ports,
     modelCalled: (call) => ports.modelCalled(isReduced ? { ...call, isReduced } : call),
     files: { ...ports.files, reader },
@@ -146,7 +141,7 @@ async function requestResponse(
     if (current.hasSpare && isEmpty(response))
       assertHasText(response, declared, request.outputTokensMax);
   } catch (error) {
-    ports.paidApart(line, spent);
+    ports.reportUnrecordedCost(queue, spent);
     throw error;
   }
   return { response, spent };

@@ -15,7 +15,8 @@ import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import type { ControlResult } from "../core/failures/fault.ts";
 import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
-import { askCounted, type CountedRequest, type ModelPorts, NOTHING } from "./ask-model.ts";
+import { sendMeteredRequest, type MeteredRequest } from "./ask-model.ts";
+import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ControlRoute } from "./control-route.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
@@ -76,7 +77,7 @@ export class Controls {
   /** @param sinceMs only a request that has begun after this time counts */
   async check(
     route: ControlRoute,
-    line: string,
+    queue: string,
     sinceMs: number,
     ports: ModelPorts,
   ): Promise<ControlResult> {
@@ -87,7 +88,7 @@ export class Controls {
       ports.signal().throwIfAborted();
       if (ports.nowMs() < this.failsUntilMs) return "failed";
       if (this.latest !== undefined && this.latest.beganAtMs > sinceMs) return this.latest.result;
-      this.sending = this.send(route, line, ports).finally(() => {
+      this.sending = this.send(route, queue, ports).finally(() => {
         this.sending = undefined;
       });
       return await this.sending;
@@ -96,14 +97,14 @@ export class Controls {
     }
   }
 
-  private async send(route: ControlRoute, line: string, ports: ModelPorts): Promise<ControlResult> {
+  private async send(route: ControlRoute, queue: string, ports: ModelPorts): Promise<ControlResult> {
     const limits = {
       key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: CONTROLS_PER_MINUTE,
     };
     const freePlace = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3
     const beganAtMs = ports.nowMs();
-    const isAnswered = await probe(route, line, ports).finally(freePlace);
+    const isAnswered = await probe(route, queue, ports).finally(freePlace);
     if (isAnswered) this.contradictions = 0;
     const isOverruled =
       this.contradictions >= CONTRADICTIONS_MAX && beganAtMs - this.answeredAtMs < ANSWER_HOLDS_MS;
@@ -116,45 +117,45 @@ export class Controls {
 }
 
 /** Whether the service answers. */
-async function probe(route: ControlRoute, line: string, ports: ModelPorts): Promise<boolean> {
-  const failure = await sendTinyRequest(route, line, ports);
+async function probe(route: ControlRoute, queue: string, ports: ModelPorts): Promise<boolean> {
+  const failure = await sendTinyRequest(route, queue, ports);
   if (failure === undefined) return true;
   const { model, sendPlain } = route;
   // C5
   if (failure.kind !== "refused" || !sendPlain || provenRoutes.get(nameRoute(route))) return false;
-  return (await sendTinyRequest({ model, send: sendPlain }, line, ports)) === undefined;
+  return (await sendTinyRequest({ model, send: sendPlain }, queue, ports)) === undefined;
 }
 
 /** C2 */
 async function sendTinyRequest(
   { model, send }: ControlRoute,
-  line: string,
+  queue: string,
   ports: ModelPorts,
 ): Promise<Failure | undefined> {
   // The number keeps a gateway from answering out of its cache.
   const text = `Reply with OK. (${Math.floor(ports.random() * 1e9)})`;
   const silence = new SilenceWatch(model.label, CONTROL_LIMITS, ports.clock, ports.signal());
-  const request: CountedRequest<TokenCounts> = {
+  const request: MeteredRequest<TokenCounts> = {
     label: `${model.label} (control)`,
-    line,
+    queue,
     content: text,
     outputTokensMax: undefined,
     signal: silence.signal,
     send: () => silence.run(() => send(text, silence.signal)),
     measure: (counts) => ({ counts, written: "OK", parts: [] }),
   };
-  let billed = NOTHING;
-  const paidApart: ModelPorts["paidApart"] = (_line, spent) => {
+  let billed = NOTHING_SPENT;
+  const reportUnrecordedCost: ModelPorts["reportUnrecordedCost"] = (_queue, spent) => {
     billed = spent;
   };
   try {
-    const { result: _, ...spent } = await askCounted(request, { ...ports, paidApart });
-    ports.paidApart(`${line} (control)`, spent, "control");
+    const { result: _, ...spent } = await sendMeteredRequest(request, { ...ports, reportUnrecordedCost });
+    ports.reportUnrecordedCost(`${queue} (control)`, spent, "control");
     return undefined;
   } catch (error) {
     const failure = classifyFailure(error);
     if (failure === undefined || ports.signal().aborted) throw error;
-    ports.paidApart(`${line} (control)`, billed);
+    ports.reportUnrecordedCost(`${queue} (control)`, billed);
     return failure;
   }
 }

@@ -10,7 +10,8 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyEmbeddingModel } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { Embed, Model } from "../model.ts";
-import { askCounted, type CountedRequest, type ModelPorts, type Spent } from "./ask-model.ts";
+import { sendMeteredRequest, type MeteredRequest } from "./ask-model.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import { askModels } from "./model-list.ts";
 import type { Candidate, ModelTry } from "./model-tries.ts";
 
@@ -60,15 +61,15 @@ async function requestVector(
   const embedTexts = requireEmbedder(loaded);
   setRoute({ model: loaded, send: (tiny, over) => embedTexts([tiny], randomUUID(), over) });
   const signal = ports.signal();
-  const request: CountedRequest<Awaited<ReturnType<Embed>>> = {
+  const request: MeteredRequest<Awaited<ReturnType<Embed>>> = {
     label: loaded.label,
-    line: model.declared ?? loaded.label,
+    queue: model.declared ?? loaded.label,
     content: text,
     outputTokensMax: 0,
     signal,
     send: () => embedTexts([text], key + keySuffix, signal),
     measure: (counts) => ({ counts, written: "", parts: [] }),
   };
-  const { result, ...spent } = await askCounted(request, ports);
+  const { result, ...spent } = await sendMeteredRequest(request, ports);
   return { spent, accept: () => ({ vector: result.vectors[0], ...spent }) };
 }

@@ -15,7 +15,8 @@ import {
 } from "../core/failures/policy.ts";
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
-import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+import { checkBudget } from "./ask-model.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { ControlRoute } from "./control-route.ts";
 import { noteRouteWorks } from "./controls.ts";
 import { type ModelKey, sharesPauses } from "./model-keys.ts";
@@ -107,17 +108,17 @@ export class ModelTries<T, Cut> implements ModelState {
     this.call = call;
     const { price, key, limits } = model;
     // Other calls would wait in this model's line, although its spare is free.
-    const sharePause = (error: unknown): number =>
+    const getSharedBackoffMs = (error: unknown): number =>
       model === call.models.at(-1) && sharesPauses(key) ? computePauseAfter(error, 0) : 0;
-    this.controlPorts = { ...ports, price, key, limits, sharePause };
+    this.controlPorts = { ...ports, price, key, limits, getSharedBackoffMs };
     this.ports = {
       ...ports,
       price,
       key,
       limits,
-      paidApart: (line, usage) => {
+      reportUnrecordedCost: (queue, usage) => {
         this.isBilled = true;
-        ports.paidApart(line, usage);
+        ports.reportUnrecordedCost(queue, usage);
         this.suspect.notePaid(usage.costUsd);
       },
       budgetLeftUsd: () => {
@@ -208,7 +209,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const silence = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
     const { signal } = silence;
     const isFirstTry = !isProbe && this.error === undefined;
-    const sharePause = (error: unknown): number => {
+    const getSharedBackoffMs = (error: unknown): number => {
       if (!sharesPauses(model.key)) return 0;
       // A request that fails again may be at fault. It pauses the others only if controls fail too.
       const isSuspect = !isFirstTry && this.hasControls && this.waiting !== "declined";
@@ -218,7 +219,7 @@ export class ModelTries<T, Cut> implements ModelState {
     let isShown = false;
     const request: ModelTry<Cut> = {
       model,
-      ports: { ...ports, signal: () => signal, sharePause },
+      ports: { ...ports, signal: () => signal, getSharedBackoffMs },
       cut,
       why,
       keySuffix: this.keyNumber === 1 ? "" : `-${this.keyNumber}`,
@@ -273,7 +274,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const { failure, waitedMs } = this.tries.at(-1) as FailedTry;
     this.suspect.blame(failure);
     this.discardAnswers();
-    this.forms.forgetPlan();
+    this.forms.discardPlan();
     this.tries = [];
     const refusal = { form: "whole", waitedMs, failure: this.suspect.reclassify(failure) } as const;
     await this.noteFailure(refusal, this.error as TriadError, this.adapters as AdapterTry);
@@ -298,7 +299,7 @@ export class ModelTries<T, Cut> implements ModelState {
 
   /** Answers that don't count are paid for all the same. */
   discardAnswers(): void {
-    for (const { spent } of this.candidates.values()) this.ports.paidApart(this.service, spent);
+    for (const { spent } of this.candidates.values()) this.ports.reportUnrecordedCost(this.service, spent);
     this.candidates.clear();
   }
 
@@ -313,14 +314,14 @@ export class ModelTries<T, Cut> implements ModelState {
     const canWait = this.waiting === "allowed" && failure.kind !== "unknown";
     const mayBeRefusal =
       failure.isCertain !== true &&
-      (adapters.offered.length > 0 || (!canWait && (await this.forms.isDispensable(form))));
+      (adapters.offered.length > 0 || (!canWait && (await this.forms.canBeSkipped(form))));
     const noted = { ...ended, mayBeRefusal };
     this.tries.push(noted);
     if (form === "whole" || !isRefusal(noted)) this.error = error;
     if (form !== "whole" || !isRefusal(noted)) return;
     this.keyNumber++;
     this.noteWhy();
-    await this.forms.plan(failure, adapters);
+    await this.forms.planAfterRejection(failure, adapters);
   }
 
   private noteWhy(): void {

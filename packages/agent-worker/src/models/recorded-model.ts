@@ -19,13 +19,8 @@ import { withoutThoughts } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
-import {
-  askCounted,
-  type Billable,
-  type CountedRequest,
-  type ModelPorts,
-  type Spent,
-} from "./ask-model.ts";
+import { sendMeteredRequest, type Billable, type MeteredRequest } from "./ask-model.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import { withinBudget } from "./compat/prompt-results.ts";
 import { createTextRoute } from "./control-route.ts";
 import { askModels } from "./model-list.ts";
@@ -145,9 +140,9 @@ async function callRecorded(
       options.abortSignal === undefined
         ? ports.signal()
         : AbortSignal.any([ports.signal(), options.abortSignal]);
-    const request: CountedRequest<LanguageModelV4GenerateResult & TokenCounts> = {
+    const request: MeteredRequest<LanguageModelV4GenerateResult & TokenCounts> = {
       label,
-      line: label,
+      queue: label,
       content: [prompt, options.tools],
       outputTokensMax: options.maxOutputTokens,
       signal: abortSignal,
@@ -162,7 +157,7 @@ async function callRecorded(
         );
       },
     };
-    const { result, ...spent } = await askCounted(request, ports);
+    const { result, ...spent } = await sendMeteredRequest(request, ports);
     const fallback = label === given.label ? {} : { fallback: label };
     return { spent, accept: () => ({ ...result, ...spent, ...hashSetup(), ...fallback }) };
   };

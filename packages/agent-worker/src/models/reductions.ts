@@ -4,12 +4,15 @@
  */
 import { StepStorage } from "../step-storage.ts";
 
-/** By the file's id. `less`: the text of a PDF, or a short beginning of a text. */
-export type Lowered = ReadonlyMap<string, "less" | "none">;
+/**
+ * The files of which a model gets less than usual, by their id. With `less`, it gets only the text
+ * of a PDF, or a short beginning of a text. With `none`, the file is left out.
+ */
+export type ReducedFiles = ReadonlyMap<string, "less" | "none">;
 
 /** What the adapters leave out of a request. */
 export interface Reduction {
-  readonly files?: Lowered;
+  readonly files?: ReducedFiles;
   /** Some models take no tools at all, so they don't get `read_file`. */
   readonly lacksReader?: true;
   readonly lacksSchema?: true;

@@ -3,7 +3,7 @@
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
 import { addControl, type ControlResult } from "../core/failures/fault.ts";
-import { type ModelPorts, NOTHING } from "./ask-model.ts";
+import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ControlRoute } from "./control-route.ts";
 import { Controls } from "./controls.ts";
 
@@ -78,7 +78,7 @@ export class SuspectRequest {
   private chargeBudget(): void {
     const { service, paidUsd } = this.suspicion;
     if (paidUsd === 0) return;
-    this.ports.paidApart(service, { ...NOTHING, costUsd: paidUsd }, "blame");
+    this.ports.reportUnrecordedCost(service, { ...NOTHING_SPENT, costUsd: paidUsd }, "blame");
     this.chargedUsd += paidUsd;
     this.suspicion = { ...this.suspicion, paidUsd: 0 };
   }

@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
 import { FREE } from "../../src/authoring/models/price.ts";
 import type { Model } from "../../src/model.ts";
-import type { ModelPorts } from "../../src/models/ask-model.ts";
+import type { ModelPorts } from "../../src/models/model-ports.ts";
 import { Controls } from "../../src/models/controls.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 
@@ -19,7 +19,7 @@ function createControls() {
     pause: () => () => undefined,
     turn: vi.fn(async () => () => undefined),
     modelCalled: vi.fn(),
-    paidApart: vi.fn(),
+    reportUnrecordedCost: vi.fn(),
   };
   const controls = new Controls();
   const check = (sinceMs: number) =>
@@ -34,7 +34,7 @@ test("failures at the same time share one control, which the leader limits", asy
   expect(ports.turn).toHaveBeenCalledWith("key controls of m", expect.anything(), {
     limits: { perMinute: 120 },
   });
-  expect(ports.paidApart).toHaveBeenCalledExactlyOnceWith(
+  expect(ports.reportUnrecordedCost).toHaveBeenCalledExactlyOnceWith(
     "m (control)",
     { tokensIn: 5, tokensOut: 1, costUsd: 0 },
     "control",

@@ -7,7 +7,7 @@ import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
 import { inlineEarlierAnswers } from "../../src/adapters/models/stored-items.ts";
 import { type AnyTeamConfig, defineAgent, defineTeam, defineTool } from "../../src/index.ts";
-import type { ModelPorts } from "../../src/models/ask-model.ts";
+import type { ModelPorts } from "../../src/models/model-ports.ts";
 import { TurnModels } from "../../src/steps/turn/turn-models.ts";
 import { testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";

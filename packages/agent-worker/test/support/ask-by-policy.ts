@@ -1,7 +1,7 @@
 import { getDefaults } from "@triad/protocol";
 import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
-import type { ModelPorts } from "../../src/models/ask-model.ts";
+import type { ModelPorts } from "../../src/models/model-ports.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import { askModels } from "../../src/models/model-list.ts";
 
@@ -22,7 +22,7 @@ export function askByPolicy<T>(
     pause: () => () => undefined,
     sleep: async () => undefined,
     log: () => undefined,
-    paidApart: () => undefined,
+    reportUnrecordedCost: () => undefined,
     ...given,
   };
   const model = { declared: "m", price: FREE, load: () => Promise.reject(new Error("not needed")) };

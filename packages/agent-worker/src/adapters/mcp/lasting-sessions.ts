@@ -4,18 +4,21 @@
  */
 import type { McpConnection } from "./mcp-connection.ts";
 
+/** How long an idle connection stays open, unless the server has its own `idleMs`. */
+export const IDLE_MS_DEFAULT: number = 30 * 60_000;
+
 /** Idle ones beyond these numbers end, the oldest first. A command may be a whole browser. */
 const IDLE_MAX = { command: 32, url: 512 } as const;
 
-export interface Lasting {
+export interface PooledConnection {
   readonly connection: McpConnection;
   /** The id of the session that this thread has last recorded. */
-  noted?: string;
+  recordedId?: string;
   /** A tool was called through it, so its server may have state. */
-  isUsed?: true;
+  hasCalledTool?: true;
 }
 
-interface Kept extends Lasting {
+interface Kept extends PooledConnection {
   readonly kind: keyof typeof IDLE_MAX;
   users: number;
   timer?: NodeJS.Timeout;
@@ -37,7 +40,7 @@ export class LastingSessions {
     return found;
   }
 
-  take(key: string, kind: Kept["kind"], connect: () => McpConnection): Lasting {
+  take(key: string, kind: Kept["kind"], connect: () => McpConnection): PooledConnection {
     const one = this.kept.get(key) ?? { connection: connect(), kind, users: 0 };
     this.kept.delete(key);
     this.kept.set(key, one);

@@ -21,7 +21,8 @@ import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
 import { ServerToken } from "./server-token.ts";
 import { holdForStep, identifyStep } from "./step-connection.ts";
-import { identifyServer, StepSession } from "./step-session.ts";
+import { identifyServer } from "./server-identity.ts";
+import { StepSession } from "./step-session.ts";
 
 type Server = Exclude<McpServer, string>;
 
@@ -117,7 +118,7 @@ function createToken(
 
 async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const { server, lasting, user } = link;
-  const isBeforeFirstCall = lasting?.needsNoProcess === true && lasting.known === undefined;
+  const isBeforeFirstCall = lasting?.isUnusedProcess === true && lasting.recorded === undefined;
   const list = (): Promise<ToolList> =>
     isBeforeFirstCall && user !== undefined
       ? shareFirstList(identifyServer(server, user), user, () => toolsOf(link))
@@ -133,7 +134,7 @@ async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const isLost =
     user?.tellsOfLoss === true &&
     sessionId !== undefined &&
-    lasting?.takeLoss(lasting.known, sessionId) === true;
+    lasting?.detectLoss(lasting.recorded, sessionId) === true;
   const news: ServerNews = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
   // A server can't write this field itself.
   if (Object.keys(news).length === 0 && first._meta?.[NEWS] === undefined) return tools;
@@ -234,17 +235,17 @@ async function callTool(
     throw Object.assign(new Error(message), { code: "ECONNRESET" });
   }
   // Taken now, so that all calls of one round fail if the session is lost.
-  const believed = lasting?.known;
+  const expectedSession = lasting?.recorded;
   // An idempotent call is repeated although it may have changed something.
   const { idempotentHint = false, readOnlyHint = false } = definition.annotations ?? {};
   const isRepeat = repeatsCall() || tried.has(key);
   const hasBegun = followsServerQuestion() || (isRepeat && idempotentHint && !readOnlyHint);
   const call = async (session: Session): Promise<Called> => {
     const { client, id, calls } = session;
-    if (lasting?.takeLoss(believed, id) === true) throw new SessionLost({ hasBegun });
+    if (lasting?.detectLoss(expectedSession, id) === true) throw new SessionLost({ hasBegun });
     if ("url" in server && !isHarmless(definition) && !calls.has(key))
       await sendControl(session, options.abortSignal);
-    lasting?.use(id);
+    lasting?.recordToolCall(id);
     tried.add(key);
     return calls.run({
       key,

@@ -4,9 +4,9 @@
  */
 import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import { LastingSessions } from "./lasting-sessions.ts";
+import { IDLE_MS_DEFAULT, LastingSessions } from "./lasting-sessions.ts";
 import { McpConnection } from "./mcp-connection.ts";
-import { IDLE_MS_DEFAULT, identifyServer } from "./step-session.ts";
+import { identifyServer } from "./server-identity.ts";
 
 export interface HeldConnection {
   readonly connection: McpConnection;

@@ -32,7 +32,7 @@ import type { CallTimeouts } from "../../effects/timeouts/call-timeouts.ts";
 import { generate, MORE_ROUNDS } from "../../loop/generate.ts";
 import { findLastUserText } from "../../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../../model.ts";
-import type { ModelPorts, Spent } from "../../models/ask-model.ts";
+import type { ModelPorts, Spent } from "../../models/model-ports.ts";
 import { createVectorComparer } from "../../models/by-vectors.ts";
 import type { GenerationPorts } from "../../models/call-model.ts";
 import { describeCutShort, explainEarlyEnd } from "../../models/early-end.ts";
@@ -344,7 +344,7 @@ export class TurnModels {
         turnAtModel &&
         ((line, signal, wish) =>
           turnAtModel(line, signal, { ...wish, party: hashParty(dispatch, ports.stepTurn) })),
-      paidApart: (model, usage, kind) =>
+      reportUnrecordedCost: (model, usage, kind) =>
         recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
       sleep: ports.sleep,
     };

@@ -15,21 +15,21 @@ import type { Clock, HistoryReader, Sha256 } from "../../ports.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import { OWN_ADDRESS } from "../../rules/state/records/outbox-records.ts";
 import { AddressQueue } from "./address-queue.ts";
-import { type NoticeReads, noticeOf } from "./notice.ts";
+import { buildWebhookPayload, type PayloadReads } from "./webhook-payload.ts";
 import { keyOf, signedHeaders } from "./signature.ts";
 
 export interface WebhookOptions {
   readonly urls: readonly string[];
   /** `whsec_…`, or several with commas between them. */
   readonly secret: string;
-  /** The notices of a conversation are sent one after the other. */
+  /** The webhooks of a conversation are sent one after the other. */
   readonly isOrdered: boolean;
 }
 
 export interface WebhookParts {
   readonly replica: Pick<Replica, "leads" | "onApplied">;
   readonly state: HistoryReader;
-  readonly reads: NoticeReads;
+  readonly reads: PayloadReads;
   readonly commands: Pick<Commands, "write">;
   readonly clock: Clock;
   readonly sha256: Sha256;
@@ -223,9 +223,9 @@ export class Webhooks {
     const { url, headers: login } = loginOf(new URL(receiver.url));
     const to = new URL(url).host;
     try {
-      const notice = await noticeOf(state, reads, message);
-      if (notice === undefined) return true;
-      const { id, body } = notice;
+      const payload = await buildWebhookPayload(state, reads, message);
+      if (payload === undefined) return true;
+      const { id, body } = payload;
       const headers = {
         "content-type": "application/json",
         ...login,

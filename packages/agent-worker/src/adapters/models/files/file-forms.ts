@@ -4,7 +4,7 @@
  *
  * - F1: Only the newest files are sent. Old ones drop out ten at once, so that the provider's cache
  *   seldom misses.
- * - F2: The same bytes are sent once, at their first place.
+ * - F2: The same bytes are sent once, where the prompt first names them.
  * - F3: The files share the room of a request, and a large one takes none from a small one.
  */
 import { type FileView, limits, TriadError } from "@triad/protocol";
@@ -17,22 +17,22 @@ import {
 } from "../../../files/file-readings.ts";
 import { READ_FILE } from "../../../models/file-reader.ts";
 import { FILE_TOKENS } from "../../../models/output-size.ts";
-import type { Lowered } from "../../../models/reductions.ts";
+import type { ReducedFiles } from "../../../models/reductions.ts";
 import { BYTES_PER_TOKEN, type ShownFiles, TEXT_BYTES_MAX } from "../../../models/shown-files.ts";
-import { createTextPart, type Part, type Place } from "./file-places.ts";
+import { createTextPart, type Part, type FileMention } from "./file-mentions.ts";
 
 /** A file of which the model gets more than a note. */
-export interface Sent extends Place {
+export interface SentFile extends FileMention {
   readonly form: "text" | "pdf" | "picture";
   readonly bytes: number;
 }
 
-export interface Forms {
-  readonly sent: readonly Sent[];
+export interface FileForms {
+  readonly sent: readonly SentFile[];
   /** The model sees only the beginning of a text. */
   readonly isCut: boolean;
   /** @param canRead whether the model has the tool that reads the rest */
-  partsOf(place: Place, canRead: boolean): readonly Part[];
+  partsOf(mention: FileMention, canRead: boolean): readonly Part[];
 }
 
 /** The history counts this much for any file. */
@@ -50,34 +50,34 @@ const notShown = (why: string): Part =>
 const none = (why: string): Reading => ({ kind: "none", why });
 
 /** A file with the reading that it has in this request. */
-interface Chosen extends Place {
+interface Chosen extends FileMention {
   reading: Reading;
 }
 
 export async function chooseFileForms(
-  places: readonly Place[],
-  lowered: Lowered,
+  mentions: readonly FileMention[],
+  reduced: ReducedFiles,
   files: ShownFiles,
-): Promise<Forms> {
-  const ids = [...new Set(places.map(({ file }) => file.id).reverse())].reverse();
+): Promise<FileForms> {
+  const ids = [...new Set(mentions.map(({ file }) => file.id).reverse())].reverse();
   const newest = ids.slice(
     Math.max(0, Math.ceil(ids.length / limits.FILES_MAX) - 2) * limits.FILES_MAX,
   ); // F1
-  const firsts = newest.map((id) => places.find(({ file }) => file.id === id) as Place); // F2
+  const firsts = newest.map((id) => mentions.find(({ file }) => file.id === id) as FileMention); // F2
   const chosen = await Promise.all(
-    firsts.map(async (place) => ({
-      ...place,
-      reading: await loadReading(place.file, lowered, files),
+    firsts.map(async (mention) => ({
+      ...mention,
+      reading: await loadReading(mention.file, reduced, files),
     })),
   );
   await fitBytes(chosen, files);
-  const lengths = allotLengths(chosen, lowered, files);
-  const made = new Map<Place, (canRead: boolean) => readonly Part[]>();
-  const sent: Sent[] = [];
+  const lengths = allotLengths(chosen, reduced, files);
+  const made = new Map<FileMention, (canRead: boolean) => readonly Part[]>();
+  const sent: SentFile[] = [];
   let isCut = false;
   for (const [i, one] of chosen.entries()) {
     const { file, message, reading } = one;
-    const place = firsts[i] as Place;
+    const mention = firsts[i] as FileMention;
     if (reading.kind === "text") {
       const { text, next } = await files.page(
         file.id,
@@ -87,8 +87,8 @@ export async function chooseFileForms(
       );
       const isNamed =
         files.reader === "ifCut" &&
-        places.findLast((other) => other.file.name === file.name)?.file.id === file.id;
-      made.set(place, (canRead) =>
+        mentions.findLast((other) => other.file.name === file.name)?.file.id === file.id;
+      made.set(mention, (canRead) =>
         createTextParts(text, next, reading, canRead ? (isNamed ? file.name : file.id) : undefined),
       );
       sent.push({ file, message, form: "text", bytes: text.length });
@@ -96,16 +96,16 @@ export async function chooseFileForms(
       continue;
     }
     const parts = await createBinaryParts(file, reading, files);
-    made.set(place, () => parts);
+    made.set(mention, () => parts);
     const form = reading.kind === "asItIs" && reading.type === PDF ? "pdf" : "picture";
     if (parts.some(({ type }) => type === "file"))
       sent.push({ file, message, form, bytes: countBytes(reading) });
   }
-  const partsOf: Forms["partsOf"] = (place, canRead) => {
-    const first = firsts.find(({ file }) => file.id === place.file.id);
+  const partsOf: FileForms["partsOf"] = (mention, canRead) => {
+    const first = firsts.find(({ file }) => file.id === mention.file.id);
     if (first === undefined) return [notShown("it is from long ago")];
     return (
-      made.get(place)?.(canRead) ?? [
+      made.get(mention)?.(canRead) ?? [
         note(`This is the same file as ${JSON.stringify(first.file.name)} above.`),
       ]
     );
@@ -134,8 +134,8 @@ async function unlessGone<T>(
 
 const GONE = "it is no longer stored";
 
-async function loadReading(file: FileView, lowered: Lowered, files: ShownFiles): Promise<Reading> {
-  const level = lowered.get(file.id);
+async function loadReading(file: FileView, reduced: ReducedFiles, files: ShownFiles): Promise<Reading> {
+  const level = reduced.get(file.id);
   if (level === "none") return none(CANT_READ);
   const reading =
     (await unlessGone(file, files, files.reading(file.id, level === "less"))) ?? none(GONE);
@@ -172,7 +172,7 @@ async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<v
 /** F3: how many bytes the model gets of each text that the history has not counted whole. */
 function allotLengths(
   chosen: readonly Chosen[],
-  lowered: Lowered,
+  reduced: ReducedFiles,
   { contextTokens }: ShownFiles,
 ): ReadonlyMap<Chosen, number> {
   const lengths = new Map<Chosen, number>();
@@ -180,7 +180,7 @@ function allotLengths(
   for (const one of chosen) {
     if (one.reading.kind !== "text") continue;
     const { total, isPlain } = one.reading;
-    if (lowered.has(one.file.id) && one.file.type !== PDF) lengths.set(one, BEGINNING_BYTES);
+    if (reduced.has(one.file.id) && one.file.type !== PDF) lengths.set(one, BEGINNING_BYTES);
     else if (!isPlain || total > TEXT_BYTES_MAX)
       sharing.push([one, Math.max(0, Math.min(total, TEXT_BYTES_MAX) - BEGINNING_BYTES)]);
   }

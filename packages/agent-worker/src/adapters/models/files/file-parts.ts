@@ -1,174 +1,156 @@
 /**
- * Adds the files to a request, after the lines and the tool results that name them. If the provider
- * refuses the request, this says which files could be left out. So one bad file ends no chat, and
- * hides no other.
+ * An AI SDK middleware that adds the contents of files to a request. Up to here, a prompt only
+ * names its files, in user messages and tool results. The middleware inserts each file's content
+ * after its name, in the form that file-forms.ts chooses.
+ *
+ * If the provider rejects the request, the middleware suggests which files to leave out, so that one
+ * unreadable file neither ends a chat nor hides the other files. It never retries by itself. It
+ * writes its suggestions into the `AdapterTry` of the request, and the retry policy may send the
+ * request again with one of them as the `reduction` (models/request-forms.ts).
  */
 import {
   APICallError,
   type LanguageModelV4CallOptions,
   UnsupportedFunctionalityError,
 } from "@ai-sdk/provider";
-import { BoundedMap, messageOf } from "@triad/protocol";
+import { messageOf } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
 import { READ_FILE } from "../../../models/file-reader.ts";
 import {
   type AdapterTry,
   adapterTry,
-  type Lowered,
+  type ReducedFiles,
   type Reduction,
 } from "../../../models/reductions.ts";
 import { type ShownFiles, shownFiles } from "../../../models/shown-files.ts";
-import { chooseFileForms, type Forms, type Sent } from "./file-forms.ts";
-import { locateFiles, type Places } from "./file-places.ts";
-import { listTries, shortenDocuments } from "./file-tries.ts";
+import { chooseFileForms, type FileForms, type SentFile } from "./file-forms.ts";
+import { locateFiles, type PromptFiles } from "./file-mentions.ts";
+import { FileRejections } from "./file-rejections.ts";
+import { listFileReductions, shortenDocuments } from "./file-tries.ts";
 
-type Options = LanguageModelV4CallOptions;
+type CallOptions = LanguageModelV4CallOptions;
 
-const LESSONS_KEPT = 16_384;
-/** The cause may have been another one, which has passed. */
-const REFUSAL_MS = 600_000;
-const REFUSED: ReadonlySet<number | undefined> = new Set([400, 413, 415, 422, 500]);
-const NOTHING: Lowered = new Map();
+/** The HTTP statuses with which providers reject a file. Some answer a picture with 500. */
+const REJECTION_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 415, 422, 500]);
 
-const mayBeTheFiles = (error: unknown): boolean =>
-  UnsupportedFunctionalityError.isInstance(error) ||
-  (APICallError.isInstance(error) && REFUSED.has(error.statusCode));
+/** @param model the model's name, under which its rejections are remembered */
+export function createFileMiddleware(model: string): LanguageModelMiddleware {
+  return {
+    specificationVersion: "v4",
+    wrapGenerate: ({ model: inner, params }) =>
+      sendWithFiles(model, params, (request) => inner.doGenerate(request)),
+    wrapStream: ({ model: inner, params }) =>
+      sendWithFiles(model, params, (request) => inner.doStream(request)),
+  };
+}
 
-/**
- * By model, conversation and files. A step may make a new object of the same model for each call.
- */
-const refused = new BoundedMap<{ readonly lowered: Lowered; readonly untilMs: number }>(
-  LESSONS_KEPT,
-);
-const taken = new BoundedMap<true>(LESSONS_KEPT);
+async function sendWithFiles<T>(
+  model: string,
+  params: CallOptions,
+  send: (request: CallOptions) => PromiseLike<T>,
+): Promise<T> {
+  // Both are set only while a step calls a model.
+  const files = shownFiles.getStore();
+  const currentTry = adapterTry.getStore();
+  if (files === undefined || currentTry === undefined) return send(params);
 
-/** What a model has refused and taken in one conversation. */
-class Lessons {
-  private readonly scope: string;
-  private readonly ids: readonly string[];
+  const promptFiles = locateFiles(params.prompt);
+  // Even a request without files may have a `read_file` tool that must be removed.
+  if (promptFiles.mentions.length === 0 && files.reader !== "ifCut") return send(params);
 
-  constructor(label: string, { conversation }: ShownFiles, { places }: Places) {
-    this.scope = `${label} ${conversation}`;
-    this.ids = [...new Set(places.map(({ file }) => file.id))];
-  }
+  const fileIds = promptFiles.mentions.map(({ file }) => file.id);
+  const rejections = new FileRejections(model, files.conversation, fileIds);
+  const { reduction } = currentTry;
+  const reducedInThisTry: ReducedFiles = reduction.files ?? new Map();
+  const reduced = new Map([...rejections.listKnownReductions(), ...reducedInThisTry]);
+  const forms = await chooseFileForms(promptFiles.mentions, reduced, files);
 
-  get lowered(): Lowered {
-    const lessons = [...this.ids, this.ids.join()].map((ids) =>
-      refused.get(`${this.scope} ${ids}`),
-    );
-    return new Map(
-      lessons.flatMap((one) =>
-        one !== undefined && one.untilMs > performance.now() ? [...one.lowered] : [],
-      ),
-    );
-  }
+  // The policy may still discard a response, so nothing is remembered until it accepts one.
+  currentTry.onAccepted.push(() => {
+    rejections.recordAcceptedRequest(forms.sent, reducedInThisTry);
+    warnOfReducedFiles(promptFiles, forms, currentTry, files);
+  });
 
-  isSuspect({ file, form }: Sent): boolean {
-    return taken.get(`${this.scope} ${file.id} ${form}`) === undefined;
-  }
-
-  /**
-   * A file is blamed only if it was left out alone. Several stay out only as long as the
-   * conversation has the same files.
-   */
-  learn(sent: readonly Sent[], lowered: Lowered): void {
-    for (const { file, form } of sent) taken.set(`${this.scope} ${file.id} ${form}`, true, 1);
-    if (lowered.size === 0) return;
-    const ids = lowered.size === 1 ? [...lowered.keys()] : this.ids;
-    refused.set(
-      `${this.scope} ${ids.join()}`,
-      { lowered, untilMs: performance.now() + REFUSAL_MS },
-      ids.length,
-    );
+  try {
+    return await send(buildRequest(params, promptFiles, forms, reduction, files));
+  } catch (error) {
+    const newFiles = forms.sent.filter((file) => !rejections.wasAccepted(file));
+    currentTry.offered = suggestReductions(error, forms, newFiles, files);
+    const hasNewDocuments = shortenDocuments(newFiles).size > 0;
+    if (hasNewDocuments) currentTry.shortened = { files: shortenDocuments(forms.sent) };
+    throw error;
   }
 }
 
+/**
+ * Inserts the files into the prompt, and decides whether the model keeps the tool `read_file`. With
+ * `reader: "ifCut"`, it keeps the tool only if a text was truncated or it has called the tool
+ * before, and only if this try does not leave the tool out.
+ */
 function buildRequest(
-  params: Options,
-  { build }: Places,
-  forms: Forms,
+  params: CallOptions,
+  { build: buildPrompt }: PromptFiles,
+  forms: FileForms,
   { lacksReader }: Reduction,
   { reader }: ShownFiles,
-): Options {
-  const { tools = [], toolChoice, ...rest } = params;
-  const wasCalled = params.prompt.some(
+): CallOptions {
+  const { tools = [], toolChoice, ...paramsWithoutTools } = params;
+  const needsReadFile = forms.isCut || hasReadFileResult(params);
+  const removesReadFile = reader === "ifCut" && (lacksReader === true || !needsReadFile);
+  const canCallReadFile = reader !== undefined && !removesReadFile && toolChoice?.type !== "none";
+  const prompt = buildPrompt((mention) => forms.partsOf(mention, canCallReadFile));
+  if (!removesReadFile) return { ...params, prompt };
+
+  const otherTools = tools.filter(({ name }) => name !== READ_FILE);
+  if (otherTools.length === 0) return { ...paramsWithoutTools, prompt };
+  return { ...params, tools: otherTools, prompt };
+}
+
+function hasReadFileResult({ prompt }: CallOptions): boolean {
+  return prompt.some(
     ({ role, content }) =>
       role === "tool" &&
       content.some((part) => part.type === "tool-result" && part.toolName === READ_FILE),
   );
-  const goes = reader === "ifCut" && (lacksReader === true || !(forms.isCut || wasCalled));
-  const prompt = build((place) =>
-    forms.partsOf(place, reader !== undefined && !goes && toolChoice?.type !== "none"),
-  );
-  if (!goes) return { ...params, prompt };
-  const others = tools.filter(({ name }) => name !== READ_FILE);
-  return others.length === 0 ? { ...rest, prompt } : { ...params, tools: others, prompt };
 }
 
-/** @param suspects the files that the model has not taken before */
-function listReductions(
+/**
+ * Returns what a retry could leave out, the smallest loss first. Empty if the files can't have
+ * caused the error.
+ * @param newFiles the files that the model has not accepted before
+ */
+function suggestReductions(
   error: unknown,
-  { sent, isCut }: Forms,
-  suspects: readonly Sent[],
+  { sent, isCut }: FileForms,
+  newFiles: readonly SentFile[],
   { reader }: ShownFiles,
 ): readonly Reduction[] {
-  const isServerError = APICallError.isInstance(error) && error.statusCode === 500;
-  if (!mayBeTheFiles(error) || (isServerError && suspects.length === 0)) return [];
-  const mayBeTheReader = reader === "ifCut" && isCut && /tool|function/i.test(messageOf(error));
-  return [
-    ...(mayBeTheReader ? [{ lacksReader: true as const }] : []),
-    ...listTries(sent, suspects).map((files) => ({ files })),
-  ];
+  if (!mayBeCausedByFiles(error, newFiles)) return [];
+  const withoutFiles = listFileReductions(sent, newFiles).map((files) => ({ files }));
+  // Some models accept no tools at all, and `read_file` was added because of a truncated text.
+  const mayRejectTools = reader === "ifCut" && isCut && /tool|function/i.test(messageOf(error));
+  return mayRejectTools ? [{ lacksReader: true }, ...withoutFiles] : withoutFiles;
 }
 
-function warnOfLosses(
-  { places }: Places,
-  { sent }: Forms,
+function mayBeCausedByFiles(error: unknown, newFiles: readonly SentFile[]): boolean {
+  if (!APICallError.isInstance(error)) return UnsupportedFunctionalityError.isInstance(error);
+  // If the model has accepted all these files before, a 500 is an ordinary server error.
+  if (error.statusCode === 500 && newFiles.length === 0) return false;
+  return REJECTION_STATUSES.has(error.statusCode);
+}
+
+/** Logs a warning for each file that this try has shortened or left out. */
+function warnOfReducedFiles(
+  { mentions }: PromptFiles,
+  { sent }: FileForms,
   { reduction, why }: AdapterTry,
   files: ShownFiles,
 ): void {
   for (const id of reduction.files?.keys() ?? []) {
-    const name = places.find(({ file }) => file.id === id)?.file.name ?? id;
+    const name = mentions.find(({ file }) => file.id === id)?.file.name ?? id;
     const loss = sent.some(({ file }) => file.id === id) ? "gets less of" : "does not see";
     files.warn(
       `the model ${loss} the file ${JSON.stringify(name)}, because it refused the request: ${why}`,
     );
   }
-}
-
-/** @param label names the model */
-export function createFileMiddleware(label: string): LanguageModelMiddleware {
-  const ask = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
-    const files = shownFiles.getStore();
-    const current = adapterTry.getStore();
-    if (files === undefined || current === undefined) return call(params);
-    const places = locateFiles(params.prompt);
-    if (places.places.length === 0 && files.reader !== "ifCut") return call(params);
-    const lessons = new Lessons(label, files, places);
-    const { reduction } = current;
-    const { files: lowered = NOTHING } = reduction;
-    const forms = await chooseFileForms(
-      places.places,
-      new Map([...lessons.lowered, ...lowered]),
-      files,
-    );
-    current.onAccepted.push(() => {
-      lessons.learn(forms.sent, lowered);
-      warnOfLosses(places, forms, current, files);
-    });
-    try {
-      return await call(buildRequest(params, places, forms, reduction, files));
-    } catch (error) {
-      const suspects = forms.sent.filter((one) => lessons.isSuspect(one));
-      current.offered = listReductions(error, forms, suspects, files);
-      if (shortenDocuments(suspects).size > 0)
-        current.shortened = { files: shortenDocuments(forms.sent) };
-      throw error;
-    }
-  };
-  return {
-    specificationVersion: "v4",
-    wrapGenerate: ({ model, params }) => ask(params, (own) => model.doGenerate(own)),
-    wrapStream: ({ model, params }) => ask(params, (own) => model.doStream(own)),
-  };
 }

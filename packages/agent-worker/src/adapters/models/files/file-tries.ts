@@ -3,24 +3,24 @@
  * works counts, so the smallest loss comes first. Pure.
  */
 import { limits } from "@triad/protocol";
-import type { Lowered } from "../../../models/reductions.ts";
-import type { Sent } from "./file-forms.ts";
+import type { ReducedFiles } from "../../../models/reductions.ts";
+import type { SentFile } from "./file-forms.ts";
 
 /** Above this number, there are too many pairs. */
 const PAIRED_MAX = 5;
 
-const sortBySize = (files: readonly Sent[]): readonly Sent[] =>
+const sortBySize = (files: readonly SentFile[]): readonly SentFile[] =>
   files.toSorted((a, b) => b.bytes - a.bytes);
 /** A PDF still has its text. */
-const without = (files: readonly Sent[]): Lowered =>
+const without = (files: readonly SentFile[]): ReducedFiles =>
   new Map(files.map(({ file, form }) => [file.id, form === "pdf" ? "less" : "none"]));
 
 /**
  * @param suspects the files that may be the only cause. A file that the model has taken before is
  *   none
  */
-export function listTries(sent: readonly Sent[], suspects: readonly Sent[]): readonly Lowered[] {
-  const isText = ({ form }: Sent): boolean => form === "text";
+export function listFileReductions(sent: readonly SentFile[], suspects: readonly SentFile[]): readonly ReducedFiles[] {
+  const isText = ({ form }: SentFile): boolean => form === "text";
   const binary = sortBySize(sent.filter((one) => !isText(one)));
   const likely = binary.filter((one) => suspects.includes(one)).slice(0, limits.FILES_MAX);
   const pairs =
@@ -41,14 +41,14 @@ export function listTries(sent: readonly Sent[], suspects: readonly Sent[]): rea
     binary,
     ...sortBySize(suspects.filter(isText)).map((one) => [one]),
   ];
-  const nothing: Lowered = new Map(sent.map(({ file }) => [file.id, "none"]));
-  const describe = (lowered: Lowered): string => [...lowered].sort().join();
+  const nothing: ReducedFiles = new Map(sent.map(({ file }) => [file.id, "none"]));
+  const describe = (reduced: ReducedFiles): string => [...reduced].sort().join();
   const distinct = new Map(groups.map(without).map((one) => [describe(one), one]));
   distinct.delete(describe(nothing));
   return [...distinct.values(), nothing].filter(({ size }) => size > 0);
 }
 
 /** For a request with too many tokens: the text of each PDF, and the beginning of each text. */
-export function shortenDocuments(sent: readonly Sent[]): Lowered {
+export function shortenDocuments(sent: readonly SentFile[]): ReducedFiles {
   return new Map(sent.flatMap(({ file, form }) => (form === "picture" ? [] : [[file.id, "less"]])));
 }

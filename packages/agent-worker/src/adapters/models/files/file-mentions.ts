@@ -10,16 +10,16 @@ type Message = LanguageModelV4Prompt[number];
 export type Part = LanguageModelV4TextPart | LanguageModelV4FilePart;
 type Piece = string | FileView | Part;
 
-/** A file at one place of the prompt. */
-export interface Place {
+/** One occurrence of a file in the prompt. */
+export interface FileMention {
   readonly file: FileView;
   /** The number of its message. */
   readonly message: number;
 }
 
-export interface Places {
-  readonly places: readonly Place[];
-  build(partsOf: (place: Place) => readonly Part[]): LanguageModelV4Prompt;
+export interface PromptFiles {
+  readonly mentions: readonly FileMention[];
+  build(partsOf: (mention: FileMention) => readonly Part[]): LanguageModelV4Prompt;
 }
 
 export const createTextPart = (text: string): Part => ({ type: "text", text });
@@ -39,27 +39,27 @@ function findResultFiles({ role, content }: Message): readonly FileView[] {
   });
 }
 
-export function locateFiles(prompt: LanguageModelV4Prompt): Places {
-  const places: Place[] = [];
-  const pieces = prompt.map((message, i): readonly (Part | Place)[] | undefined => {
-    const place = (file: FileView): Place => places[places.push({ file, message: i }) - 1] as Place;
-    const before = places.length;
+export function locateFiles(prompt: LanguageModelV4Prompt): PromptFiles {
+  const mentions: FileMention[] = [];
+  const pieces = prompt.map((message, i): readonly (Part | FileMention)[] | undefined => {
+    const mention = (file: FileView): FileMention => mentions[mentions.push({ file, message: i }) - 1] as FileMention;
+    const before = mentions.length;
     const all: readonly Piece[] =
       message.role === "user"
         ? message.content.flatMap((part): readonly Piece[] =>
             part.type === "text" ? splitAtFiles(part.text) : [part],
           )
         : findResultFiles(message).flatMap((file) => [fileLine(file), file]);
-    const own = all.flatMap((one): (Part | Place)[] =>
+    const own = all.flatMap((one): (Part | FileMention)[] =>
       typeof one !== "string"
-        ? ["id" in one ? place(one) : one]
+        ? ["id" in one ? mention(one) : one]
         : one.trim() === ""
           ? []
           : [createTextPart(one)],
     );
-    return places.length === before ? undefined : own;
+    return mentions.length === before ? undefined : own;
   });
-  const build: Places["build"] = (partsOf) =>
+  const build: PromptFiles["build"] = (partsOf) =>
     prompt.flatMap((message, i): Message[] => {
       const content = pieces[i]?.flatMap((one) => ("file" in one ? partsOf(one) : [one]));
       if (content === undefined) return [message];
@@ -67,5 +67,5 @@ export function locateFiles(prompt: LanguageModelV4Prompt): Places {
         ? [{ ...message, content }]
         : [message, { role: "user", content }];
     });
-  return { places, build };
+  return { mentions, build };
 }
