@@ -1,8 +1,10 @@
 /**
- * Moves a command's large values into bodies (wire/body.ts), so that the log's entries stay small. A
- * sender builds its command with whole values, and calls this just before it proposes it.
+ * Moves large texts out of a command, so that the entries of the Raft log stay small. Such a text is
+ * stored separately as a *body* (wire/body.ts). The command keeps a reference to the body, and in
+ * most cases the beginning of the text (its *head*), which lists and searches can show cheaply.
  *
- * For example, `{ input: "…4 MB…" }` becomes `{ input: "its beginning", inputBody }`.
+ * A sender builds its command with the whole texts, and calls `moveLargeValues` just before it
+ * proposes the command. For example, `{ input: "…4 MB…" }` becomes `{ input: "head", inputBody }`.
  */
 
 import { CLUSTER_VOICE, MESSAGES_IN_BODY } from "../conversation/event-messages.ts";
@@ -10,67 +12,76 @@ import { truncateText } from "../conversation/prompt.ts";
 import * as limits from "../limits.ts";
 import { utf8Length } from "../text/utf8.ts";
 import { type BodyRef, bodyHead, type StoredBody } from "../wire/body.ts";
-import type { Command, EffectIntended, OpenTask, TaskOrder } from "./commands.ts";
+import type { Command } from "./commands.ts";
+import type { EffectIntended } from "./effect-commands.ts";
+import type { OpenTask, TaskOrder } from "./task-commands.ts";
 
-/** Returns a text's reference. The text must be on a majority's disks before the proposal. */
+/**
+ * Returns the reference for a text. The caller must have the text on the disks of a majority of the
+ * coordinators before it proposes the command.
+ */
 export type StoreText = (text: string) => BodyRef;
 
-interface StoredText {
+/** A message of a conversation, as several commands carry it. */
+interface Message {
+  /** Only the head, if there is a `body`. */
   readonly text: string;
   readonly body?: StoredBody;
+  /** Only imported events have these two: their author, and model messages as JSON. */
+  readonly by?: string;
+  readonly messages?: string;
 }
 
-/** A reference with one chunk, in a command. */
+/** About how many bytes a reference to a body of one chunk takes in a command. */
 const REFERENCE_BYTES = 200;
-/** The events of an imported chat. They share their entry with an input and its facts. */
+/** For all events of an imported chat. Their log entry also needs room for an input and facts. */
 const IMPORTED_BYTES_MAX = 320 * 1024;
-/** Each later request of the chat reads the record that has it. */
+/**
+ * For a pack, which holds the new messages of a request to a chat agent (chat-agents.ts). The limit
+ * is low, because every later request of the chat reads the record that contains the pack.
+ */
 export const PACK_BYTES_MAX: number = 8 * 1024;
 
-/** If the command has no large value, `store` is not called. */
+/** Returns the command with references in place of its large texts. Calls `store` for each. */
 export function moveLargeValues(command: Command, store: StoreText): Command {
   switch (command.type) {
     case "OpenTask": {
       const answers = command.answers && { answers: moveAnswer(command.answers, store) };
       return {
-        ...moveOrder(command, store),
-        ...moveImported(command, store),
-        ...movePacks(command, store),
+        ...moveInputAndHistory(command, store),
+        ...moveImportedChat(command, store),
+        ...moveChatPacks(command, store),
         ...answers,
       };
     }
     case "AddSchedule":
-      return { ...command, order: moveOrder(command.order, store) };
-    case "EffectIntended":
-      if (command.call === undefined) return moveArguments(moveQuestion(command, store), store);
-      return isLarge(command.call.input)
-        ? { ...command, call: { ...command.call, ...moveInput(command.call.input, store) } }
-        : command;
+      return { ...command, order: moveInputAndHistory(command.order, store) };
+    case "EffectIntended": {
+      const { call } = command;
+      if (call === undefined) return moveApprovalArguments(moveQuestion(command, store), store);
+      if (!isLarge(call.input)) return command;
+      return { ...command, call: { ...call, ...storeInput(call.input, store) } };
+    }
     case "EffectResolved":
-      return command.verdict.kind === "done"
-        ? { ...command, verdict: moveAnswer(command.verdict, store) }
-        : command;
+      if (command.verdict.kind !== "done") return command;
+      return { ...command, verdict: moveAnswer(command.verdict, store) };
     case "SendSignal":
-      return isLarge(command.data, limits.SIGNAL_BYTES_MAX)
-        ? { ...command, data: "", body: store(command.data) }
-        : command;
+      if (!isLarge(command.data, limits.SIGNAL_BYTES_MAX)) return command;
+      return { ...command, data: "", body: store(command.data) };
     case "ChangeChat":
-      return command.reply !== undefined && isLarge(command.reply.text)
-        ? { ...command, reply: moveText(command.reply, store) }
-        : command;
-    case "StepFinished":
-      return command.rewritten === undefined
-        ? command
-        : {
-            ...command,
-            rewritten: moveLargest(command.rewritten, limits.INLINE_BODY_BYTES_MAX, store),
-          };
+      if (command.reply === undefined || !isLarge(command.reply.text)) return command;
+      return { ...command, reply: storeMessage(command.reply, store) };
+    case "StepFinished": {
+      if (command.rewritten === undefined) return command;
+      const rewritten = moveLargestMessages(command.rewritten, limits.INLINE_BODY_BYTES_MAX, store);
+      return { ...command, rewritten };
+    }
     default:
       return command;
   }
 }
 
-/** The texts that `moveLargeValues` would store. */
+/** Returns the texts that `moveLargeValues` would store, without storing them. */
 export function listLargeValues(command: Command): readonly string[] {
   const texts: string[] = [];
   moveLargeValues(command, (text) => {
@@ -80,92 +91,47 @@ export function listLargeValues(command: Command): readonly string[] {
   return texts;
 }
 
-const isLarge = (text: string, bytesMax: number = limits.INLINE_BODY_BYTES_MAX): boolean =>
-  text.length * 3 > bytesMax && utf8Length(text) > bytesMax;
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
-
+/** For commands and records that keep the head in a field of their own, or not at all. */
 export const withoutHead = ({ head: _, ...body }: BodyRef): StoredBody => body;
 
-function moveInput(text: string, store: StoreText): { input: string; inputBody: StoredBody } {
-  const { head: input, ...inputBody } = store(text);
-  return { input, inputBody };
-}
-
-function moveOrder<T extends TaskOrder>(order: T, store: StoreText): T {
+/** A task's input and the earlier messages that it brings (`observations`) share one size limit. */
+function moveInputAndHistory<T extends TaskOrder>(order: T, store: StoreText): T {
   const historyBytes = sum(order.observations.map(({ text }) => utf8Length(text)));
   if (!isLarge(order.input, limits.INLINE_BODY_BYTES_MAX - historyBytes)) return order;
-  const own = order.input.length > limits.BODY_HEAD_LENGTH ? moveInput(order.input, store) : order;
-  const room = limits.INLINE_BODY_BYTES_MAX - utf8Length(own.input);
-  return { ...order, ...own, observations: moveLargest(order.observations, room, store) };
+
+  // Moving an input that is no longer than its head would save nothing.
+  const isWorthMoving = order.input.length > limits.BODY_HEAD_LENGTH;
+  const moved = isWorthMoving ? { ...order, ...storeInput(order.input, store) } : order;
+  const bytesLeft = limits.INLINE_BODY_BYTES_MAX - utf8Length(moved.input);
+  return { ...moved, observations: moveLargestMessages(order.observations, bytesLeft, store) };
 }
 
-type ImportedText = StoredText & { readonly by?: string; readonly messages?: string };
-
-/** An imported call has its result in `messages`, and a short description as its text. */
-function moveText<T extends ImportedText>(
-  item: T,
-  store: StoreText,
-  headLength: number = limits.BODY_HEAD_LENGTH,
-): T {
-  const call = item.by === CLUSTER_VOICE ? item.messages : undefined;
-  return {
-    ...item,
-    text: item.text.slice(0, headLength).toWellFormed(),
-    body: withoutHead(store(call ?? item.text)),
-    ...(call !== undefined && { messages: MESSAGES_IN_BODY }),
-  };
-}
-
-/** Moves the largest texts, until the others and the references fit. */
-function moveLargest<T extends ImportedText>(
-  items: readonly T[],
-  bytesMax: number,
-  store: StoreText,
-): readonly T[] {
-  const sized = items.map((item, at) => ({
-    item,
-    at,
-    bytes: utf8Length(item.text) + utf8Length(item.messages ?? ""),
-  }));
-  // The beginnings get an eighth of the room, or three eighths in the widest characters.
-  const headLength = Math.min(limits.BODY_HEAD_LENGTH, Math.floor(bytesMax / items.length / 8));
-  const movedBytes = REFERENCE_BYTES + 3 * headLength;
-  const moved = [...items];
-  let total = sum(sized.map(({ bytes }) => bytes));
-  for (const { item, at, bytes } of sized.sort((a, b) => b.bytes - a.bytes)) {
-    if (bytes <= movedBytes || (total <= bytesMax && bytes <= limits.INLINE_BODY_BYTES_MAX)) break;
-    moved[at] = moveText(item, store, headLength);
-    total += movedBytes - bytes;
-  }
-  return moved;
-}
-
-function moveImported(
+/**
+ * An imported message has two parts: the `events` that models read, and the JSON that the chat UI
+ * shows (`shown`). If the latter are large, they all move into one body, with a line for each.
+ */
+function moveImportedChat(
   { imported }: OpenTask,
   store: StoreText,
 ): Pick<OpenTask, "imported" | "shownBody"> {
   if (imported === undefined) return {};
-  const shown = imported.map((message) => message.shown).join("\n");
-  const movesShown = isLarge(shown, limits.INLINE_BODY_BYTES_MAX / 2);
-  const events = [
-    ...moveLargest(
-      imported.flatMap((message) => message.events),
-      IMPORTED_BYTES_MAX,
-      store,
-    ),
-  ];
+  const shownLines = imported.map((message) => message.shown).join("\n");
+  const movesShown = isLarge(shownLines, limits.INLINE_BODY_BYTES_MAX / 2);
+
+  // The events of all messages share one limit. Afterwards, each message takes its own back.
+  const allEvents = imported.flatMap((message) => message.events);
+  const remainingEvents = [...moveLargestMessages(allEvents, IMPORTED_BYTES_MAX, store)];
   return {
     imported: imported.map((message) => ({
       ...message,
       ...(movesShown && { shown: "" }),
-      events: events.splice(0, message.events.length),
+      events: remainingEvents.splice(0, message.events.length),
     })),
-    ...(movesShown && { shownBody: withoutHead(store(shown)) }),
+    ...(movesShown && { shownBody: withoutHead(store(shownLines)) }),
   };
 }
 
-function movePacks({ chatRequest }: OpenTask, store: StoreText): Pick<OpenTask, "chatRequest"> {
+function moveChatPacks({ chatRequest }: OpenTask, store: StoreText): Pick<OpenTask, "chatRequest"> {
   if (chatRequest === undefined) return {};
   const packs = chatRequest.packs.map((pack) =>
     isLarge(pack.text, PACK_BYTES_MAX)
@@ -175,10 +141,12 @@ function movePacks({ chatRequest }: OpenTask, store: StoreText): Pick<OpenTask, 
   return { chatRequest: { ...chatRequest, packs } };
 }
 
+/** For a person's answer to a question. */
 function moveAnswer<T extends { readonly value: string }>(answer: T, store: StoreText): T {
   return isLarge(answer.value) ? { ...answer, value: "", body: store(answer.value) } : answer;
 }
 
+/** People read the beginning that stays in the command, so it is marked as truncated. */
 function moveQuestion(command: EffectIntended, store: StoreText): EffectIntended {
   const { question = "" } = command;
   if (question.length <= limits.QUESTION_LENGTH_MAX) return command;
@@ -189,10 +157,15 @@ function moveQuestion(command: EffectIntended, store: StoreText): EffectIntended
   };
 }
 
-function moveArguments(command: EffectIntended, store: StoreText): EffectIntended {
+/**
+ * An approval has the tool's arguments in `approves`, and again in `answer.tool` if the reviewer may
+ * edit them. Both then refer to the same body.
+ */
+function moveApprovalArguments(command: EffectIntended, store: StoreText): EffectIntended {
   const { approves, answer } = command;
-  if (approves === undefined || !isLarge(approves.arguments, limits.INPUT_SHOWN_BYTES_MAX))
+  if (approves === undefined || !isLarge(approves.arguments, limits.INPUT_SHOWN_BYTES_MAX)) {
     return command;
+  }
   const { head, ...argumentsBody } = store(approves.arguments);
   return {
     ...command,
@@ -200,4 +173,66 @@ function moveArguments(command: EffectIntended, store: StoreText): EffectIntende
     approves: { ...approves, arguments: head },
     ...(answer?.tool && { answer: { ...answer, tool: { ...answer.tool, arguments: head } } }),
   };
+}
+
+/**
+ * Moves messages into bodies, the largest first, until the list fits into `bytesMax` and no single
+ * message is too large for a command. The list keeps its order.
+ */
+function moveLargestMessages<T extends Message>(
+  messages: readonly T[],
+  bytesMax: number,
+  store: StoreText,
+): readonly T[] {
+  // With many messages, the heads get shorter, so that all of them together take an eighth of the
+  // limit. A character takes up to three bytes, so in the worst case they take three eighths.
+  const headLength = Math.min(limits.BODY_HEAD_LENGTH, Math.floor(bytesMax / messages.length / 8));
+  const bytesAfterMove = REFERENCE_BYTES + 3 * headLength;
+
+  const largestFirst = messages
+    .map((message, index) => ({ message, index, bytes: countMessageBytes(message) }))
+    .sort((a, b) => b.bytes - a.bytes);
+  let totalBytes = sum(largestFirst.map(({ bytes }) => bytes));
+  const result = [...messages];
+  for (const { message, index, bytes } of largestFirst) {
+    const fits = totalBytes <= bytesMax && bytes <= limits.INLINE_BODY_BYTES_MAX;
+    if (fits || bytes <= bytesAfterMove) break;
+    result[index] = storeMessage(message, store, headLength);
+    totalBytes += bytesAfterMove - bytes;
+  }
+  return result;
+}
+
+function storeMessage<T extends Message>(
+  message: T,
+  store: StoreText,
+  headLength: number = limits.BODY_HEAD_LENGTH,
+): T {
+  // The text of an imported tool call is only a short description. Its large part is the result,
+  // which is in `messages`.
+  const toolMessages = message.by === CLUSTER_VOICE ? message.messages : undefined;
+  return {
+    ...message,
+    text: message.text.slice(0, headLength).toWellFormed(),
+    body: withoutHead(store(toolMessages ?? message.text)),
+    ...(toolMessages !== undefined && { messages: MESSAGES_IN_BODY }),
+  };
+}
+
+function storeInput(text: string, store: StoreText): { input: string; inputBody: StoredBody } {
+  const { head, ...inputBody } = store(text);
+  return { input: head, inputBody };
+}
+
+function isLarge(text: string, bytesMax: number = limits.INLINE_BODY_BYTES_MAX): boolean {
+  // One UTF-16 code unit takes at most three bytes, so most texts need not be measured.
+  return text.length * 3 > bytesMax && utf8Length(text) > bytesMax;
+}
+
+function countMessageBytes({ text, messages = "" }: Message): number {
+  return utf8Length(text) + utf8Length(messages);
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -1,7 +1,7 @@
 /**
  * Hand-written checks for the most frequent messages: finished steps, effects, their results,
  * dispatches and their bodies. They take a quarter of the time of the schemas in messages.ts and
- * commands.ts, which zod compiles. A check accepts only one exact form. The codec passes everything
+ * ../commands, which zod compiles. A check accepts only one exact form. The codec passes everything
  * else to the schema, which accepts it, strips unknown fields, or reports the problem. So a new
  * field needs no change here, unless it is in most messages.
  *
