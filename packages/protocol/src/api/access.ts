@@ -1,7 +1,7 @@
 /**
  * Who may use the API: keys with rights, and spaces that separate customers. Whatever belongs to a
  * space has an id that ends with its name: `t-1@acme` (ids.ts). So no record needs a field for it,
- * and nothing can be in two spaces. From feature level 2.
+ * and nothing can be in two spaces.
  */
 import { z } from "zod";
 import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "../limits.ts";
@@ -55,17 +55,14 @@ export const addKey = z.object({
   /** SHA-256 of the secret, in hex. */
   digest: text(64),
   can: list(z.enum(RIGHTS), RIGHTS.length),
-  /** It has the right `chat` too. From feature level 4. */
+  /** It has the right `chat` too. */
   chat: optional(z.literal(true)),
-  /** It has the right `signal` too. From feature level 5. */
+  /** It has the right `signal` too. */
   signal: optional(z.literal(true)),
   lifetimeMs: optional(whole),
-  /**
-   * The digest of the key that makes this one. Revoking that one revokes this one. From feature
-   * level 3.
-   */
+  /** The digest of the key that makes this one. Revoking that one revokes this one. */
   maker: optional(text(64)),
-  /** When the access of its maker expires, and this key at the latest. From feature level 3. */
+  /** When the access of its maker expires, and this key at the latest. */
   until: optional(whole),
   who,
 });
@@ -74,7 +71,7 @@ export interface AddKey extends Shape<typeof addKey> {}
 export const removeKey = z.object({ type: z.literal("RemoveKey"), key: id, who });
 export interface RemoveKey extends Shape<typeof removeKey> {}
 
-/** Changes nothing but the audit log: somebody downloads a backup. From feature level 3. */
+/** Changes nothing but the audit log: somebody downloads a backup. */
 export const noteBackup = z.object({ type: z.literal("NoteBackup"), who });
 
 export const limitSpace = z.object({

@@ -20,14 +20,14 @@ export const callPaid = z.object({
   effect: optional(place),
   /**
    * `control`: the call was a control, and was answered. `blame`: no call, but the cost of reported
-   * tries that now counts against the budget. From feature level 6.
+   * tries that now counts against the budget.
    */
   kind: optional(z.enum(["control", "blame"])),
-  /** A chat agent's tool has made the call, so its answer has no record. From feature level 8. */
+  /** A chat agent's tool has made the call, so its answer has no record. */
   isAnswered: optional(z.literal(true)),
 });
 /**
  * A call of a model has cost something, and no outcome says so. It counts although the step may be
- * over. From feature level 3.
+ * over.
  */
 export interface CallPaid extends Shape<typeof callPaid> {}

@@ -1,4 +1,4 @@
-/** The requests and the approvals of chat agents. From feature level 8. */
+/** The requests and the approvals of chat agents. */
 
 import { z } from "zod";
 import * as limits from "../limits.ts";

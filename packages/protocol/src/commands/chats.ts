@@ -1,4 +1,4 @@
-/** The commands about stored chats. From feature level 4. */
+/** The commands about stored chats. */
 
 import { z } from "zod";
 import { who } from "../api/access.ts";
@@ -37,7 +37,7 @@ export const chatPlaceSchema = z.object({
   head: optional(id),
   message: messageId,
   form,
-  /** Set if a route's messages are the history. From feature level 7. */
+  /** Set if a route's messages are the history. */
   shape: optional(historyShapeSchema),
   /** What the person is told before the answer. */
   notice: optional(text(1_000)),
@@ -56,7 +56,7 @@ const chatReply = z.object({
   message: messageId,
   form,
   text: text(limits.INLINE_BODY_BYTES_MAX),
-  /** The whole text, if `text` is only its beginning. From feature level 7. */
+  /** The whole text, if `text` is only its beginning. */
   body: optional(storedBodySchema),
   /** The id of the question's part. */
   question: text(1_000),
@@ -101,8 +101,8 @@ export const removeChats = z.object({
   space,
   who,
 });
-/** Removes those of the chats that rest, and were last used before this time. From level 7. */
+/** Removes those of the chats that rest, and were last used before this time. */
 export interface RemoveChats extends Shape<typeof removeChats> {}
 
-/** Only for the audit log. From level 7. */
+/** Only for the audit log. */
 export const noteExport = z.object({ type: z.literal("NoteExport"), space, who });

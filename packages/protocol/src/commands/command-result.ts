@@ -18,26 +18,23 @@ export const resultSchema = z.object({
    * the step waits for a person, and nothing may be called.
    */
   effect: optional(z.object({ round: whole, parked: z.boolean() })),
-  /**
-   * For EffectIntended: the task or one of its callers has nothing left of its budget. From feature
-   * level 4.
-   */
+  /** For EffectIntended: the task or one of its callers has nothing left of its budget. */
   isBudgetSpent: optional(z.literal(true)),
   /**
    * For EffectIntended. `key`: the call must use this idempotency key. `isDuplicate`: its tool has
-   * `once`, and an equal call came first. From feature level 5.
+   * `once`, and an equal call came first.
    */
   equalCall: optional(
     z.object({
       key: optional(text(64)),
       isDuplicate: optional(z.literal(true)),
-      /** An earlier try with this key may have happened. From feature level 7. */
+      /** An earlier try with this key may have happened. */
       isInDoubt: optional(z.literal(true)),
-      /** The key is that of another call, which may have happened. From feature level 8. */
+      /** The key is that of another call, which may have happened. */
       sharesKey: optional(z.literal(true)),
     }),
   ),
-  /** For an intent: a time limit has ended the attempt during this call. From feature level 7. */
+  /** For an intent: a time limit has ended the attempt during this call. */
   hasTimedOut: optional(z.literal(true)),
   /** For an intent with `more`: the call must not be made, because a person decides about it. */
   isAsked: optional(z.literal(true)),

@@ -10,7 +10,7 @@ export const feedback = z.object({
   step: optional(whole),
   quality: share,
   request: text(limits.KEY_LENGTH_MAX),
-  /** The vector of the task's input, if the router is to learn from it. From feature level 2. */
+  /** The vector of the task's input, if the router is to learn from it. */
   embedding: optional(vectorOf(MEANING_DIM)),
 });
 export interface Feedback extends Shape<typeof feedback> {}
@@ -21,5 +21,5 @@ export const correctRouting = z.object({
   agent: text(limits.NAME_LENGTH_MAX),
   embedding: vectorOf(MEANING_DIM),
 });
-/** This agent should have got the task, whose input has this vector. From feature level 2. */
+/** This agent should have got the task, whose input has this vector. */
 export interface CorrectRouting extends Shape<typeof correctRouting> {}

@@ -1,5 +1,5 @@
 /**
- * Commands and messages about files. From feature level 3.
+ * Commands and messages about files.
  *
  * The log has an object's name before the store has any of its bytes, and until the store has none.
  * So no crash leaves an object that nobody knows.
@@ -37,19 +37,16 @@ export const beginUpload = z.object({
 export interface BeginUpload extends Shape<typeof beginUpload> {}
 
 /**
- * `task` has made the file. With `attach`, the file is for its answer: with `atCommit` if its step
- * commits it, and else at once, as until feature level 3.
+ * `task` has made the file. With `attach`, the file is for its answer: with `atCommit` only if its
+ * step commits it, and otherwise at once.
  */
 export const addFile = z.object({
   type: z.literal("AddFile"),
   object: token,
   file: fileSchema,
-  /**
-   * The object that had these bytes, and that the store has lost. Any other one stays. From feature
-   * level 4.
-   */
+  /** The object that had these bytes, and that the store has lost. Any other one stays. */
   replaces: optional(token),
-  /** The person who has uploaded it with the right `chat`. From feature level 4. */
+  /** The person who has uploaded it with the right `chat`. */
   user: optional(text(limits.NAME_LENGTH_MAX)),
   made: optional(z.object({ task: id, attach: z.boolean(), atCommit: optional(z.literal(true)) })),
 });
@@ -67,9 +64,7 @@ export const dropObjects = z.object({
  */
 export interface DropObjects extends Shape<typeof dropObjects> {}
 
-/**
- * A backup copies files, so retention removes none for RETENTION_PAUSE_MS. From feature level 4.
- */
+/** A backup copies files, so retention removes none for RETENTION_PAUSE_MS. */
 export const pauseRetention = z.object({ type: z.literal("PauseRetention") });
 
 const part = bytesMax(limits.FILE_PART_BYTES);

@@ -1,4 +1,4 @@
-/** The staff lets the repeat of a failed call have a new idempotency key. From feature level 7. */
+/** The staff lets the repeat of a failed call have a new idempotency key. */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
 import { place } from "../tasks/effects.ts";

@@ -23,6 +23,6 @@ export const noteCluster = z.object({
 });
 /**
  * The coordinators as the leader sees them. What differs from the last such command enters the
- * history. From feature level 2.
+ * history.
  */
 export interface NoteCluster extends Shape<typeof noteCluster> {}

@@ -1,4 +1,4 @@
-/** The sessions that a conversation has with MCP servers. From feature level 4. */
+/** The sessions that a conversation has with MCP servers. */
 import { z } from "zod";
 import { list, type Shape, text } from "../wire/schema-parts.ts";
 

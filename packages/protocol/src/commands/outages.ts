@@ -1,6 +1,4 @@
-/**
- * What a step and its cluster tell each other about a service that is away. From feature level 5.
- */
+/** What a step and its cluster tell each other about a service that is away. */
 import { z } from "zod";
 import { TriadError } from "../errors.ts";
 import {
@@ -27,7 +25,7 @@ const suspicion = z.object({
   isOverload: z.boolean(),
   paidUsd: z.number().min(0),
 });
-/** The failures of a request since its last failed control, and their cost. From feature level 6. */
+/** The failures of a request since its last failed control, and their cost. */
 export interface Suspicion extends Shape<typeof suspicion> {}
 
 export const outageSchema = z.object({
@@ -44,7 +42,7 @@ export const outageSchema = z.object({
   /** The stream of this model broke after its first text. The next start begins with another. */
   brokenModel: optional(serviceSchema),
   suspicions: optional(list(suspicion, SERVICES_MAX)),
-  /** The service refuses the key, the credit or the model. From feature level 6. */
+  /** The service refuses the key, the credit or the model. */
   needsOperator: optional(z.literal(true)),
   /** Only a customer's own key is at its limit. Levels before 8 ignore this. */
   isCustomersFault: optional(z.literal(true)),

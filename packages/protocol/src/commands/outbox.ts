@@ -11,7 +11,7 @@ export const setNoticeAddresses = z.object({
   type: z.literal("SetNoticeAddresses"),
   addresses: list(digest, WEBHOOKS_MAX),
 });
-/** Where other systems are notified of tasks: digests of the addresses. From feature level 2. */
+/** Where other systems are notified of tasks: digests of the addresses. */
 export interface SetNoticeAddresses extends Shape<typeof setNoticeAddresses> {}
 
 export const noticesSent = z.object({
@@ -21,8 +21,7 @@ export const noticesSent = z.object({
   space: optional(token),
 });
 /**
- * An address has accepted all messages before `next`. From feature level 3, each space has its own
- * messages.
+ * An address has accepted all messages before `next`. Each tenant (`space`) has its own messages.
  */
 export interface NoticesSent extends Shape<typeof noticesSent> {}
 
@@ -33,5 +32,5 @@ export const setSpaceWebhook = z.object({
   webhook: optional(webhook),
   who,
 });
-/** Sets the space's own address, or removes it. From feature level 3. */
+/** Sets the space's own address, or removes it. */
 export interface SetSpaceWebhook extends Shape<typeof setSpaceWebhook> {}

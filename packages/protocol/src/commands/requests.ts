@@ -31,11 +31,11 @@ export const sender = z.object({
    * TRIAD_TASK_CONFLICT.
    */
   follows: optional(id),
-  /** The task is a message of a stored chat. From feature level 4. */
+  /** The task is a message of a stored chat. */
   place: optional(chatPlaceSchema),
-  /** The user asks for another answer than this task's. From feature level 7. */
+  /** The user asks for another answer than this task's. */
   regenerates: optional(id),
-  /** Tasks of other versions of the chat. From feature level 5. */
+  /** Tasks of other versions of the chat. */
   otherVersions: optional(
     z.object({
       /** The message replaces these. They are cancelled in this order. */
@@ -57,8 +57,8 @@ export const noteRequest = z.object({
   task: id,
   /** The connection broke before the answer was complete. */
   isLeft: z.boolean(),
-  /** Text that the request got, for a next one that brings no history. From feature level 3. */
+  /** Text that the request got, for a next one that brings no history. */
   shown: optional(text(SHOWN_LENGTH_MAX)),
 });
-/** Notes the task that a request got. See RequestSender. From feature level 2. */
+/** Notes the task that a request got. See RequestSender. */
 export interface NoteRequest extends Shape<typeof noteRequest> {}

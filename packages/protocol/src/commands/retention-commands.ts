@@ -15,19 +15,18 @@ export interface SetConfig extends Shape<typeof setConfig> {}
 export const forgetConversation = z.object({
   type: z.literal("ForgetConversation"),
   conversation: id,
-  /** The signals for which it has waited stay. From feature level 6. */
+  /** The signals for which it has waited stay. */
   keepsSignals: optional(z.literal(true)),
   who,
 });
 /**
  * Removes a conversation with its tasks and those that they called. All of them must have ended.
- * From feature level 2.
  */
 export interface ForgetConversation extends Shape<typeof forgetConversation> {}
 
 export const tick = z.object({
   type: z.literal("Tick"),
-  /** Nothing expires before this time. 0 ends that wait. From feature level 8. */
+  /** Nothing expires before this time. 0 ends that wait. */
   awaitsTeamUntil: optional(whole),
 });
 /** Advances log time and removes expired records. */

@@ -1,4 +1,4 @@
-/** Signals: what other systems tell the tasks that wait for them. From feature level 5. */
+/** Signals: what other systems tell the tasks that wait for them. */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -25,7 +25,7 @@ export const sendSignal = z.object({
   name,
   /** JSON text. */
   data: text(limits.SIGNAL_BYTES_MAX),
-  /** In place of large `data`. From feature level 7. */
+  /** In place of large `data`. */
   body: optional(bodyRefSchema),
   /** Of the data, whatever the order of its fields. A repetition has the same. */
   digest: text(64),

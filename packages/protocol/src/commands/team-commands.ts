@@ -16,14 +16,11 @@ export const registerTeam = z.object({
   manifest: optional(manifestSchema),
   /** Digest of the canonical manifest. */
   digest,
-  /**
-   * Version of manifest and code. From feature level 1, like `share`. If absent, the digest is
-   * used.
-   */
+  /** Version of manifest and code. If absent, the digest is used. */
   version: optional(token),
   /** Share of the tasks for a new version. If absent: all. */
   share: optional(shareOfTasks),
-  /** The labels of the team's declared models. From feature level 8, like `modelCheck`. */
+  /** The labels of the team's declared models. */
   models: optional(frozen(z.array(z.string()))),
   /** `open`: the worker would test new models first. `refused`: it has, and one has refused. */
   modelCheck: optional(
@@ -71,17 +68,14 @@ export const registerWorker = z.object({
   pid: whole,
   threads: whole.max(4096),
   http: text(512),
-  /**
-   * Version of the team that it runs. From feature level 1. A running process may report it later,
-   * when the level is raised.
-   */
+  /** Version of the team that it runs. A running process may report it later. */
   version: optional(token),
   /**
-   * Whether its team has guardrails for messages. Absent if it knows no checks. From feature level
-   * 4, so it may be reported later too.
+   * Whether its team has guardrails for messages. Absent if it knows no checks. It may be reported
+   * later too.
    */
   checksMessages: optional(z.boolean()),
-  /** The pools whose agents it runs. If absent: the default pool. From feature level 5. */
+  /** The pools whose agents it runs. If absent: the default pool. */
   pools: optional(list(token, limits.POOLS_MAX, 1)),
 });
 export interface RegisterWorker extends Shape<typeof registerWorker> {}

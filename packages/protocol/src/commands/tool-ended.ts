@@ -1,4 +1,4 @@
-/** The end of a tool's call that no effect records. From feature level 6. */
+/** The end of a tool's call that no effect records. */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
 import { outcomeSchema, place } from "../tasks/effects.ts";

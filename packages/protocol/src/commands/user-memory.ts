@@ -1,4 +1,4 @@
-/** Commands and messages about what a team remembers of its users. From feature level 3. */
+/** Commands and messages about what a team remembers of its users. */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import {
@@ -40,7 +40,7 @@ export const forgetUploads = z.object({
   ...person,
   files: list(id, limits.FILE_PAGE_MAX),
 });
-/** Removes uploads of a user that no task has taken. From feature level 5. */
+/** Removes uploads of a user that no task has taken. */
 export interface ForgetUploads extends Shape<typeof forgetUploads> {}
 
 const said = text(limits.REMEMBERED_LENGTH_MAX);
@@ -63,13 +63,13 @@ export const readMemory = z.object({
   task: id,
   before: whole,
   most: whole,
-  /** In place of exchanges: the result of an equal call outside this step. From feature level 5. */
+  /** In place of exchanges: the result of an equal call outside this step. */
   equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
-  /** In place of exchanges: what the router has learned. From feature level 5. */
+  /** In place of exchanges: what the router has learned. */
   lessons: optional(lessonQuerySchema),
-  /** In place of exchanges: whether the task has ended. From feature level 5. */
+  /** In place of exchanges: whether the task has ended. */
   taskEnd: optional(z.literal(true)),
-  /** In place of exchanges: the calls that a shorter history leaves out. From 0.8.0. */
+  /** In place of exchanges: the calls that a shorter history leaves out. */
   omittedCalls: optional(omittedCallsQuerySchema),
   /** In place of exchanges: what became of these calls of a chat agent. */
   openCalls: optional(list(openCallSchema, OPEN_CALLS_MAX)),

@@ -15,7 +15,7 @@ export const CLUSTER_VOICE = "[triad]";
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
 
-/** The `messages` of an event that has them in its body. From feature level 7. */
+/** The `messages` of an event that has them in its body. */
 export const MESSAGES_IN_BODY = "in body";
 
 export interface StoredEvent {

@@ -1,7 +1,7 @@
 /**
  * A route may prune, cut or summarize the history that it passes to `client.streamChat`. Events
  * never change, so a marker event lists the earlier ones that no longer count. Whoever reads a
- * conversation from its end meets the marker before them. From feature level 7.
+ * conversation from its end meets the marker before them.
  */
 import { z } from "zod";
 import { SHAPED_EVENTS_MAX } from "../limits.ts";

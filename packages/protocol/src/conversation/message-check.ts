@@ -1,6 +1,6 @@
 /**
  * The check of a user's message by the team's guardrails. It runs before the message enters its
- * conversation. From feature level 4.
+ * conversation.
  */
 import { z } from "zod";
 import {
@@ -18,7 +18,7 @@ import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wi
  */
 export const CHECK_STEP = 0;
 
-/** From feature level 6, a check gets imported messages as further observations. */
+/** A check gets imported messages as further observations, so it needs room for both. */
 const PLACES_MAX = HISTORY_PARTS_MAX + SHAPED_CHECKS_MAX;
 
 const earlierMessage = z.object({
@@ -41,7 +41,7 @@ export const rewrittenSchema = list(
   z.object({
     observation: optional(whole.max(PLACES_MAX)),
     text: text(INLINE_BODY_BYTES_MAX),
-    /** The whole text, if `text` is only its beginning. From feature level 7. */
+    /** The whole text, if `text` is only its beginning. */
     body: optional(storedBodySchema),
   }),
   PLACES_MAX + 1,

@@ -1,6 +1,6 @@
 /**
  * What is recorded about the request of a round, so that it can be shown. Its messages follow from
- * the transcript. From feature level 4.
+ * the transcript.
  */
 import { z } from "zod";
 import { list, type Shape, text } from "../wire/schema-parts.ts";

@@ -1,4 +1,4 @@
-/** What a step shows beside its text, as its worker sends and records it. From feature level 4. */
+/** What a step shows beside its text, as its worker sends and records it. */
 
 import type { DataPart } from "../api/parts.ts";
 import type { Json } from "../text/json.ts";

@@ -52,14 +52,11 @@ export const eventSchema = z.object({
   body: optional(storedBodySchema),
   /** Facts that the event set or removed. */
   facts: factsDeltaSchema,
-  /**
-   * The files that came with a user's message. The event's id covers them too. From feature
-   * level 3.
-   */
+  /** The files that came with a user's message. The event's id covers them too. */
   files: optional(list(fileSchema, FILES_MAX, 1)),
   /**
-   * The person who wrote a user's message. From feature level 4, like `messages`. The event's id
-   * covers neither, because workers of level 3 drop both before they verify it.
+   * The person who wrote a user's message. The event's id covers neither this nor `messages`,
+   * because stored ids were computed without them.
    */
   user: optional(text(NAME_LENGTH_MAX)),
   /**
@@ -87,7 +84,7 @@ export const noteShown = z.object({
 });
 /**
  * What a running step has streamed. If its task ends before the step, the conversation keeps this
- * text. From feature level 4.
+ * text.
  */
 export interface NoteShown extends Shape<typeof noteShown> {}
 

@@ -1,7 +1,6 @@
 /**
- * What the negotiation makes of a list of steps, from feature level 2 on. Nothing of it is stored:
- * whoever reads a context or an agreement replays the steps here. docs/internals/theory.md has the
- * definition.
+ * What the negotiation makes of a list of steps. Nothing of it is stored: whoever reads a context
+ * or an agreement replays the steps here. docs/internals/theory.md has the definition.
  */
 
 import type { TranscriptEvent } from "../conversation/transcript.ts";

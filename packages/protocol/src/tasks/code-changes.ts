@@ -1,4 +1,4 @@
-/** What a step records so that it survives an edit of its code. From feature level 8. */
+/** What a step records so that it survives an edit of its code. */
 import { z } from "zod";
 import * as limits from "../limits.ts";
 import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";

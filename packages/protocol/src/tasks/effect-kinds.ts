@@ -32,7 +32,7 @@ export type KindName = (typeof EFFECT_KINDS)[number];
 /** What records, views and a worker's calls have in common. */
 export interface KnownEffect {
   readonly name: string;
-  /** From feature level 4. */
+  /** Older records lack it. Their kind follows from their name. */
   readonly kind?: KindName | undefined;
   readonly question?: string | null | undefined;
   /** Set if another task does the work. */

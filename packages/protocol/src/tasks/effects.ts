@@ -32,7 +32,7 @@ export const approvesSchema = z.object({
   arguments: text(limits.INPUT_SHOWN_BYTES_MAX),
 });
 
-/** How the cluster finds the calls of the same tool with the same input. From feature level 5. */
+/** How the cluster finds the calls of the same tool with the same input. */
 export const equalitySchema = z.object({
   digest: text(64),
   /**
@@ -40,11 +40,11 @@ export const equalitySchema = z.object({
    * the same, and it is not made if an equal one is done or under way.
    */
   rule: optional(z.enum(["sameKey", "once"])),
-  /** Later approvals of its tool show the call. From feature level 7. */
+  /** Later approvals of its tool show the call. */
   mayNeedApproval: optional(z.literal(true)),
 });
 
-/** A person has set other arguments than the model had proposed. From feature level 7. */
+/** A person has set other arguments than the model had proposed. */
 export const editSchema = z.object({
   /** As in `equalitySchema`: of the model's arguments, and of the person's. */
   proposedDigest: text(64),
@@ -53,9 +53,7 @@ export const editSchema = z.object({
   arguments: optional(text(limits.ARGUMENTS_LENGTH_MAX)),
 });
 
-/**
- * The call of a tool with `effect: false`, which has no record of its own. From feature level 5.
- */
+/** The call of a tool with `effect: false`, which has no record of its own. */
 export const enclosingToolSchema = approvesSchema.extend({
   toolCall: text(limits.KEY_LENGTH_MAX),
   /** As in `equalitySchema`, if the tool may need an approval. */
@@ -93,14 +91,11 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
      * `devalue `. Empty for undefined. That of a called agent has its facts.
      */
     value: text(2 * limits.FACTS_BYTES_MAX),
-    /**
-     * Set if the full value is stored in chunks. `value` is then its beginning. From feature
-     * level 1.
-     */
+    /** Set if the full value is stored in chunks. `value` is then its beginning. */
     body: optional(bodyRefSchema),
-    /** The facts that a tool has changed. From feature level 3. */
+    /** The facts that a tool has changed. */
     facts: optional(factsDeltaSchema),
-    /** Those facts as JSON. `facts` then has only their names. From feature level 7, like `isSignal`. */
+    /** Those facts as JSON. `facts` then has only their names. */
     factsBody: optional(storedBodySchema),
     /** `body` has a signal's data, and `value` its other fields. */
     isSignal: optional(z.literal(true)),
@@ -109,18 +104,15 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
      * as before `defaults: "0.8"`.
      */
     overwritten: optional(frozen(z.array(z.string()))),
-    /**
-     * The files that the call has made for the answer. They count if its step commits them. From
-     * feature level 4, like `isPrivate`.
-     */
+    /** The files that the call has made for the answer. They count if its step commits them. */
     files: optional(answerFiles),
     /**
      * The call has used the memory of the task's user. So the tasks of other users don't get it.
      */
     isPrivate: optional(z.literal(true)),
-    /** From feature level 5. */
+    /** What the tool's `toModelOutput` has made of the result. */
     modelOutput: optional(modelOutputSchema),
-    /** From feature level 8. */
+    /** What the model must be told about the call's idempotency key. */
     keyNotes: optional(frozen(keyNotesSchema.unwrap())),
   }),
   z.object({
@@ -147,14 +139,14 @@ export const UNDO_BY_HAND = "undo by hand";
 const found = {
   n: place,
   name: effectName,
-  /** From feature level 4. */
+  /** Whether it is a model call, a tool call, a question and so on. Older records lack it. */
   kind: optional(effectKindSchema),
   inputDigest: text(64),
-  /** From feature level 1. See EffectIntended. */
+  /** The digest of the input without times, UUIDs and random numbers. See EffectIntended. */
   like: optional(text(64)),
   /** The attempt that called it. */
   attempt: whole,
-  /** See result-order.ts. From feature level 2. */
+  /** See result-order.ts. */
   after: optional(seqSchema),
   /** The beginning of a question. */
   question: optional(text(limits.QUESTION_COMPARED_LENGTH)),
@@ -167,11 +159,11 @@ const found = {
   isUndo: optional(z.literal(true)),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
-  /** One of its tries may have happened, and has no result. From feature level 3, like `round`. */
+  /** One of its tries may have happened, and has no result. */
   doubt: optional(z.literal(true)),
   /** See EffectDone. */
   isWatchDoubt: optional(z.literal(true)),
-  /** So many tries in place have failed, and the call has not ended. From feature level 8. */
+  /** So many tries in place have failed, and the call has not ended. */
   failedTries: optional(whole),
   /** It pauses until this time. Its outcome is that of its last try, which the code has not got. */
   retryAt: optional(whole),
@@ -181,7 +173,7 @@ const found = {
   retryUntil: optional(whole),
   /** How often the call has got a new key. Absent if never. */
   round: optional(whole),
-  /** The idempotency key, if it is that of an earlier call. From feature level 5. */
+  /** The idempotency key, if it is that of an earlier call. */
   key: optional(text(64)),
   /** Another record of the same call has its undo. */
   isUndoneElsewhere: optional(z.literal(true)),
@@ -196,10 +188,10 @@ export const journalEntrySchema = z.object({
   outcome: outcomeSchema,
   /**
    * Whether the effect ended its attempt and is to be called again. Failures after which the step
-   * went on are not. From feature level 1.
+   * went on are not.
    */
   again: optional(z.boolean()),
-  /** See result-order.ts. From feature level 2. */
+  /** See result-order.ts. */
   seq: optional(seqSchema),
   /**
    * The time of the result as the step's code knows it. Absent if the code got the result before
@@ -212,18 +204,12 @@ export interface JournalEntry extends Shape<typeof journalEntrySchema> {}
 
 export const openEffectSchema = z.object({
   ...found,
-  /**
-   * Others are at it: a person, a timer or a called task. The step only has to wait. From feature
-   * level 2.
-   */
+  /** Others are at it: a person, a timer or a called task. The step only has to wait. */
   isOpen: optional(z.boolean()),
   /** The end of an open sleep. */
   until: optional(whole),
 });
-/**
- * An effect of an earlier start with an unknown outcome: it may have happened. From feature
- * level 1.
- */
+/** An effect of an earlier start with an unknown outcome: it may have happened. */
 export interface OpenEffect extends Shape<typeof openEffectSchema> {}
 
 export const answerRulesSchema = z.object({
@@ -233,11 +219,11 @@ export const answerRulesSchema = z.object({
   schema: optional(text(limits.ANSWER_SCHEMA_BYTES_MAX)),
   /** The conversation's next message is the answer. */
   inChat: optional(z.literal(true)),
-  /** Only a message of the task's own user is. From feature level 4. */
+  /** Only a message of the task's own user is. */
   onlyUser: optional(z.literal(true)),
-  /** Nobody else may answer. From feature level 5. */
+  /** Nobody else may answer. */
   answeredBy: optional(z.enum(["user", "staff"])),
-  /** A user can't change the arguments in `tool`. From feature level 6. */
+  /** A user can't change the arguments in `tool`. */
   onlyStaffEdits: optional(z.literal(true)),
   /** How long the question waits. */
   withinMs: optional(whole.min(1)),
@@ -248,7 +234,7 @@ export const answerRulesSchema = z.object({
   otherwise: optional(inline),
   /**
    * The call that needs this approval, if the person may change its arguments. They and their
-   * schema are JSON texts. From feature level 2.
+   * schema are JSON texts.
    */
   tool: optional(
     z.object({
@@ -258,10 +244,10 @@ export const answerRulesSchema = z.object({
     }),
   ),
 });
-/** Rules for the answer to a question. From feature level 1. */
+/** Rules for the answer to a question. */
 export interface AnswerRules extends Shape<typeof answerRulesSchema> {}
 
-/** From feature level 7, a large answer has `body`, and an empty `value`. */
+/** A large answer has `body`, and an empty `value`. */
 const answerValue = { value: inline, body: optional(bodyRefSchema) };
 
 export const verdictSchema = z.discriminatedUnion("kind", [

@@ -29,14 +29,17 @@ export const WHEN_BUSY = ["queue", "interrupt", "reject"] as const;
 /**
  * What to do with unfinished tasks of a conversation when a new one is submitted. `queue`: wait for
  * them. `interrupt`: cancel them. `reject`: refuse the new one. `steer`: take over after the
- * model's current round, from feature level 3.
+ * model's current round.
  */
 export const ALL_WHEN_BUSY = [...WHEN_BUSY, "steer"] as const;
 /** What a new task does in a busy conversation: `queue`, `interrupt`, `steer` or `reject`. */
 export type WhenBusy = (typeof ALL_WHEN_BUSY)[number];
 
 export const TRANSCRIPT_EVENT_TYPES = ["observed", "opened", "step", "ended"] as const;
-/** With `round`, from feature level 3. The list above is released, and so is its length. */
+/**
+ * All types, including `round` for a round of a model's tool loop. The list above is released, and
+ * so is its length.
+ */
 export const ALL_EVENT_TYPES = [...TRANSCRIPT_EVENT_TYPES, "round"] as const;
 export type TranscriptEventType = (typeof ALL_EVENT_TYPES)[number];
 

@@ -42,7 +42,7 @@ export function mintId(kind: IdKind, randomBytes: (count: number) => Uint8Array)
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:~-]*$/;
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9_-]*$/;
-/** A name with `@`, such as an e-mail address. From feature level 3. */
+/** A name with `@`, such as an e-mail address. */
 const ADDRESS = /^[A-Za-z0-9][A-Za-z0-9._:~+-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~-]*)+$/;
 
 /**

@@ -2,7 +2,7 @@
  * Labels: short texts that a submitter notes on a task. They change nothing about how it runs. A
  * line in the table is all that a new label needs: it is accepted with tasks and schedules, stored,
  * shown in each view of a task, passed on to the tasks that it calls, and lists can be filtered by
- * it. `triad` has a flag for each. From feature level 2.
+ * it. `triad` has a flag for each.
  */
 export const LABELS = {
   user: "The person for whom the task is done.",

@@ -1,6 +1,5 @@
 /**
- * Secrets that a request gives to the tools of its task, such as a user's token. From feature
- * level 4.
+ * Secrets that a request gives to the tools of its task, such as a user's token.
  *
  * A coordinator encrypts them before they enter the log, and only a step's thread decrypts them.
  * The text is base64 of a nonce, the tag and the JSON, by AES-256-GCM. Its key is the SHA-256 of

@@ -1,6 +1,6 @@
 /**
  * The staff tries a step again with an internal agent, or with other instructions. In such a task
- * and its subagents, each tool without `readOnly` asks first. From feature level 7.
+ * and its subagents, each tool without `readOnly` asks first.
  */
 import { z } from "zod";
 import { TEMPLATE_BYTES_MAX } from "../limits.ts";

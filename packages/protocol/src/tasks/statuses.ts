@@ -4,10 +4,7 @@ export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as c
 /** `completed`, `failed`, `cancelled`, or `expired` if the task's deadline has passed. */
 export type EndStatus = (typeof END_STATUSES)[number];
 
-/**
- * `queued`: waits for an earlier task of its conversation. From feature level 1. In the first
- * release, such a task was `running`.
- */
+/** `queued`: waits for an earlier task of its conversation. */
 export const TASK_STATUSES = [
   "queued",
   "running",

@@ -46,10 +46,7 @@ export const strategySchema = z.discriminatedUnion("kind", [
     agents: memberCount,
     aggregate: aggregateSchema,
     quorum: optional(memberCount),
-    /**
-     * For `judge` and `merge`: who chooses one of the answers, or writes one from all. From feature
-     * level 1, like `moreThan`.
-     */
+    /** For `judge` and `merge`: who chooses one of the answers, or writes one from all. */
     by: optional(joiner),
     /**
      * For `majority` and `weighted`: the share of the votes that an answer must exceed, in [0, 1).
@@ -84,7 +81,7 @@ const inline = text(limits.INLINE_BODY_BYTES_MAX);
  * A message from outside Triad (by a person or another system) since the conversation's last task.
  */
 export const observationSchema = z.object({ by: name, text: inline });
-/** In commands and records. With `body`, the text is only the beginning. From feature level 7. */
+/** In commands and records. With `body`, the text is only the beginning. */
 export const storedObservationSchema = observationSchema.extend({
   body: optional(storedBodySchema),
 });
@@ -105,26 +102,23 @@ const routing = z.object({
   runnerUp: name.nullable(),
   /** Best first. */
   candidates: list(candidate, 8),
-  /** If a text has chosen a job: its agents, as the matrix scores them. From feature level 7. */
+  /** If a text has chosen a job: its agents, as the matrix scores them. */
   jobCandidates: optional(list(candidate, 8)),
   reason: z.enum(ALL_ROUTE_REASONS),
   /**
    * If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had
-   * learned. From feature level 2.
+   * learned.
    */
   confidence: optional(finite),
   lessons: optional(whole),
-  /** Set if the text says little (leader/router/short-messages.ts). From feature level 6. */
+  /** Set if the text says little (leader/router/short-messages.ts). */
   textKind: optional(z.enum(["greeting", "vague", "reply"])),
   /**
-   * Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps
-   * the conversation. From feature level 3.
+   * Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps the
+   * conversation.
    */
   rule: optional(z.enum(["entry", "keeps"])),
-  /**
-   * The agents that have failed for good before this one got the step. Apply decides it. From
-   * feature level 3.
-   */
+  /** The agents that have failed for good before this one got the step. Apply decides it. */
   replaces: optional(list(token, 8)),
 });
 export interface RoutingDecision extends Shape<typeof routing> {}

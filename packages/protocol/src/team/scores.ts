@@ -1,7 +1,4 @@
-/**
- * Scores and variants, as manifests, commands and dispatches hold them. All of it is from feature
- * level 3.
- */
+/** Scores and variants, as manifests, commands and dispatches hold them. */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -59,7 +56,7 @@ const call = z.object({
   name: inline,
   input: inline,
   result: optional(inline),
-  /** The whole result. From feature level 7. */
+  /** The whole result. */
   body: optional(bodyRefSchema),
   error: optional(inline),
 });

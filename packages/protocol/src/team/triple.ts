@@ -25,10 +25,7 @@ import { scoresSchema, variantsSchema } from "./scores.ts";
 
 /** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
 export const CONTEXT_DIM = 256;
-/**
- * Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed from
- * feature level 2 on.
- */
+/** Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed. */
 export const MEANING_DIM = 512;
 /** Dimension of routing embeddings below that level: hashed n-grams with the team's idf. */
 export const ROUTING_DIM = 1024;
@@ -52,9 +49,7 @@ const agent = z.object({
   capabilities: table(nameKey, share, limits.SKILLS_MAX),
   /** Sentences that the agent should answer. */
   examples: list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX),
-  /**
-   * What it is for, in place of its prompt. From feature level 2, like `toolTexts` and `routing`.
-   */
+  /** What it is for, in place of its prompt. */
   description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
   /** The name and the description of each of its tools. */
   toolTexts: optional(list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX)),
@@ -67,14 +62,13 @@ const agent = z.object({
       minConfidence: share,
       modelBelow: share,
       fallback: optional(token),
-      /** From feature level 6. */
+      /** Agents may transfer a message that the router has given them by mistake. */
       transfers: optional(z.literal(true)),
     }),
   ),
   /**
    * Set if it has `instructions`, which are then its prompt's template (empty for a function).
-   * `rounds`: each round of its model is a step. `step`: it has its own code. From feature level 3,
-   * like the fields up to `toolNames`.
+   * `rounds`: each round of its model is a step. `step`: it has its own code.
    */
   instructed: optional(z.enum(["rounds", "step"])),
   /**
@@ -86,15 +80,15 @@ const agent = z.object({
   calls: optional(list(token, limits.AGENTS_MAX, 1)),
   /** It gets the messages that no other agent keeps. */
   isEntry: optional(z.literal(true)),
-  /** The team's `entry` names this skill of the agent. From feature level 7. */
+  /** The team's `entry` names this skill of the agent. */
   entrySkill: optional(token),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
-  /** It takes a typed input, so it gets no texts by their meaning. From feature level 8. */
+  /** It takes a typed input, so it gets no texts by their meaning. */
   hasInput: optional(z.literal(true)),
-  /** It is a chat agent, which only `client.runChat` reaches. From feature level 8. */
+  /** It is a chat agent, which only `client.runChat` reaches. */
   isChat: optional(z.literal(true)),
-  /** Its model and its fallback models, as limits and outages name them. From level 6. */
+  /** Its model and its fallback models, as limits and outages name them. */
   models: optional(
     list(z.object({ label: text(limits.TEMPLATE_BYTES_MAX), concurrency: optional(whole) }), 64),
   ),
@@ -112,7 +106,7 @@ const agent = z.object({
   toolNames: optional(
     list(z.object({ name: text(limits.NAME_LENGTH_MAX), asks: z.boolean() }), limits.EXAMPLES_MAX),
   ),
-  /** Only the workers of this pool run it. From feature level 5. */
+  /** Only the workers of this pool run it. */
   pool: optional(token),
   model: optional(text(512)),
   timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX),
@@ -201,19 +195,19 @@ export type ClientProtocol = (typeof CLIENT_PROTOCOLS)[number];
 
 export const manifestSchema = z.object({
   name: token,
-  /** What other agents are told about the team. From feature level 3, like `cancelOnDisconnect`. */
+  /** What other agents are told about the team. */
   description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
   /** In these protocols, a client cancels its task by closing the connection. */
   cancelOnDisconnect: optional(list(z.enum(CLIENT_PROTOCOLS), CLIENT_PROTOCOLS.length)),
   /** Set if the team remembers its users: for how long. */
   userRetentionMs: optional(whole.min(1)),
-  /** From feature level 4. */
+  /** The settings of the team's stored chats. */
   chats: optional(chatSettingsSchema),
-  /** From feature level 5. `getDefaults` gives its settings. */
+  /** The team's option `defaults`. `getDefaults` gives its settings. */
   defaults: optional(z.enum(DEFAULTS_VERSIONS)),
-  /** The limit for all files of one user. From feature level 5. */
+  /** The limit for all files of one user. */
   userFileMib: optional(z.number().min(0)),
-  /** How much ratings count against time, among the agents of a job. From feature level 7. */
+  /** How much ratings count against time, among the agents of a job. */
   ratingWeight: optional(z.number().min(0).max(100)),
   skills: list(token, limits.SKILLS_MAX),
   negotiation,

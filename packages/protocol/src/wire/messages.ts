@@ -62,7 +62,6 @@ const propose = z.object({
   commands: list(commandSchema, limits.ENTRY_COMMANDS_MAX, 1),
   /**
    * The same in each repetition, so that the leader can join one to the batch that it still holds.
-   * Absent in older versions.
    */
   batch: optional(whole),
 });
@@ -97,9 +96,7 @@ export interface DispatchHead extends Shape<typeof head> {}
 
 const item = head.extend({
   body: bytesMax(limits.FRAME_BYTES_MAX),
-  /**
-   * Set if the body is too large for one message, and this is a part of it. From feature level 5.
-   */
+  /** Set if the body is too large for one message, and this is a part of it. */
   part: optional(z.object({ offset: whole, total: whole.max(limits.DISPATCH_BODY_BYTES_MAX) })),
 });
 /**
@@ -110,7 +107,7 @@ export interface DispatchItem extends Shape<typeof item> {}
 
 export const dispatchBodySchema = z.object({
   input: inline.default(""),
-  /** In place of `input`. The step loads it before its code runs. From feature level 7. */
+  /** In place of `input`. The step loads it before its code runs. */
   inputBody: optional(storedBodySchema),
   /** The hand-off of this step has passed the input, which is then JSON. From feature level 9. */
   inputFromStep: optional(whole),
@@ -139,7 +136,6 @@ export const dispatchBodySchema = z.object({
   context: bytesMax(CONTEXT_DIM * 4),
   /**
    * With these, the worker computes C from the events if the step reads it, and sends no evidence.
-   * From feature level 2.
    */
   terms: optional(termsSchema),
   /** For trust weights: the mean quality of the agents in the events. */
@@ -148,13 +144,10 @@ export const dispatchBodySchema = z.object({
   user: optional(name),
   /**
    * The facts of the task's user, as the step's first start saw them. Absent without a user, or if
-   * the team has no memory. From feature level 3, like `files`.
+   * the team has no memory.
    */
   userFacts: optional(factsDeltaSchema),
-  /**
-   * Another user has answered a question of the task, so it changes no fact of its user. From
-   * feature level 4.
-   */
+  /** Another user has answered a question of the task, so it changes no fact of its user. */
   hasOthersAnswer: optional(z.literal(true)),
   /** The files that came with the input. */
   files: optional(list(fileSchema, limits.FILES_MAX, 1)),
@@ -165,23 +158,20 @@ export const dispatchBodySchema = z.object({
   /** See OpenTask. */
   hasPage: optional(z.literal(true)),
   staffTry: optional(staffTrySchema),
-  /** The request for a chat agent. From feature level 8. */
+  /** The request for a chat agent. */
   chat: optional(chatDispatchSchema),
   /** Only for a worker that supports feature level 9. */
   keptSpans: optional(keptSpansSchema),
   /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
   hasRoute: optional(z.literal(true)),
-  /** Only the guardrails run, and check the message. From feature level 4, like `checked`. */
+  /** Only the guardrails run, and check the message. */
   check: optional(checkSchema),
   /** Set in the first step if the message has passed its check. */
   checked: optional(z.literal(true)),
   /** The agent whose own guardrails that check has run. */
   checkedFor: optional(token),
   runtimeContext: sealedContext,
-  /**
-   * The agent's variant. For the scoring agent: the name of the score. From feature level 3, like
-   * `scored`.
-   */
+  /** The agent's variant. For the scoring agent: the name of the score. */
   variant: optional(token),
   /** The task to score. The input, the user, the facts and the events are those of that task. */
   scored: optional(scoredSchema),
@@ -193,10 +183,7 @@ export const dispatchBodySchema = z.object({
   ensemble: z.boolean(),
   /** Effects of earlier starts with a known outcome. Absent if there are none. */
   effects: optional(list(journalEntrySchema, limits.EFFECTS_SENT_MAX)),
-  /**
-   * Effects of earlier starts with an unknown outcome. Absent if there are none. From feature
-   * level 1.
-   */
+  /** Effects of earlier starts with an unknown outcome. Absent if there are none. */
   openEffects: optional(list(openEffectSchema, limits.EFFECTS_SENT_MAX)),
   /**
    * The worker has kept the previous start. `effects` has only the results since then, and
@@ -207,13 +194,13 @@ export const dispatchBodySchema = z.object({
   callsWithoutUndo: optional(list(whole, limits.EFFECTS_SENT_MAX)),
   /**
    * Set if the step has been undone: the number of its last effect, and how many of its effects are
-   * undos. From feature level 3.
+   * undos.
    */
   undos: optional(z.object({ last: whole, count: whole })),
   /**
-   * From feature level 3, `facts` and `events` are those of the step's first start. This is set if
-   * the conversation has gone on since: the number and the id of its last event, and the step's own
-   * questions in the chat with their answers.
+   * `facts` and `events` are those of the step's first start. This is set if the conversation has
+   * gone on since: the number and the id of its last event, and the step's own questions in the
+   * chat with their answers.
    */
   newer: optional(
     z.object({
@@ -224,14 +211,14 @@ export const dispatchBodySchema = z.object({
   ),
   /**
    * The step began under an earlier release. It gets the newest facts and events, and keeps that
-   * release's rules. From feature level 3.
+   * release's rules.
    */
   unpinned: optional(z.literal(true)),
-  /** The cluster's feature level; absent at level 0. */
+  /** The cluster's feature level. Absent means 0. */
   level: optional(whole),
-  /** The step starts only to undo what it did. From feature level 2. */
+  /** The step starts only to undo what it did. */
   undoes: optional(z.literal(true)),
-  /** The undo asks nobody in this start. From feature level 8. */
+  /** The undo asks nobody in this start. */
   asksLater: optional(z.literal(true)),
   pastWaits: optional(pastWaitsSchema),
   /**
@@ -243,22 +230,21 @@ export const dispatchBodySchema = z.object({
   forgiven: optional(whole),
   /**
    * Set if the agent may transfer the message. `nearest` are the router's best candidates for it.
-   * From feature level 6.
    */
   transfers: optional(z.object({ nearest: list(token, 8) })),
   /**
    * For the routing agent: the router's best candidates, best first. `bonus` is the rest of the
-   * score, in units of affinity. From feature level 2.
+   * score, in units of affinity.
    */
   choice: optional(
     z.object({
       confidence: z.number(),
       lessons: whole,
-      /** What the incumbent gets on top if an embedding model reads the text. From level 5. */
+      /** What the incumbent gets on top if an embedding model reads the text. */
       extraBonus: optional(z.number()),
-      /** A greeting or a short reply: the best agent gets it, however unsure. From level 6. */
+      /** A greeting or a short reply: the best agent gets it, however unsure. */
       takesBest: optional(z.literal(true)),
-      /** If no agent fits, the best one gets it, and not the fallback. From level 6. */
+      /** If no agent fits, the best one gets it, and not the fallback. */
       mayBeGreeting: optional(z.literal(true)),
       candidates: list(
         z.object({
@@ -271,10 +257,7 @@ export const dispatchBodySchema = z.object({
       ),
     }),
   ),
-  /**
-   * Set if this step judges or merges the answers that these agents gave in the step before. From
-   * feature level 1.
-   */
+  /** Set if this step judges or merges the answers that these agents gave in the step before. */
   joins: optional(
     z.object({ aggregate: aggregateSchema, agents: list(token, limits.ENSEMBLE_MAX) }),
   ),
@@ -303,14 +286,13 @@ const versionVerdict = z.object({
 const drain = z.object({ kind: z.literal("drain"), ...inbox });
 /**
  * Somebody follows a running step from now on, and lacks what its agent has emitted so far. Sent by
- * any coordinator, from feature level 2.
+ * any coordinator.
  */
 const retell = z.object({
   kind: z.literal("retell"),
   fence: whole,
   /**
-   * From feature level 4: the worker sends the text under this id of a task instead. `n` then
-   * counts down to 0.
+   * If set, the worker sends the text under this id of a task instead. `n` then counts down to 0.
    */
   to: optional(id),
 });
@@ -337,15 +319,15 @@ const heartbeat = z.object({
   threads: whole,
   inFlight: whole,
   lagMs: z.number().min(0),
-  /** The share of the last seconds in which its threads have computed. Absent up to 0.8.0. */
+  /** The share of the last seconds in which its threads have computed. */
   busyRatio: optional(z.number().min(0).max(1)),
-  /** How many steps its memory can carry now. Absent before feature level 5. */
+  /** How many steps its memory can carry now. */
   stepsMax: optional(whole),
-  /** Version of the team that it runs. Absent in the first release. */
+  /** Version of the team that it runs. */
   version: optional(token),
-  /** The last `versionVerdict` that it has got. Absent before 0.7.0. */
+  /** The last `versionVerdict` that it has got. */
   isVersionFailing: optional(z.boolean()),
-  /** The highest feature level that it supports. Absent in the first two releases. */
+  /** The highest feature level that it supports. */
   level: optional(whole),
   /** As in RegisterWorker. */
   checksMessages: optional(z.boolean()),
@@ -410,13 +392,13 @@ const status = z.object({
    * computing them.
    */
   stores: optional(z.literal(true)),
-  /** Absent in the first release, which supports only level 0. */
+  /** Which feature levels it supports, and whether it wants the level raised. */
   levels: optional(levels),
   /** Models for which calls are waiting. Sent by the leader, which decides when they may begin. */
   models: optional(list(modelLineSchema, limits.MODEL_LINES_SHOWN)),
   /** The tasks that wait for a place in each pool. Sent by the leader. */
   poolQueues: optional(list(z.object({ pool: token, waiting: whole }), limits.POOLS_MAX)),
-  /** Absent up to 0.8.0. Only the leader has commands and tasks that wait. */
+  /** How busy the coordinator is. Only the leader has commands and tasks that wait. */
   load: optional(
     z.object({
       busyRatio: z.number().min(0).max(1),
@@ -424,11 +406,11 @@ const status = z.object({
       lacksPlaces: z.boolean(),
     }),
   ),
-  /** Its clock, in milliseconds since the epoch. Absent in older versions. */
+  /** Its clock, in milliseconds since the epoch. */
   clockMs: optional(whole),
-  /** How the process runs. Absent in older versions. */
+  /** How the process runs. */
   run: optional(run),
-  /** Absent in older versions. */
+  /** The free space on its disk. */
   disk: optional(disk),
 });
 export interface CoordinatorStatus extends Shape<typeof status> {}
@@ -459,17 +441,14 @@ export interface ReadTranscript extends Shape<typeof readTranscript> {}
 const transcript = z.object({ kind: z.literal("transcript"), events: list(eventSchema, 4096) });
 export type ReadReply = Shape<typeof transcript> | Shape<typeof refused>;
 
-/** What a step asks any coordinator, on behalf of its task. From feature level 3. */
+/** What a step asks any coordinator, on behalf of its task. */
 export type StepRequest = ReadMemory | ReadFile | WriteFile;
 export type StepReply =
   | Shape<typeof memoryPage>
   | Shape<typeof filePart>
   | Shape<typeof fileWritten>;
 
-/**
- * With `waitMs`, the leader answers when the task has ended, at the latest after that time. From
- * feature level 2 on.
- */
+/** With `waitMs`, the leader answers when the task has ended, at the latest after that time. */
 const readTask = z.object({ kind: z.literal("readTask"), task: id, waitMs: whole });
 /**
  * A follower of the third release may ask the leader for a task. If no answer comes, as from later
@@ -594,17 +573,17 @@ const live = z.object({
   text: text(limits.DELTA_BYTES_MAX),
   /**
    * In place of `text`: more of the model's thoughts, or of a text with one LivePart as JSON in
-   * each line. From feature level 4.
+   * each line.
    */
   beside: optional(
     z.object({
       of: z.enum(["thoughts", "parts"]),
-      /** The lines are the chunks of a chat agent (ChunkLines). From feature level 8. */
+      /** The lines are the chunks of a chat agent (ChunkLines). */
       isChat: optional(z.literal(true)),
       text: text(limits.DELTA_BYTES_MAX),
     }),
   ),
-  /** The latest effect that this start had recorded before. From feature level 2, like `from`. */
+  /** The latest effect that this start had recorded before. */
   after: optional(whole),
   /** This event repeats all text since the event with this number, for readers who came late. */
   from: optional(whole),
@@ -621,7 +600,7 @@ const decision = z.object({
   score: finite,
   runnerUp: name.nullable(),
   reason: text(32),
-  /** The rows of the capability matrix that learn from the step. Absent before 0.8.0. */
+  /** The rows of the capability matrix that learn from the step. */
   skills: optional(list(token, limits.SKILLS_MAX)),
   rule: optional(text(32)),
   replaces: optional(list(token, 8)),

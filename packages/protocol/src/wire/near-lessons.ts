@@ -1,6 +1,6 @@
 /**
  * The routing agent asks a coordinator for the lessons that are nearest to a text, by the vectors
- * of the team's embedding model. All vectors are int8. From feature level 5.
+ * of the team's embedding model. All vectors are int8.
  */
 import { z } from "zod";
 import * as limits from "../limits.ts";

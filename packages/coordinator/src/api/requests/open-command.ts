@@ -36,7 +36,7 @@ export function toOpenOrder(
       ? {}
       : { files: files.map(({ id, name = "" }) => ({ id, name: fileNameOf(name) })) }),
     ...readStartTime(startAt),
-    // "queue" is the default, also at level 0, so it need not be sent.
+    // "queue" is the default, so it need not be sent.
     ...(whenBusy === undefined || whenBusy === "queue" ? {} : { whenBusy }),
   };
 }

@@ -34,14 +34,14 @@ export interface InputRecord {
   readonly files?: readonly FileView[];
   readonly embedding: Uint8Array | null;
   readonly bytes: number;
-  /** From level 5 on. */
+  /** The request's `replyTo`, which is only shown with the task. From level 5 on. */
   readonly replyTo?: string;
   /**
    * The step of another task whose history this one begins with (copied-events.ts). From level 5
    * on.
    */
   readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
-  /** From level 7 on. */
+  /** Set if an operator reruns a step as a test. From level 7 on. */
   readonly staffTry?: NonNullable<OpenTask["staffTry"]>;
   /** What a chat agent gets. Later tasks of the chat refer to its packs. From level 8 on. */
   readonly chatRequest?: NonNullable<OpenTask["chatRequest"]>;

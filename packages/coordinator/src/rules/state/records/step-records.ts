@@ -28,7 +28,7 @@ export interface StepMember {
   readonly output: Body | null;
   /** From level 1 on; absent if it set none. */
   readonly facts?: FactsDelta;
-  /** From level 4 on. */
+  /** The files that the step has attached to the answer. From level 4 on. */
   readonly files?: readonly FileView[];
 }
 

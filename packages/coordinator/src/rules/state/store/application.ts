@@ -66,7 +66,7 @@ export type StateEvent =
   | { readonly kind: "factsLost"; readonly task: string; readonly names: readonly string[] }
   | { readonly kind: "handoff" }
   | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
-  /** Until level 1. */
+  /** Only the frozen rules of levels 0 and 1 emit this, when they apply a stored log. */
   | {
       readonly kind: "negotiated";
       readonly agreement: number;
@@ -91,7 +91,7 @@ export type StateEvent =
   /** A try of a call has failed, and another follows. From level 8 on. */
   | { readonly kind: "callRetried"; readonly agent: string }
   | { readonly kind: "team" }
-  /** A space has other limits. From level 3 on. */
+  /** The limits of a tenant have changed. */
   | { readonly kind: "limits" }
   | { readonly kind: "webhook"; readonly space: string }
   /** A new version of the team failed, and the previous one is active again. */

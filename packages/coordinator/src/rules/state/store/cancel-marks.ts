@@ -1,7 +1,7 @@
 /**
  * A cancelled task may have thousands of subagent tasks, too many to end in one command. The rest
  * get a cheap mark, and later commands end them (cancel-calls.ts). Until then, a marked task and
- * all that it has called can neither start nor record anything. From feature level 5 on.
+ * all that it has called can neither start nor record anything.
  */
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";

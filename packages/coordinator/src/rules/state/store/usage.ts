@@ -1,6 +1,6 @@
 /**
- * Tokens and cost of a task's model calls. From level 1 on, each recorded answer contains its
- * usage, so that failed steps count too.
+ * Tokens and cost of a task's model calls. Each recorded answer contains its usage, so that failed
+ * steps count too.
  */
 
 import type { Usage } from "@triad/protocol";

@@ -1,7 +1,7 @@
 /**
  * A user may leave a stored chat while a task waits for their answer or their browser. That task
  * would keep the chat for ever. So it is ended once it has waited for the chat's whole retention.
- * The chat is removed when such tasks have undone their work. From level 5 on.
+ * The chat is removed when such tasks have undone their work.
  */
 
 import type { ChatRecord } from "../../records/chat-records.ts";

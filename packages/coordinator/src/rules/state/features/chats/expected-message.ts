@@ -1,7 +1,7 @@
 /**
  * A chat page may send an answer, such as an approval, together with a new message. If the answered
  * step resumed at once, its model would write a reply without knowing the message. So the step is
- * delayed until the message has arrived, for at most WAIT_MS. From level 6 on.
+ * delayed until the message has arrived, for at most WAIT_MS.
  */
 import type { CommandResult, EffectResolved } from "@triad/protocol";
 import type { TaskRecord } from "../../records/records.ts";

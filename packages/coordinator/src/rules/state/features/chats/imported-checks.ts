@@ -1,7 +1,7 @@
 /**
  * A request may import the earlier messages of a chat. Those marked `needsCheck` must pass the
  * input guardrails like a new message. This appends them to the texts that the guardrails read
- * (`observations`), and then drops or rewrites them by the verdicts. From level 6 on.
+ * (`observations`), and then drops or rewrites them by the verdicts.
  */
 import type { Heard, MessageCheck, StepFinished } from "@triad/protocol";
 import { applyRewrite } from "../../records/input-records.ts";

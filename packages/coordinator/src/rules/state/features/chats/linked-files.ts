@@ -1,6 +1,6 @@
 /**
  * Keeps the files that a chat message gives by URL instead of by content. Triad never fetches them.
- * It passes the URLs to models that accept them. From level 6 on.
+ * It passes the URLs to models that accept them.
  */
 import { type ConversationMessage, fileNameOf, limits } from "@triad/protocol";
 import type { StateReader } from "../../store/state-reader.ts";

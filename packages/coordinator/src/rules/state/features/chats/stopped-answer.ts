@@ -1,7 +1,7 @@
 /**
  * Keeps the partial answer that a user saw before pressing Stop, so that the chat and the next
  * model still have it. Streamed text is not in the log. So whoever stops a task first fetches the
- * text from its worker, and records it with `NoteShown`. From feature level 4 on.
+ * text from its worker, and records it with `NoteShown`.
  */
 import type {
   CommandResult,

@@ -47,7 +47,7 @@ export interface CommitOptions {
   readonly members: readonly StepMember[] | null;
   /** The usage of the step's other members. */
   readonly others: Usage;
-  /** How several answers became one. This field and the following ones exist from level 1 on. */
+  /** How several answers became one. */
   readonly verdict?: Verdict;
   /**
    * The winning answer's share of an ensemble's votes. Replaces the agreement of the team's
