@@ -78,7 +78,7 @@ test("in a large team, the agents above the label limit share one series", async
   const services = serviceMetrics(metrics);
   const names = Array.from({ length: 5_000 }, (_, n) => `a${n}`);
   services.team(names, 0.2, 2.2);
-  for (const name of names) services.routed(name, "best");
+  for (const name of names) metrics.routeDecisions.inc(name, "best");
   const series = (await scrape())
     .split("\n")
     .filter((line) => line.startsWith("triad_route_decisions_total{"));
@@ -86,6 +86,36 @@ test("in a large team, the agents above the label limit share one series", async
   expect(series.find((line) => line.includes('agent="other"'))).toMatch(
     new RegExp(` ${names.length - limits.AGENT_LABELS_MAX}$`),
   );
+});
+
+test("the events of the log are counted by their kind", async () => {
+  const { team, countEvent } = serviceMetrics(metrics);
+  team(["clerk"], 0.2, 2.2);
+  countEvent({ kind: "attempt", agent: "clerk", outcome: "committed", serviceMs: 1_500 });
+  countEvent({ kind: "attempt", agent: "clerk", outcome: "fenced", serviceMs: 700 });
+  countEvent({ kind: "handoff" });
+  countEvent({ kind: "refused", agent: "clerk", refusal: "input" });
+  countEvent({ kind: "callRetried", agent: "clerk" });
+  countEvent({ kind: "journal", outcome: "done" });
+  countEvent({ kind: "journal", outcome: "toolEnded" });
+  countEvent({ kind: "taskEnded", task: "t-1", status: "completed" });
+
+  const lines = (await scrape()).split("\n");
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      'triad_steps_total{agent="clerk",outcome="committed"} 1',
+      'triad_steps_total{agent="clerk",outcome="fenced"} 1',
+      'triad_step_seconds_sum{agent="clerk"} 1.5',
+      "triad_fenced_writes_total 1",
+      "triad_handoffs_total 1",
+      'triad_guardrail_refusals_total{refusal="input"} 1',
+      'triad_call_retries_total{agent="clerk"} 1',
+      'triad_tasks_total{status="completed"} 1',
+    ]),
+  );
+  expect(lines.filter((line) => /^triad_effects_total.* [1-9]/.test(line))).toEqual([
+    'triad_effects_total{outcome="done"} 1',
+  ]);
 });
 
 test("the largest secant rises with the team's moves, and starts from 0 for a new team", async () => {

@@ -95,17 +95,12 @@ class TestClock implements Clock {
 }
 
 const metricsInto = (ended: string[]): ServiceMetrics => ({
-  routed: () => undefined,
+  countEvent: (event) => {
+    if (event.kind === "taskEnded") ended.push(event.status);
+  },
   routeSeconds: () => undefined,
-  attempt: () => undefined,
-  handoff: () => undefined,
-  refused: () => undefined,
-  scored: () => undefined,
-  effect: () => undefined,
-  taskEnded: (status) => void ended.push(status),
   tasksRunning: () => undefined,
   applied: () => undefined,
-  callRetried: () => undefined,
   fencedWrite: () => undefined,
   checkpoint: () => undefined,
   negotiated: () => undefined,

@@ -1,33 +1,66 @@
-/** Connects the services' metrics port to the Prometheus metrics. */
-import type { EndStatus } from "@triad/protocol";
+/**
+ * Implements the metrics port of the replica (ports.ts) with the Prometheus metrics. To count
+ * another event of the log, declare its metric in metrics.ts, and add its case to `countEvent`.
+ */
 import type { ServiceMetrics } from "../../ports.ts";
+import type { StateEvent } from "../../rules/state/store/application.ts";
 import type { Metrics } from "./metrics.ts";
 
 export function serviceMetrics(metrics: Metrics): ServiceMetrics {
   let secantMax = 0;
+
+  function negotiated(agreement: number, rejected: string | null, secantSquare: number): void {
+    metrics.negotiationDisagreement.set(1 - agreement);
+    secantMax = Math.max(secantMax, Math.sqrt(secantSquare));
+    metrics.negotiationSecantMax.set(secantMax);
+    if (rejected !== null) metrics.stepRejected.inc(rejected);
+  }
+
+  function countEvent(event: StateEvent): void {
+    switch (event.kind) {
+      case "routed":
+        metrics.routeDecisions.inc(event.pick.agent, event.pick.routing.reason);
+        break;
+      case "attempt":
+        metrics.steps.inc(event.agent, event.outcome);
+        if (event.outcome === "fenced") metrics.fencedWrites.inc();
+        if (event.outcome === "committed") {
+          metrics.stepSeconds.observe(event.agent, event.serviceMs / 1000);
+        }
+        break;
+      case "handoff":
+        metrics.handoffs.inc();
+        break;
+      case "refused":
+        metrics.refusals.inc({ refusal: event.refusal });
+        break;
+      case "scored":
+        metrics.scores.scored(event.name, event.score, event.hasFailed);
+        break;
+      case "callRetried":
+        metrics.callRetries.inc({ agent: event.agent });
+        break;
+      case "journal":
+        if (event.outcome !== "toolEnded") metrics.effects.inc(event.outcome);
+        break;
+      case "taskEnded":
+        metrics.taskEnded(event.status);
+        break;
+      case "negotiated":
+        negotiated(event.agreement, event.rejected, event.secantSquare);
+        break;
+      default:
+    }
+  }
+
   return {
-    routed: (agent, reason) => metrics.routeDecisions.inc(agent, reason),
+    countEvent,
+    negotiated,
     routeSeconds: (seconds) => metrics.routeSeconds.observe(seconds),
-    attempt: (agent, outcome, serviceMs) => {
-      metrics.steps.inc(agent, outcome);
-      if (outcome === "committed") metrics.stepSeconds.observe(agent, serviceMs / 1000);
-    },
-    handoff: () => metrics.handoffs.inc(),
-    refused: (refusal) => metrics.refusals.inc({ refusal }),
-    scored: (name, score, hasFailed) => metrics.scores.scored(name, score, hasFailed),
-    effect: (outcome) => metrics.effects.inc(outcome),
-    callRetried: (agent) => metrics.callRetries.inc({ agent }),
-    taskEnded: (status) => metrics.taskEnded(status as EndStatus),
     tasksRunning: (count) => metrics.tasksRunning.set(count),
     applied: (index) => metrics.raftAppliedIndex.set(index),
     fencedWrite: () => metrics.fencedWrites.inc(),
     checkpoint: () => metrics.checkpoints.inc("computed"),
-    negotiated: (agreement, rejected, secantSquare) => {
-      metrics.negotiationDisagreement.set(1 - agreement);
-      secantMax = Math.max(secantMax, Math.sqrt(secantSquare));
-      metrics.negotiationSecantMax.set(secantMax);
-      if (rejected !== null) metrics.stepRejected.inc(rejected);
-    },
     team: (agents, alpha, lipschitzBound) => {
       metrics.setTeam(agents);
       metrics.negotiationAlpha.set(alpha);

@@ -41,7 +41,7 @@ export class StateMetrics {
   applied(index: number, events: readonly StateEvent[], replayed: boolean): void {
     this.ports.metrics.applied(index);
     if (events.some(({ kind }) => kind === "team")) this.reportTeam();
-    if (!replayed) for (const event of events) this.count(event);
+    if (!replayed) for (const event of events) this.report(event);
     this.reportRunningTasks();
   }
 
@@ -61,28 +61,13 @@ export class StateMetrics {
     if (agreement !== undefined) this.ports.metrics.negotiated(agreement, rejected, secantSquare);
   }
 
-  private count(event: StateEvent): void {
-    const { metrics } = this.ports;
+  /** Counts the event, and logs a warning if an operator should know of it. */
+  private report(event: StateEvent): void {
+    this.ports.metrics.countEvent(event);
     switch (event.kind) {
       case "taskEvent":
         if (event.record.event === "step")
           this.lastStep = { task: event.task, n: event.record.step };
-        break;
-      case "routed":
-        metrics.routed(event.pick.agent, event.pick.routing.reason);
-        break;
-      case "attempt":
-        if (event.outcome === "fenced") metrics.fencedWrite();
-        metrics.attempt(event.agent, event.outcome, event.serviceMs);
-        break;
-      case "handoff":
-        metrics.handoff();
-        break;
-      case "refused":
-        metrics.refused(event.refusal);
-        break;
-      case "scored":
-        metrics.scored(event.name, event.score, event.hasFailed);
         break;
       case "variantStopped":
         this.ports.warn("a variant was stopped", {
@@ -96,19 +81,6 @@ export class StateMetrics {
           task: event.task,
           facts: event.names.join(", "),
         });
-        break;
-      case "callRetried":
-        metrics.callRetried(event.agent);
-        break;
-      case "journal":
-        if (event.outcome === "toolEnded") break;
-        metrics.effect(event.outcome);
-        break;
-      case "taskEnded":
-        metrics.taskEnded(event.status);
-        break;
-      case "negotiated":
-        metrics.negotiated(event.agreement, event.rejected, event.secantSquare);
         break;
       default:
     }
