@@ -441,7 +441,7 @@ describe("a key", () => {
       "the key has expired",
       async () => (await send("short", "GET", "/v1/me")).status === 401,
     );
-    const deeds = (await owner.deeds()).map(({ who, did, on }) => `${who} ${did} ${on}`);
+    const deeds = (await owner.auditLog()).map(({ who, did, on }) => `${who} ${did} ${on}`);
     expect(deeds).toEqual(
       expect.arrayContaining([
         `support@acme EffectResolved ${task}`,
@@ -518,6 +518,6 @@ describe("a person's data", () => {
     expect(await run("delete", "--space", "beta")).toMatchObject({ code: 0 });
     expect(await run("delete", "--no-space")).toMatchObject({ code: 0 });
     expect(await backup()).toEqual(["quince"]);
-    expect((await owner.deeds())[0]).toMatchObject({ who: "owner", did: "NoteBackup" });
+    expect((await owner.auditLog())[0]).toMatchObject({ who: "owner", did: "NoteBackup" });
   });
 });

@@ -149,7 +149,7 @@ describe("a research run with a crash", () => {
     expect(await violations(page)).toEqual([]);
 
     const { on: task = "" } =
-      (await client.deeds()).find(({ did }) => did === "TryInstructions") ?? {};
+      (await client.auditLog()).find(({ did }) => did === "TryInstructions") ?? {};
     const calls = (await client.tree(task)).rows.filter(
       ({ kind }) => kind === "tool" || kind === "question",
     );
@@ -280,7 +280,7 @@ describe("in a cluster with keys", () => {
     const before = await readCounts();
     const tried = await house.owner.submit({ ...plain, to: "researcher" });
     expect((await tried.result()).output).toMatch(/^Prices fall/);
-    expect(await house.owner.deeds()).toContainEqual(
+    expect(await house.owner.auditLog()).toContainEqual(
       expect.objectContaining({ did: "TryStep", who: "owner", on: tried.id }),
     );
     expect(await readCounts()).toEqual(before);

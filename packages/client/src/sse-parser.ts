@@ -1,7 +1,11 @@
 /**
  * Parses a `text/event-stream`. Pure. Chunks may be cut anywhere. It differs from a browser's
- * EventSource in one point: an event without an `id` line has no id. That distinguishes a task's
- * live events from its committed ones.
+ * EventSource in two points:
+ *
+ * - An event without an `id` line has no id. That distinguishes a task's live events from its
+ *   committed ones.
+ * - An event that has a name but no `data` line is returned, with empty data. EventSource and the
+ *   package eventsource-parser drop such an event.
  */
 
 /**

@@ -126,7 +126,7 @@ export function signInSuite(shared: () => SignInTests): void {
       await page.getByRole("button", { name: "Answer" }).click();
       expect((await task.result()).output).toContain("heard yes");
       await page.getByRole("tree").getByText("answered by sam@example.com").waitFor();
-      expect((await owner.deeds())[0]).toMatchObject({
+      expect((await owner.auditLog())[0]).toMatchObject({
         who: "sam@example.com",
         did: "EffectResolved",
       });

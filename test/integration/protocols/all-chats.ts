@@ -70,7 +70,7 @@ export function testAllChats(house: House): void {
         output: '{"flight":"LH400"}',
       });
       expect(lines.flatMap(Object.values).filter((value) => value instanceof Object)).toEqual([]);
-      expect((await client.deeds())[0]).toMatchObject({ did: "NoteExport", on: "chats@year" });
+      expect((await client.auditLog())[0]).toMatchObject({ did: "NoteExport", on: "chats@year" });
     });
 
     it("are found by their id", async () => {
@@ -166,7 +166,7 @@ export function testAllChats(house: House): void {
       });
       expect(await countAll()).toBe(before - 3);
       await expect.poll(async () => (await client.tasks()).tasks).toMatchObject([{ user: "di" }]);
-      expect((await client.deeds())[0]).toMatchObject({ did: "RemoveChats" });
+      expect((await client.auditLog())[0]).toMatchObject({ did: "RemoveChats" });
     });
   });
 }

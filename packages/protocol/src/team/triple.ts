@@ -62,7 +62,7 @@ const agent = z.object({
       minConfidence: share,
       modelBelow: share,
       fallback: optional(token),
-      /** Agents may transfer a message that the router has given them by mistake. */
+      /** An agent that was chosen by the text of a message may pass the message on. */
       transfers: optional(z.literal(true)),
     }),
   ),
