@@ -13,8 +13,8 @@ import {
   TriadError,
 } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
-import type { ModelPorts } from "../models/model-ports.ts";
 import { PICTURES } from "../models/early-end.ts";
+import type { ModelPorts } from "../models/model-ports.ts";
 
 const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
 

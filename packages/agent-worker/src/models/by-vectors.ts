@@ -12,8 +12,8 @@ import { wholeCharacters } from "../core/index.ts";
 import { journalOfRunningCall } from "../effects/journal/running-call.ts";
 import type { Embed, Model } from "../model.ts";
 import { checkBudget } from "./ask-model.ts";
-import type { ModelPorts, Spent } from "./model-ports.ts";
 import { requireEmbedder } from "./embed.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
 
 type Embedding = NonNullable<AgentDefinition["embedding"]>;

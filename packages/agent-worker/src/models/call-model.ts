@@ -13,8 +13,7 @@ import type { Asked, Model, ModelRequest } from "../model.ts";
 import type { LiveChannel, SdkPorts } from "../ports.ts";
 import { asJson } from "../tools/json-value.ts";
 import { validateToolCall } from "../tools/tool-input.ts";
-import { sendMeteredRequest, type Billable, type MeteredRequest } from "./ask-model.ts";
-import type { ModelPorts, Spent } from "./model-ports.ts";
+import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { createTextRoute } from "./control-route.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
@@ -27,6 +26,7 @@ import {
 } from "./file-reader.ts";
 import { toToolSpecs } from "./generate-options.ts";
 import { askModels } from "./model-list.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ShownFiles } from "./shown-files.ts";
 

@@ -15,9 +15,9 @@ import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import type { ControlResult } from "../core/failures/fault.ts";
 import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
-import { sendMeteredRequest, type MeteredRequest } from "./ask-model.ts";
-import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
+import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import type { ControlRoute } from "./control-route.ts";
+import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 const CONTROLS_PER_MINUTE = 120;
@@ -97,7 +97,11 @@ export class Controls {
     }
   }
 
-  private async send(route: ControlRoute, queue: string, ports: ModelPorts): Promise<ControlResult> {
+  private async send(
+    route: ControlRoute,
+    queue: string,
+    ports: ModelPorts,
+  ): Promise<ControlResult> {
     const limits = {
       key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: CONTROLS_PER_MINUTE,
@@ -149,7 +153,10 @@ async function sendTinyRequest(
     billed = spent;
   };
   try {
-    const { result: _, ...spent } = await sendMeteredRequest(request, { ...ports, reportUnrecordedCost });
+    const { result: _, ...spent } = await sendMeteredRequest(request, {
+      ...ports,
+      reportUnrecordedCost,
+    });
     ports.reportUnrecordedCost(`${queue} (control)`, spent, "control");
     return undefined;
   } catch (error) {

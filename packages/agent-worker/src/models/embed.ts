@@ -10,9 +10,9 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyEmbeddingModel } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { Embed, Model } from "../model.ts";
-import { sendMeteredRequest, type MeteredRequest } from "./ask-model.ts";
-import type { ModelPorts, Spent } from "./model-ports.ts";
+import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import { askModels } from "./model-list.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ModelTry } from "./model-tries.ts";
 
 export function requireEmbedder({ label, embed: ask }: Model): Embed {

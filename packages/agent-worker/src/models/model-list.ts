@@ -8,8 +8,8 @@ import { decideNext, getLastFailure, lacksAccess } from "../core/failures/policy
 import { callMarks, pickedModelErrors } from "../effects/journal/call-marks.ts";
 import { markOutage } from "../effects/retry/outages.ts";
 import { pauseStep } from "../effects/timeouts/pause-step.ts";
-import type { ModelPorts } from "./model-ports.ts";
 import { isCustomersFailure } from "./model-keys.ts";
+import type { ModelPorts } from "./model-ports.ts";
 import { type ListCall, ModelTries } from "./model-tries.ts";
 
 /**

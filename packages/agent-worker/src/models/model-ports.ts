@@ -1,7 +1,7 @@
 /**
  * What the code that calls models needs from the running step: its clock, its budget, its files,
- * and the ways to report costs. steps/turn/turn-models.ts creates these ports. A caller makes a copy
- * with the `price`, `key` and `limits` of the model that it is about to call.
+ * and the ways to report costs. steps/turn/turn-models.ts creates these ports. A caller makes a
+ * copy with the `price`, `key` and `limits` of the model that it is about to call.
  */
 import type { CallPaid, ModelLimits } from "@triad/protocol";
 import type { Price } from "../authoring/models/price.ts";

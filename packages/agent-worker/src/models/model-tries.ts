@@ -16,10 +16,10 @@ import {
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget } from "./ask-model.ts";
-import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { ControlRoute } from "./control-route.ts";
 import { noteRouteWorks } from "./controls.ts";
 import { type ModelKey, sharesPauses } from "./model-keys.ts";
+import type { ModelPorts, Spent } from "./model-ports.ts";
 import { type AdapterTry, adapterTry } from "./reductions.ts";
 import { type HistoryCutter, RequestForms } from "./request-forms.ts";
 import { SilenceWatch } from "./silence-watch.ts";
@@ -299,7 +299,8 @@ export class ModelTries<T, Cut> implements ModelState {
 
   /** Answers that don't count are paid for all the same. */
   discardAnswers(): void {
-    for (const { spent } of this.candidates.values()) this.ports.reportUnrecordedCost(this.service, spent);
+    for (const { spent } of this.candidates.values())
+      this.ports.reportUnrecordedCost(this.service, spent);
     this.candidates.clear();
   }
 

@@ -25,8 +25,8 @@ import type { AdapterTry, Reduction } from "./reductions.ts";
 
 /**
  * Builds requests with less of a conversation's history, for one model. `Cut` is the type of such a
- * request. Each method starts from `cut`, which is a request that the cutter has returned before, or
- * undefined for the original request.
+ * request. Each method starts from `cut`, which is a request that the cutter has returned before,
+ * or undefined for the original request.
  */
 export interface HistoryCutter<Cut> {
   /**
@@ -80,8 +80,8 @@ export class RequestForms<Cut> {
 
   /**
    * The index of the reduction that only drops old messages. If the model accepts that one, the
-   * policy shortens the request instead, because a summary keeps what those messages said. Undefined
-   * if no shorter request is planned, or if the request was shortened before.
+   * policy shortens the request instead, because a summary keeps what those messages said.
+   * Undefined if no shorter request is planned, or if the request was shortened before.
    */
   get summarizableForm(): number | undefined {
     if (!this.canShorten || this.timesShortened > 0) return undefined;

@@ -3,9 +3,9 @@
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
 import { addControl, type ControlResult } from "../core/failures/fault.ts";
-import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ControlRoute } from "./control-route.ts";
 import { Controls } from "./controls.ts";
+import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 
 /** The least time between two starts. So no request is the control of both. */
 const BETWEEN_STARTS_MS = 1_000;

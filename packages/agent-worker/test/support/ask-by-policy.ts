@@ -1,9 +1,9 @@
 import { getDefaults } from "@triad/protocol";
 import { FREE } from "../../src/authoring/models/price.ts";
 import { OutageWaits } from "../../src/effects/retry/outages.ts";
-import type { ModelPorts } from "../../src/models/model-ports.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import { askModels } from "../../src/models/model-list.ts";
+import type { ModelPorts } from "../../src/models/model-ports.ts";
 
 /** Sends a request to one model as often as the policy for failures says, without a step. */
 export function askByPolicy<T>(

@@ -1,8 +1,12 @@
 /** A row of the capability matrix follows a sudden change, unless one customer is behind it. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { adaptToCustomer, estimateQuality, type MatrixRow } from "../../src/rules/routing/matrix-row.ts";
 import { learnAttempt, learnRating } from "../../src/rules/routing/matrix-learning.ts";
+import {
+  adaptToCustomer,
+  estimateQuality,
+  type MatrixRow,
+} from "../../src/rules/routing/matrix-row.ts";
 import { createStatistics } from "../../src/rules/routing/statistics.ts";
 
 const EVE = 7;

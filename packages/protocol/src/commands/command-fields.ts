@@ -15,8 +15,9 @@ export const digest = text(64);
 export const idempotencyKey = text(limits.KEY_LENGTH_MAX);
 
 /**
- * The agents and workers that the router has chosen for the steps that can start after this command.
- * The leader fills this in before it appends the command. All other senders leave it empty.
+ * The agents and workers that the router has chosen for the steps that can start after this
+ * command. The leader fills this in before it appends the command. All other senders leave it
+ * empty.
  */
 export const assign = list(pickSchema, limits.ASSIGNMENTS_MAX);
 

@@ -1,6 +1,6 @@
 /**
- * The commands that write a step's journal, which makes the step durable. An effect is anything that
- * a replay must not do again: a call of a tool, a model or a subagent, a question, or a sleep.
+ * The commands that write a step's journal, which makes the step durable. An effect is anything
+ * that a replay must not do again: a call of a tool, a model or a subagent, a question, or a sleep.
  *
  * The worker sends `EffectIntended` before a call, and `EffectDone` with its outcome. If the worker
  * crashes between the two, the journal shows that the outcome is unknown. `EffectResolved` brings a
@@ -72,8 +72,8 @@ const callOrder = z.object({
   withoutMessages: optional(z.literal(true)),
 });
 /**
- * A task that a step opens for a subagent. Fields without a comment mean the same as in `TaskOrder`.
- * The deadline and the budget can't exceed those of the calling task.
+ * A task that a step opens for a subagent. Fields without a comment mean the same as in
+ * `TaskOrder`. The deadline and the budget can't exceed those of the calling task.
  */
 export interface CallOrder extends Shape<typeof callOrder> {}
 
@@ -134,15 +134,15 @@ export const effectIntended = z.object({
   /** For a retry: how often the call has failed so far. */
   failedTries: optional(whole.min(1)),
   /**
-   * The number of a failed effect of this step with the same name, `id` and input. This call may take
-   * over its idempotency key.
+   * The number of a failed effect of this step with the same name, `id` and input. This call may
+   * take over its idempotency key.
    */
   repeats: optional(place),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
   /**
-   * Sent with the first effect. Every later run of the step must get the facts and messages that its
-   * first run saw, even if the conversation goes on meanwhile.
+   * Sent with the first effect. Every later run of the step must get the facts and messages that
+   * its first run saw, even if the conversation goes on meanwhile.
    */
   pinned: optional(z.literal(true)),
   /** The author has declared that the call changes nothing. */
@@ -156,8 +156,8 @@ export const effectIntended = z.object({
   assign: optional(assign),
 });
 /**
- * A step is about to make a call or to ask a question. This is committed before the call, so that no
- * crash can hide that the call may have happened.
+ * A step is about to make a call or to ask a question. This is committed before the call, so that
+ * no crash can hide that the call may have happened.
  */
 export interface EffectIntended extends Shape<typeof effectIntended> {}
 
@@ -183,15 +183,17 @@ export const effectDone = z.object({
   /** The call has thrown, but its outcome is unknown: it may have taken effect. */
   doubt: optional(z.literal(true)),
   /**
-   * With `doubt`: not the error, but only the call's HTTP requests show that the outcome is unknown,
-   * so Triad does not repeat the call to get its result. Without `doubt`: the call is made at most
-   * once, and nothing proves that it failed. In both cases, a person decides before a call that is
-   * made at most once is repeated.
+   * With `doubt`: not the error, but only the call's HTTP requests show that the outcome is
+   * unknown, so Triad does not repeat the call to get its result. Without `doubt`: the call is made
+   * at most once, and nothing proves that it failed. In both cases, a person decides before a call
+   * that is made at most once is repeated.
    */
   isWatchDoubt: optional(z.literal(true)),
   /** Whether a request with the call's idempotency key was sent, and was rejected (key-rule.ts). */
   keyUse: optional(keyUseSchema),
-  /** The write requests of a failed call that succeeded, such as `POST api.bank.example/refunds`. */
+  /**
+   * The write requests of a failed call that succeeded, such as `POST api.bank.example/refunds`.
+   */
   writes: optional(list(text(WRITE_LENGTH_MAX), WRITES_KEPT)),
   /** For a round of a model: what is needed to show later what the model was sent. */
   request: optional(sentRequestSchema),
@@ -256,7 +258,9 @@ export const effectResolved = z.object({
   by: optional(name),
   /** `by` is the id of one of the tenant's users, and not just a label. */
   isUser: optional(z.literal(true)),
-  /** A new chat message comes with the answer, so the step waits briefly for it before it resumes. */
+  /**
+   * A new chat message comes with the answer, so the step waits briefly for it before it resumes.
+   */
   expectsMessage: optional(z.literal(true)),
   who,
   assign,

@@ -1,7 +1,7 @@
 /**
- * Moves large texts out of a command, so that the entries of the Raft log stay small. Such a text is
- * stored separately as a *body* (wire/body.ts). The command keeps a reference to the body, and in
- * most cases the beginning of the text (its *head*), which lists and searches can show cheaply.
+ * Moves large texts out of a command, so that the entries of the Raft log stay small. Such a text
+ * is stored separately as a *body* (wire/body.ts). The command keeps a reference to the body, and
+ * in most cases the beginning of the text (its *head*), which lists and searches can show cheaply.
  *
  * A sender builds its command with the whole texts, and calls `moveLargeValues` just before it
  * proposes the command. For example, `{ input: "…4 MB…" }` becomes `{ input: "head", inputBody }`.
@@ -158,8 +158,8 @@ function moveQuestion(command: EffectIntended, store: StoreText): EffectIntended
 }
 
 /**
- * An approval has the tool's arguments in `approves`, and again in `answer.tool` if the reviewer may
- * edit them. Both then refer to the same body.
+ * An approval has the tool's arguments in `approves`, and again in `answer.tool` if the reviewer
+ * may edit them. Both then refer to the same body.
  */
 function moveApprovalArguments(command: EffectIntended, store: StoreText): EffectIntended {
   const { approves, answer } = command;

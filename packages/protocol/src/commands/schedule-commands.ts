@@ -1,7 +1,7 @@
 /**
  * The commands about schedules, which open a task at the times of a cron expression. Each such time
- * is called a slot. The leader computes the slots and writes them into the commands, so that applying
- * the log does not depend on a machine's time zone data.
+ * is called a slot. The leader computes the slots and writes them into the commands, so that
+ * applying the log does not depend on a machine's time zone data.
  */
 import { z } from "zod";
 import { who } from "../api/access.ts";
@@ -40,8 +40,8 @@ export const startSlot = z.object({
   type: z.literal("StartSlot"),
   schedule: id,
   /**
-   * The schedule's `requestDigest` as the leader knew it. The command is ignored if the schedule has
-   * been replaced since.
+   * The schedule's `requestDigest` as the leader knew it. The command is ignored if the schedule
+   * has been replaced since.
    */
   of: optional(digest),
   /**

@@ -1,14 +1,14 @@
 /**
- * The commands that assign a step to a worker, and that report how the worker's run of it has ended.
- * A step is one agent's turn in a task. Its code may run several times, and each run ends with one
- * of these commands:
+ * The commands that assign a step to a worker, and that report how the worker's run of it has
+ * ended. A step is one agent's turn in a task. Its code may run several times, and each run ends
+ * with one of these commands:
  *
- * | command        | the step's code            | what follows                                     |
- * | -------------- | -------------------------- | ------------------------------------------------ |
- * | `StepFinished` | has returned               | its output is committed, and the task moves on   |
- * | `StepFailed`   | has thrown or timed out    | another attempt, if the retry limit allows one   |
- * | `StepWaits`    | has nothing to do for now  | it is suspended, and runs again after the wait   |
- * | `StepLost`     | was stopped, without fault | it runs again, within the same attempt           |
+ * | command        | the step's code            | what follows                                   |
+ * | -------------- | -------------------------- | ---------------------------------------------- |
+ * | `StepFinished` | has returned               | its output is committed, and the task moves on |
+ * | `StepFailed`   | has thrown or timed out    | another attempt, if the retry limit allows one |
+ * | `StepWaits`    | has nothing to do for now  | it is suspended, and runs again after the wait |
+ * | `StepLost`     | was stopped, without fault | it runs again, within the same attempt         |
  */
 import { z } from "zod";
 import { droppedSchema, rewrittenSchema } from "../conversation/message-check.ts";
@@ -45,8 +45,8 @@ export const assignSteps = z.object({
   assign: list(pickSchema, limits.ASSIGNMENTS_MAX, 1),
 });
 /**
- * Assigns steps that no other command could assign, for example because no worker had room. Proposed
- * by the leader.
+ * Assigns steps that no other command could assign, for example because no worker had room.
+ * Proposed by the leader.
  */
 export interface Assign extends Shape<typeof assignSteps> {}
 
@@ -54,15 +54,15 @@ export const stepFinished = z.object({
   type: z.literal("StepFinished"),
   ...runningStep,
   /**
-   * The step's output, or a reference if it is too large for the log. A majority of the coordinators
-   * has the referenced text on disk before this command is proposed.
+   * The step's output, or a reference if it is too large for the log. A majority of the
+   * coordinators has the referenced text on disk before this command is proposed.
    */
   output: z.union([inlineText, bodyRefSchema]),
   /** The facts (named values of the conversation) that the step has changed. */
   facts: factsDeltaSchema,
   /**
-   * An int8 embedding of the step's result, whose real values are value × scale / 127. Only the rules
-   * of feature levels 0 and 1 read it, and their stored logs contain it.
+   * An int8 embedding of the step's result, whose real values are value × scale / 127. Only the
+   * rules of feature levels 0 and 1 read it, and their stored logs contain it.
    */
   evidence: optional(
     z.object({ vector: vectorOf(CONTEXT_DIM), scale: z.number().min(0).max(1e6) }),
@@ -86,7 +86,9 @@ export const stepFinished = z.object({
    * model's tool loop. `summary`: it only summarized the history, and does not count as a round.
    */
   goesOn: optional(z.enum(["round", "summary"])),
-  /** A guardrail has blocked the input or the output, and ended the task. `output` tells the user. */
+  /**
+   * A guardrail has blocked the input or the output, and ended the task. `output` tells the user.
+   */
   refusal: optional(z.enum(REFUSALS)),
   /** After the input guardrails: the messages of the request's history that they have blocked. */
   dropped: optional(droppedSchema),
@@ -120,8 +122,8 @@ export const stepFailed = z.object({
   /** The log time before which the next attempt does not start. Set by the leader. */
   retryAt: whole,
   /**
-   * The numbers of the effects whose error or result ended this attempt. The next attempt makes these
-   * calls again, instead of replaying their outcomes.
+   * The numbers of the effects whose error or result ended this attempt. The next attempt makes
+   * these calls again, instead of replaying their outcomes.
    */
   again: optional(list(place, limits.EFFECTS_SENT_MAX)),
   /** The error's stack trace. */

@@ -54,8 +54,8 @@ export const taskOrder = z.object({
   /** How often the task may be handed off from one agent to the next. */
   maxTransitions: whole.max(limits.MAX_TRANSITIONS_MAX),
   /**
-   * The limit for the cost of the task's committed steps, in US dollars at the prices that the agents
-   * declare. Unlimited if absent.
+   * The limit for the cost of the task's committed steps, in US dollars at the prices that the
+   * agents declare. Unlimited if absent.
    */
   budgetUsd: optional(costUsd),
   /** The agent of the first step. If absent, the router chooses. */
@@ -154,5 +154,7 @@ export const retryTask = z.object({
   who,
   assign,
 });
-/** Continues a failed task from its last step. The recorded effects of that step are not repeated. */
+/**
+ * Continues a failed task from its last step. The recorded effects of that step are not repeated.
+ */
 export interface RetryTask extends Shape<typeof retryTask> {}

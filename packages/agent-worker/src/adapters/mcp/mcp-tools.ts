@@ -19,9 +19,9 @@ import { type McpConnection, sendControl } from "./mcp-connection.ts";
 import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
 import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
+import { identifyServer } from "./server-identity.ts";
 import { ServerToken } from "./server-token.ts";
 import { holdForStep, identifyStep } from "./step-connection.ts";
-import { identifyServer } from "./server-identity.ts";
 import { StepSession } from "./step-session.ts";
 
 type Server = Exclude<McpServer, string>;

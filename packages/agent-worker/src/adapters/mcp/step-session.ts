@@ -1,10 +1,10 @@
 /**
  * One step's use of an MCP session that lasts for a whole conversation (`scope: "conversation"`).
  *
- * A server may keep state in a session, such as the open pages of a browser, and the model relies on
- * that state. The session can be lost between two steps, for example when the server restarts. The
- * model must then be told before it acts. So the cluster records the id of the session in which the
- * conversation has called tools, and each step compares that id with the one of its connection.
+ * A server may keep state in a session, such as the open pages of a browser, and the model relies
+ * on that state. The session can be lost between two steps, for example when the server restarts.
+ * The model must then be told before it acts. So the cluster records the id of the session in which
+ * the conversation has called tools, and each step compares that id with the one of its connection.
  *
  * | recorded session       | event                                  | result                     |
  * | ---------------------- | -------------------------------------- | -------------------------- |
@@ -60,8 +60,8 @@ export class StepSession {
   }
 
   /**
-   * Whether the server is a child process in which no tool has been called. It has no state then, so
-   * the conversation does not need a process of its own yet.
+   * Whether the server is a child process in which no tool has been called. It has no state then,
+   * so the conversation does not need a process of its own yet.
    */
   get isUnusedProcess(): boolean {
     return this.kind === "command" && this.pooled.hasCalledTool !== true;

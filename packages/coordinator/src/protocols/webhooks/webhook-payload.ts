@@ -1,10 +1,10 @@
 /**
- * Builds the JSON body of a webhook from a message of the outbox. The outbox stores only which event
- * of which task to report, so the body is put together from the state each time it is sent.
+ * Builds the JSON body of a webhook from a message of the outbox. The outbox stores only which
+ * event of which task to report, so the body is put together from the state each time it is sent.
  *
  * A webhook may be delivered long after its event. By then, a task that was waiting or had failed
- * may have continued. For those events the state keeps a snapshot of the task, so that the body shows
- * the task as it was at the event.
+ * may have continued. For those events the state keeps a snapshot of the task, so that the body
+ * shows the task as it was at the event.
  */
 import { isSleep, limits, spaceOf, type TaskView, type WaitingView } from "@triad/protocol";
 import type { Reads } from "../../api/reads/reads.ts";

@@ -15,8 +15,8 @@ import type { Clock, HistoryReader, Sha256 } from "../../ports.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import { OWN_ADDRESS } from "../../rules/state/records/outbox-records.ts";
 import { AddressQueue } from "./address-queue.ts";
-import { buildWebhookPayload, type PayloadReads } from "./webhook-payload.ts";
 import { keyOf, signedHeaders } from "./signature.ts";
+import { buildWebhookPayload, type PayloadReads } from "./webhook-payload.ts";
 
 export interface WebhookOptions {
   readonly urls: readonly string[];

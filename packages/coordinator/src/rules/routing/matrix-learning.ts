@@ -1,11 +1,11 @@
 /**
  * Updates a row of the capability matrix (matrix-row.ts) after an attempt or a rating. The plain
- * moving means of statistics.ts remember about 200 steps, and treat all results alike. This file adds
- * two rules to them:
+ * moving means of statistics.ts remember about 200 steps, and treat all results alike. This file
+ * adds two rules to them:
  *
- * - Reset after a sudden change. A mean would need dozens of steps to show that an agent has broken.
- *   So it starts again if the latest results are all far on one side of it, for example after four
- *   failures in a row. The drifts in the row's `trend` measure that.
+ * - Reset after a sudden change. A mean would need dozens of steps to show that an agent has
+ *   broken. So it starts again if the latest results are all far on one side of it, for example
+ *   after four failures in a row. The drifts in the row's `trend` measure that.
  * - Limit each customer's influence. One customer whose tasks all fail must not take an agent away
  *   from the others. So the harm that their results do to a mean is limited (influence.ts), where
  *   harm is how much worse a result is than the mean.
@@ -53,8 +53,8 @@ const DRIFT_MAX = 0.35;
 const NOISY_DRIFT_MAX = 0.65;
 
 /**
- * How much more harm one customer may do than all others together: three failures or bad ratings, or
- * the time or cost of three more steps. That is too little to cause a reset.
+ * How much more harm one customer may do than all others together: three failures or bad ratings,
+ * or the time or cost of three more steps. That is too little to cause a reset.
  */
 const ALLOWANCE_MAX = 3;
 /** A customer may add one failure or bad rating for each so many results in the mean. */
@@ -166,8 +166,8 @@ function limitAmount(
 }
 
 /**
- * Updates the drift of the success rate, and resets the rate if the drift is too large. A reset sets
- * the rate's weight to 0, so that the outcome which the caller adds next becomes the new rate.
+ * Updates the drift of the success rate, and resets the rate if the drift is too large. A reset
+ * sets the rate's weight to 0, so that the outcome which the caller adds next becomes the new rate.
  * @param outcome 1 for a success, 0 for a failure
  */
 function updateSuccessDrift(row: RowWithTrend, outcome: 0 | 1): RowWithTrend {

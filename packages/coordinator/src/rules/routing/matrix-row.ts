@@ -2,8 +2,8 @@
  * A row of the capability matrix: what the router knows about one agent at one skill. It has moving
  * means of the success rate (`done`), the quality, the latency and the cost (statistics.ts).
  *
- * This file defines the stored row, and how the router reads it for one customer, which is a user or
- * a tenant. matrix-learning.ts updates the row, and explains why it has `trend` and `outliers`.
+ * This file defines the stored row, and how the router reads it for one customer, which is a user
+ * or a tenant. matrix-learning.ts updates the row, and explains why it has `trend` and `outliers`.
  */
 import type { SkillStatistics } from "@triad/protocol";
 import { DAY_MS } from "../variants/evidence.ts";
@@ -35,13 +35,15 @@ export interface Trend {
 /** Rows lack both fields in teams without `followsMatrix`, and if stored before feature level 7. */
 export interface MatrixRow extends SkillStatistics {
   readonly trend?: Trend;
-  /** For each measure, the customer whose results have worsened it more than those of all others. */
+  /**
+   * For each measure, the customer whose results have worsened it more than those of all others.
+   */
   readonly outliers?: { readonly [Name in Measure]?: Outlier };
 }
 
 /**
- * The customer of tasks that have neither a user nor a tenant. Such tasks may come from many people,
- * so their influence on a row is not limited.
+ * The customer of tasks that have neither a user nor a tenant. Such tasks may come from many
+ * people, so their influence on a row is not limited.
  */
 export const ANONYMOUS = 0;
 
@@ -64,9 +66,9 @@ export function mayHaveRecovered({ trend }: MatrixRow, customer: number): boolea
 }
 
 /**
- * Returns the row as it applies to this customer's next task. Failures and slow steps that were kept
- * out of the shared means still lower the success rate for the customer who had them. So a nightly
- * batch moves away from an agent that breaks while nobody else is there to confirm it.
+ * Returns the row as it applies to this customer's next task. Failures and slow steps that were
+ * kept out of the shared means still lower the success rate for the customer who had them. So a
+ * nightly batch moves away from an agent that breaks while nobody else is there to confirm it.
  */
 export function adaptToCustomer(row: MatrixRow, customer: number): MatrixRow {
   let limitedResults = 0;

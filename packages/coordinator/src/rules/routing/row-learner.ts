@@ -1,7 +1,7 @@
 /** Chooses the rules by which a team's capability matrix learns. The experiments use this too. */
 import { getDefaults, type TeamManifest } from "@triad/protocol";
-import { ANONYMOUS, type MatrixRow } from "./matrix-row.ts";
 import { learnAttempt, learnRating } from "./matrix-learning.ts";
+import { ANONYMOUS, type MatrixRow } from "./matrix-row.ts";
 import { observeCommitted, observeFailed, observeQuality, type StepMeasure } from "./statistics.ts";
 
 /** `share` in (0, 1] is the skill's part of the task. */

@@ -19,7 +19,7 @@ import { READ_FILE } from "../../../models/file-reader.ts";
 import { FILE_TOKENS } from "../../../models/output-size.ts";
 import type { ReducedFiles } from "../../../models/reductions.ts";
 import { BYTES_PER_TOKEN, type ShownFiles, TEXT_BYTES_MAX } from "../../../models/shown-files.ts";
-import { createTextPart, type Part, type FileMention } from "./file-mentions.ts";
+import { createTextPart, type FileMention, type Part } from "./file-mentions.ts";
 
 /** A file of which the model gets more than a note. */
 export interface SentFile extends FileMention {
@@ -134,7 +134,11 @@ async function unlessGone<T>(
 
 const GONE = "it is no longer stored";
 
-async function loadReading(file: FileView, reduced: ReducedFiles, files: ShownFiles): Promise<Reading> {
+async function loadReading(
+  file: FileView,
+  reduced: ReducedFiles,
+  files: ShownFiles,
+): Promise<Reading> {
   const level = reduced.get(file.id);
   if (level === "none") return none(CANT_READ);
   const reading =

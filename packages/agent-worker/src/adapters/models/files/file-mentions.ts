@@ -42,7 +42,8 @@ function findResultFiles({ role, content }: Message): readonly FileView[] {
 export function locateFiles(prompt: LanguageModelV4Prompt): PromptFiles {
   const mentions: FileMention[] = [];
   const pieces = prompt.map((message, i): readonly (Part | FileMention)[] | undefined => {
-    const mention = (file: FileView): FileMention => mentions[mentions.push({ file, message: i }) - 1] as FileMention;
+    const mention = (file: FileView): FileMention =>
+      mentions[mentions.push({ file, message: i }) - 1] as FileMention;
     const before = mentions.length;
     const all: readonly Piece[] =
       message.role === "user"

@@ -3,8 +3,8 @@
  * names its files, in user messages and tool results. The middleware inserts each file's content
  * after its name, in the form that file-forms.ts chooses.
  *
- * If the provider rejects the request, the middleware suggests which files to leave out, so that one
- * unreadable file neither ends a chat nor hides the other files. It never retries by itself. It
+ * If the provider rejects the request, the middleware suggests which files to leave out, so that
+ * one unreadable file neither ends a chat nor hides the other files. It never retries by itself. It
  * writes its suggestions into the `AdapterTry` of the request, and the retry policy may send the
  * request again with one of them as the `reduction` (models/request-forms.ts).
  */

@@ -1,7 +1,7 @@
 /**
  * Remembers which files a model has accepted and rejected in a conversation. Every request sends
- * the conversation's files again. Without this memory, each one would be rejected for the same file,
- * and would have to search for it anew.
+ * the conversation's files again. Without this memory, each one would be rejected for the same
+ * file, and would have to search for it anew.
  *
  * The memory belongs to this thread and is not recorded. Losing it only costs further requests.
  */

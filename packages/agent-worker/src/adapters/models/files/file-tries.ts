@@ -19,7 +19,10 @@ const without = (files: readonly SentFile[]): ReducedFiles =>
  * @param suspects the files that may be the only cause. A file that the model has taken before is
  *   none
  */
-export function listFileReductions(sent: readonly SentFile[], suspects: readonly SentFile[]): readonly ReducedFiles[] {
+export function listFileReductions(
+  sent: readonly SentFile[],
+  suspects: readonly SentFile[],
+): readonly ReducedFiles[] {
   const isText = ({ form }: SentFile): boolean => form === "text";
   const binary = sortBySize(sent.filter((one) => !isText(one)));
   const likely = binary.filter((one) => suspects.includes(one)).slice(0, limits.FILES_MAX);
