@@ -24,6 +24,7 @@ import { type EventRange, HiddenEvents, readMarker } from "@triad/protocol/inter
 import { countTokens, PinnedCache } from "../core/index.ts";
 import { countMessageTokens, FILE_TOKENS } from "../models/output-size.ts";
 import { estimateFileTokens } from "../models/shown-files.ts";
+import type { EventPages } from "../workspace/sent-files.ts";
 
 /** An event with its messages, and with its whole text. A round has no text. */
 export interface Entry
@@ -47,14 +48,7 @@ export interface History {
   readonly hiddenFrom?: number;
 }
 
-export interface EventSource {
-  /** At least one event before `before`, up to it. The last one has the id `next`. */
-  readBefore(
-    conversation: string,
-    before: number,
-    next: string,
-    most: number,
-  ): Promise<readonly TranscriptEvent[]>;
+export interface EventSource extends EventPages {
   readBody(body: StoredBody): Promise<string>;
 }
 

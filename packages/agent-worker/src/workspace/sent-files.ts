@@ -14,6 +14,7 @@ interface Known {
 }
 
 export interface EventPages {
+  /** At least one event before `before`, up to it. The last one has the id `next`. */
   readBefore(
     conversation: string,
     before: number,

@@ -13,7 +13,7 @@ import { checkState } from "../log/disk/state-check.ts";
 import { stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint, readRecord, StateStore } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
-import type { ConfState } from "../raft/types.ts";
+import { type ConfState, createConfState } from "../raft/types.ts";
 import { keys } from "../rules/state/records/keys.ts";
 import { countOverdueChats } from "../rules/state/retention/overdue.ts";
 import { takeCheckpoint } from "../rules/state/store/checkpoint.ts";
@@ -61,13 +61,7 @@ export async function restoreMembers({
     await withFile(`${other}/data.mdb`, "r+", (copy) => copy.sync());
   }
   const voters = members.map(({ raftId }) => raftId).sort((a, b) => a - b);
-  const confState = {
-    voters,
-    learners: [],
-    votersOutgoing: [],
-    learnersNext: [],
-    autoLeave: false,
-  };
+  const confState = createConfState(voters);
   for (const { folder, node, raftId } of members) {
     await beginLog(
       folder,

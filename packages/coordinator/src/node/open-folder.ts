@@ -9,6 +9,7 @@ import { checkState } from "../log/disk/state-check.ts";
 import { nextStateFolder, stateFolder } from "../log/disk/state-folder.ts";
 import { readCheckpoint } from "../log/disk/state-store.ts";
 import { NodeDisk } from "../log/disk/wal/wal-disk-node.ts";
+import { createConfState } from "../raft/types.ts";
 import { heldTooLow } from "../rules/released/older-levels.ts";
 import { endJoining } from "./joining.ts";
 import type { NodeClock } from "./node-clock.ts";
@@ -56,13 +57,7 @@ export function openFolder(
   const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort(
     (a, b) => a - b,
   );
-  const confState = {
-    voters,
-    learners: [],
-    votersOutgoing: [],
-    learnersNext: [],
-    autoLeave: false,
-  };
+  const confState = createConfState(voters);
   const opened = openDataDir({
     disk: new NodeDisk({ mayBlock: options.mayBlock === true }),
     folder: options.dataDir,

@@ -77,6 +77,11 @@ export interface ConfState {
   readonly autoLeave: boolean;
 }
 
+/** The configuration of a new cluster: only voters, and no change of members under way. */
+export function createConfState(voters: readonly number[]): ConfState {
+  return { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+}
+
 export interface Snapshot {
   readonly index: number;
   readonly term: number;

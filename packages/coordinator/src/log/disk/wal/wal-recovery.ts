@@ -37,6 +37,15 @@ export interface LogEnd {
   readonly batchOffset: number;
 }
 
+export const END_OF_EMPTY_LOG: LogEnd = {
+  segment: SEGMENT_NUMBER_FIRST,
+  offset: 0,
+  seq: 0,
+  crc: 0,
+  batch: 0,
+  batchOffset: 0,
+};
+
 export interface RecoveredLog {
   readonly segments: readonly number[];
   /** Files before this number may be removed, because the log says that it was cut there. */
@@ -88,14 +97,7 @@ function readSegment(disk: Disk, path: string, spare?: Uint8Array): Uint8Array {
 class Recovery {
   readonly #folder: string;
   readonly #visit: RecordVisitor;
-  end: LogEnd = {
-    segment: SEGMENT_NUMBER_FIRST,
-    offset: 0,
-    seq: 0,
-    crc: 0,
-    batch: 0,
-    batchOffset: 0,
-  };
+  end: LogEnd = END_OF_EMPTY_LOG;
   firstKept: number = SEGMENT_NUMBER_FIRST;
   /** The log was cut, so the number of its first batch is unknown. */
   #anyBatch = false;

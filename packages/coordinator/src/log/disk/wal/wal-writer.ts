@@ -20,8 +20,8 @@ import {
   voteToPayload,
   type WalRecord,
 } from "./wal-record.ts";
-import type { LogEnd } from "./wal-recovery.ts";
-import { SEGMENT_NUMBER_FIRST, SPARE_NAME, segmentHeader, segmentName } from "./wal-segment.ts";
+import { END_OF_EMPTY_LOG, type LogEnd } from "./wal-recovery.ts";
+import { SPARE_NAME, segmentHeader, segmentName } from "./wal-segment.ts";
 
 /**
  * Zeros are written and flushed in steps of this size. Preparing a segment then blocks neither the
@@ -103,14 +103,7 @@ export class SegmentWriter {
     segmentBytes: number,
     places: PlaceListener,
   ): SegmentWriter {
-    const end: LogEnd = {
-      segment: SEGMENT_NUMBER_FIRST,
-      offset: 0,
-      seq: 0,
-      crc: 0,
-      batch: 0,
-      batchOffset: 0,
-    };
+    const end: LogEnd = END_OF_EMPTY_LOG;
     const file = createZeroed(disk, `${folder}/${segmentName(end.segment)}`, segmentBytes);
     disk.syncFolder(folder);
     return new SegmentWriter(disk, folder, segmentBytes, places, file, end);
