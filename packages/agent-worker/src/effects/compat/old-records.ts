@@ -17,8 +17,8 @@ export function isUnmarkedFailure(record: RecordedEffect, attempt: number): bool
 }
 
 /**
- * Records from before feature level 3 have no `doubt`. So the recorded error is classified again, to
- * see whether the call may have happened.
+ * Records from before feature level 3 have no `doubt`. So the recorded error is classified again,
+ * to see whether the call may have happened.
  */
 export function hasUnmarkedUnknownOutcome(call: EffectCall, error: TaskError): boolean {
   return isOutcomeUnknown(call, recordToError(error));

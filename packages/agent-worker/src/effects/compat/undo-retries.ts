@@ -1,7 +1,7 @@
 /**
  * The retries of an undo before `defaults: "0.9"`. They happen inside a single run of the undo's
- * effect, so the log sees only the last one. With newer defaults, the journal makes and records each
- * try itself (retry/call-retries.ts).
+ * effect, so the log sees only the last one. With newer defaults, the journal makes and records
+ * each try itself (retry/call-retries.ts).
  */
 import type { Defaults } from "@triad/protocol";
 import { isNonRetryable } from "../../authoring/non-retryable-error.ts";

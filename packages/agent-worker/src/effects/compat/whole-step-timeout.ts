@@ -1,6 +1,6 @@
 /**
- * The timeouts of calls before `defaults: "0.8"`. The agent's `timeoutMs` limits the whole step, and
- * a call has a timer only if it has its own `timeoutMs`. When the step's time is over,
+ * The timeouts of calls before `defaults: "0.8"`. The agent's `timeoutMs` limits the whole step,
+ * and a call has a timer only if it has its own `timeoutMs`. When the step's time is over,
  * steps/step-deadline.ts cuts off the tools that still run.
  */
 import {

@@ -76,8 +76,8 @@ import { journalOfRunningCall } from "./running-call.ts";
 import { StepStart } from "./step-start.ts";
 
 /**
- * A step with this many effects stays in memory during a sleep. A loop would otherwise replay them all
- * each time.
+ * A step with this many effects stays in memory during a sleep. A loop would otherwise replay them
+ * all each time.
  */
 const LONG_STEP_EFFECTS = 64;
 
@@ -607,7 +607,9 @@ export class EffectJournal implements StepJournal {
     return effects.filter((n) => this.results.errorKinds.get(n) !== "final");
   }
 
-  /** Explains why one of these failed effects got no default retries, if a request was the reason. */
+  /**
+   * Explains why one of these failed effects got no default retries, if a request was the reason.
+   */
   explainMissingRetries(effects: readonly number[]): string | undefined {
     const [reason] = effects.flatMap((n) => this.maker.missingRetries.get(n) ?? []);
     return reason && ` (${reason})`;

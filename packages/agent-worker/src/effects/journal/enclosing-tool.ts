@@ -26,7 +26,9 @@ export interface EnclosingTool {
 
 export const enclosingTool: StepStorage<EnclosingTool> = new StepStorage();
 
-/** The tools that Triad has made for skills in `calls`. An author's tool may have such a name too. */
+/**
+ * The tools that Triad has made for skills in `calls`. An author's tool may have such a name too.
+ */
 export const skillTools: WeakSet<object> = new WeakSet();
 
 /**

@@ -85,7 +85,8 @@ export class InputNotes {
   flush(): void {
     const { pending, start } = this;
     this.pending = undefined;
-    // Below level 9 the note counts towards the limit, and must not fail a step that has reached it.
+    // Below level 9 the note counts towards the limit, and must not fail a step that has reached
+    // it.
     const hasRoom = start.hasLevel9 || start.lastRecordedNumber + 1 < limits.EFFECTS_MAX;
     if (pending === undefined || !hasRoom) return;
 

@@ -56,7 +56,9 @@ export class OpenWaits {
     return never();
   }
 
-  /** Returns the cluster's record, or undefined if `timer` has ended the sleep in a running step. */
+  /**
+   * Returns the cluster's record, or undefined if `timer` has ended the sleep in a running step.
+   */
   awaitSleep(n: number, timer: Promise<unknown>): Promise<JournalEntry | undefined> {
     void timer.then(() => (this.isSuspended ? this.overdue.push(n) : this.endSleep(n)));
     void this.suspendWhenIdle("question");

@@ -1,6 +1,7 @@
 /**
  * How one try of a call has ended. The outcome decides whether the call may be repeated, whether a
- * person must be asked first, and what the log records. A wrong state here can make a payment twice.
+ * person must be asked first, and what the log records. A wrong state here can make a payment
+ * twice.
  */
 import type { EffectDone } from "@triad/protocol";
 import type { ErrorKind, KeyNote, KeyUse } from "@triad/protocol/internal";
@@ -22,8 +23,8 @@ import type { RetryAssessment } from "../retry/transient-errors.ts";
  * - To another try, if it has its own `retry` and `isRepeatable` is set.
  * - Otherwise the error is recorded as final, and no later attempt repeats the call.
  *
- * `unproven`: an at-most-once call has thrown. No request was left unanswered, but there is no proof
- * either. For example, the code may have written to a database before it threw.
+ * `unproven`: an at-most-once call has thrown. No request was left unanswered, but there is no
+ * proof either. For example, the code may have written to a database before it threw.
  * - To another try, if it has its own `retry` and `isRepeatable` is set.
  * - With `onDoubt: "ask"`, an operator is asked before the step gets the error.
  * - Otherwise the step gets the error, and a person must agree before the call is repeated.
@@ -61,8 +62,8 @@ export type FailureState =
   | {
       readonly state: "rejected" | "unproven";
       /**
-       * No write of this try has taken effect as far as Triad can see, so the call's own `retry` may
-       * repeat it. With that option, the author states that the call does nothing else.
+       * No write of this try has taken effect as far as Triad can see, so the call's own `retry`
+       * may repeat it. With that option, the author states that the call does nothing else.
        */
       readonly isRepeatable: boolean;
     }
@@ -139,7 +140,9 @@ export const lacksProof = (failure: FailureState): boolean =>
 export const isProvenRepeatable = (failure: FailureState): boolean =>
   (failure.state === "rejected" || failure.state === "unproven") && failure.isRepeatable;
 
-/** Whether another attempt of the step must not repeat the call. The log stores this as `isSpent`. */
+/**
+ * Whether another attempt of the step must not repeat the call. The log stores this as `isSpent`.
+ */
 export const allowsNoAttempt = ({ ifUncaught }: CallFailure): boolean =>
   ifUncaught === "final" || ifUncaught === "exhausted";
 

@@ -218,8 +218,8 @@ function followHttp2(begin: Begin): void {
 }
 
 /**
- * `refresh` refers to the request, so it is removed at the close. A long call would otherwise keep all
- * its requests in memory.
+ * `refresh` refers to the request, so it is removed at the close. A long call would otherwise keep
+ * all its requests in memory.
  */
 function refreshUntilClose(
   exchange: Exchange,

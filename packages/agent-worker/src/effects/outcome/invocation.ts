@@ -169,7 +169,8 @@ function classifyFailure(
   const ordinary: FailureState =
     shownBy === undefined ? { state: "failed" } : { state: "unknown", shownBy, proof: "notNeeded" };
   const hasToBeProven = isAtMostOnce(call) && !isUnsent && !isDuplicate;
-  // An ordinary error, such as a 409 for a key in use, would hide that an earlier try may have worked.
+  // An ordinary error, such as a 409 for a key in use, would hide that an earlier try may have
+  // worked.
   const needsPrefix = shownBy === "requests" || (followsUnknownTry && shownBy === undefined);
   return {
     ...(hasToBeProven ? classifyAtMostOnce(ended, evidence) : ordinary),

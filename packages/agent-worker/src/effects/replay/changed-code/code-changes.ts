@@ -201,8 +201,8 @@ export class CodeChanges {
   }
 
   /**
-   * Stops the step if a question differs in each replay. The matcher would otherwise give it an answer
-   * to another text (rule 5 of the matcher).
+   * Stops the step if a question differs in each replay. The matcher would otherwise give it an
+   * answer to another text (rule 5 of the matcher).
    */
   private checkQuestion(current: CurrentCall, recorded: RecordedEffect): void {
     const { call, input } = current;

@@ -10,7 +10,8 @@
 const READ_MS = 5_000;
 const KEPT = 256;
 /**
- * Shorter texts, such as the day of the month, are too common to be recognized. Names of weekdays are kept.
+ * Shorter texts, such as the day of the month, are too common to be recognized. Names of weekdays
+ * are kept.
  */
 const LENGTH_MIN = 6;
 const NAME = /^\p{L}{3,}$/u;
