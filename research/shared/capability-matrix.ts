@@ -8,12 +8,12 @@ import {
   type RoutingCandidate,
   route,
 } from "../../packages/coordinator/src/rules/routing/router.ts";
-import { getRouterSettings } from "../../packages/coordinator/src/rules/routing/router-settings.ts";
-import { getRowLearner } from "../../packages/coordinator/src/rules/routing/row-learner.ts";
+import { createRowLearner } from "../../packages/coordinator/src/rules/routing/row-learner.ts";
 import {
   createStatistics,
   type StepMeasure,
 } from "../../packages/coordinator/src/rules/routing/statistics.ts";
+import { getRouterSettings } from "../../packages/coordinator/src/rules/state/learning/team-routing.ts";
 
 const TEAM = { defaults: NEWEST_DEFAULTS } as const;
 const SETTINGS = getRouterSettings(TEAM);
@@ -68,7 +68,7 @@ export class CapabilityMatrix {
   }
 
   learn(agent: number, skill: string, { measure, rating }: Attempt, customer = 0): void {
-    const learner = getRowLearner(TEAM, ++this.#attempts, customer);
+    const learner = createRowLearner(++this.#attempts, customer);
     const before = this.#rows[agent]![skill]!;
     const tried = measure
       ? learner.observeCommitted(before, 1, measure)

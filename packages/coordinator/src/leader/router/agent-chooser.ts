@@ -24,12 +24,13 @@ import {
   routeEnsemble,
   routeNamed,
 } from "../../rules/routing/router.ts";
-import { getRouterSettings, type RouterSettings } from "../../rules/routing/router-settings.ts";
+import type { RouterSettings } from "../../rules/routing/router-settings.ts";
 import type { MatchResult, RoutedText } from "../../rules/routing/text-match.ts";
 import { getAsker, listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { hashCustomer } from "../../rules/state/learning/customer-hash.ts";
 import { findFixedAgent, isForAnybody } from "../../rules/state/learning/first-agent.ts";
 import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
+import { getRouterSettings } from "../../rules/state/learning/team-routing.ts";
 import type {
   ConversationRecord,
   Member,

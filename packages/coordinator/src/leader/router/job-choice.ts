@@ -8,7 +8,6 @@
  * agent with another job.
  */
 
-import { getDefaults } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
 import { drawWithinGuessedJob } from "../../rules/released/routing/guessed-job.ts";
 import {
@@ -17,9 +16,9 @@ import {
   type RoutingRequest,
   route,
 } from "../../rules/routing/router.ts";
-import { getRouterSettings } from "../../rules/routing/router-settings.ts";
 import { listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { listSameJob } from "../../rules/state/learning/jobs.ts";
+import { getRouterSettings, getTeamRoutingRules } from "../../rules/state/learning/team-routing.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ModelLoad } from "../model-limits/model-places.ts";
 import { LOOKED_AT_MAX } from "./shortlist.ts";
@@ -44,11 +43,13 @@ export function chooseWithinJob(
   candidates: readonly RoutingCandidate[],
   { models, buildCandidates }: JobPorts,
 ): RoutedAgent {
-  if (!getDefaults(tx.team()).followsMatrix)
+  const { choosesWithinJobBy } = getTeamRoutingRules(tx);
+  if (candidates.length < 2 || choosesWithinJobBy === "nothing") return routed;
+  if (choosesWithinJobBy === "recentAttempts")
     return drawWithinGuessedJob(tx, routed, request, candidates, (one) =>
       addModelLoad(tx, one, models),
     );
-  if (candidates.length < 2) return routed;
+
   if (listRequiredSkills(request.requires ?? {}).length > 0) {
     const chosen = chooseByMatrix(tx, request, candidates, models);
     return chosen ? { ...chosen, decision: { ...routed.decision, ...chosen.decision } } : routed;

@@ -1,8 +1,7 @@
-/** Chooses the rules by which a team's capability matrix learns. The experiments use this too. */
-import { getDefaults, type TeamManifest } from "@triad/protocol";
+/** Adds the outcome of a step, or a rating, to a row of the capability matrix. */
 import { learnAttempt, learnRating } from "./matrix-learning.ts";
 import { ANONYMOUS, type MatrixRow } from "./matrix-row.ts";
-import { observeCommitted, observeFailed, observeQuality, type StepMeasure } from "./statistics.ts";
+import type { StepMeasure } from "./statistics.ts";
 
 /** `share` in (0, 1] is the skill's part of the task. */
 export interface RowLearner {
@@ -11,12 +10,8 @@ export interface RowLearner {
   readonly observeQuality: (row: MatrixRow, share: number, quality: number) => MatrixRow;
 }
 
-export function getRowLearner(
-  team: Pick<TeamManifest, "defaults"> | undefined,
-  at: number,
-  customer: number = ANONYMOUS,
-): RowLearner {
-  if (!getDefaults(team).followsMatrix) return { observeCommitted, observeFailed, observeQuality };
+/** @param customer the hash of the tenant or user whose step or rating it is */
+export function createRowLearner(at: number, customer: number = ANONYMOUS): RowLearner {
   return {
     observeCommitted: (row, share, measure) => learnAttempt(row, { at, customer, share }, measure),
     observeFailed: (row, share) => learnAttempt(row, { at, customer, share }),

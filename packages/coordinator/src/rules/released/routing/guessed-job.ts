@@ -2,7 +2,6 @@
  * Only for teams with `defaults: "0.7"`. Their agents have the same job if their texts are equal,
  * with or without a skill. This finds such agents among the candidates, and same-job.ts draws one.
  */
-import { getDefaults } from "@triad/protocol";
 import { declaresJob, guessSharedJobs } from "@triad/protocol/internal";
 import type { RoutedAgent, RoutingCandidate, RoutingRequest } from "../../routing/router.ts";
 import { listRequiredSkills } from "../../state/learning/candidates.ts";
@@ -25,7 +24,6 @@ export function drawWithinGuessedJob(
   candidates: readonly RoutingCandidate[],
   addModelLoad: (candidate: RoutingCandidate) => RoutingCandidate | undefined,
 ): RoutedAgent {
-  if (candidates.length < 2 || !getDefaults(tx.team()).drawsAmongAgents) return routed;
   const skills = listRequiredSkills(request.requires ?? {});
   const allowed = candidates.filter(({ agent }) => request.exclude?.includes(agent) !== true);
   const sameJob =

@@ -3,10 +3,11 @@
  * This reads an agent's rows. One that declares no skills can have a single row for all its work,
  * so that it can be compared too.
  */
-import { getDefaults, type SkillStatistics } from "@triad/protocol";
+import type { SkillStatistics } from "@triad/protocol";
 import { createStatistics } from "../../routing/statistics.ts";
 import type { AgentRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { getTeamRoutingRules } from "./team-routing.ts";
 
 /**
  * The row of an agent without skills. No request can require it, and `failover` does not count it
@@ -24,4 +25,4 @@ export function readMatrixRows(
 }
 
 export const hasOwnJob = (tx: StateReader, skills: AgentRecord["skills"]): boolean =>
-  Object.keys(skills).length === 0 && getDefaults(tx.team()).drawsAmongAgents;
+  Object.keys(skills).length === 0 && getTeamRoutingRules(tx).measuresAgentsWithoutSkills;

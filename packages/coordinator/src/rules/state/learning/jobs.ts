@@ -2,19 +2,17 @@
  * A job is a declared skill, in teams with `jobsAreSkills`. This finds the agents that can take each
  * other's steps. The leader then chooses among them, by the capability matrix and the load.
  */
-import { type AgentManifest, ROUTING_AGENT, withoutTexts } from "@triad/protocol";
+import { type AgentManifest, ROUTING_AGENT } from "@triad/protocol";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
 import { getSkillIndex } from "../store/skill-index.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { getTaskDefaults } from "../store/task-defaults.ts";
 import { chooseVersion, readAgentManifest } from "../store/version-choice.ts";
 import { listCapableAgents, listRequiredSkills } from "./candidates.ts";
-
-/** A waiting step stores the names of so many agents that could take it. */
-const ALTERNATIVES_MAX = 32;
+import { ALTERNATIVES_MAX } from "./replacements.ts";
+import { getTaskRoutingRules } from "./team-routing.ts";
 
 const hasJobs = (tx: StateReader, task: TaskRecord | undefined): boolean =>
-  getTaskDefaults(tx, task).jobsAreSkills;
+  getTaskRoutingRules(tx, task).jobsAreSkills;
 
 /** The agents that share this one's routed texts, and itself first. */
 export function listSameJob(tx: StateReader, name: string, most: number): readonly string[] {
@@ -41,30 +39,6 @@ export function listHandoffAlternatives(
   const agents = listSameJob(tx, to, ALTERNATIVES_MAX).filter((name) => name !== from);
   const skills = Object.keys(tx.agent(to)?.manifest.capabilities ?? {}).sort();
   return agents.length > 1 ? { agents, skills } : undefined;
-}
-
-/** The agents with the step's skills, or else with all skills of the one that has failed. */
-export function listReplacements(
-  tx: StateReader,
-  step: OpenStep,
-  failed: AgentManifest,
-  tried: readonly string[],
-): Member["alternatives"] {
-  const required = listRequiredSkills(step.requires ?? {}).toSorted();
-  const skills = required.length > 0 ? required : Object.keys(failed.capabilities).sort();
-  if (skills.length === 0) return undefined;
-  // A failure must not give a user an agent that his message could not have reached.
-  const asker = failed.internal === true || step.askedBy !== undefined ? "agent" : "user";
-  const closed = new Set(required.length > 0 ? [] : listAgentsWithoutTexts(tx));
-  const agents = listCapableAgents(tx, skills, asker)
-    .filter((name) => name !== step.askedBy && !tried.includes(name) && !closed.has(name))
-    .slice(0, ALTERNATIVES_MAX);
-  return { agents, skills };
-}
-
-export function listAgentsWithoutTexts(tx: StateReader): readonly string[] {
-  const team = (tx.team()?.agents ?? []).flatMap((name) => tx.agent(name)?.manifest ?? []);
-  return withoutTexts(team).map(({ name }) => name);
 }
 
 /** Whether `handoffs` of an agent names the other one, or a skill of it. */

@@ -9,32 +9,21 @@
  */
 
 import {
-  getDefaults,
   limits,
   type NegotiationTerms,
   type Requirements,
   type SkillStatistics,
 } from "@triad/protocol";
-import { hashJob } from "../../released/routing/job-hash.ts";
-import { addAttempt, type RecentAttempt } from "../../released/routing/recent-attempts.ts";
-import { getRowLearner, type RowLearner } from "../../routing/row-learner.ts";
-import {
-  observeQuality,
-  PRIOR_WEIGHT,
-  type StepMeasure,
-  toSkillShares,
-} from "../../routing/statistics.ts";
-import { CUSTOMER_MAX, DAY_MS, WINDOW } from "../../variants/evidence.ts";
+import type { RowLearner } from "../../routing/row-learner.ts";
+import { type StepMeasure, toSkillShares } from "../../routing/statistics.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord, TaskRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
 import type { Application } from "../store/application.ts";
 import { hasOwnJob, OWN_JOB, readMatrixRows } from "./capability-matrix.ts";
 import { hashCustomer } from "./customer-hash.ts";
+import { getTeamRoutingRules } from "./team-routing.ts";
 import { countOutcome } from "./work-counts.ts";
-
-/** After a pause of this length, the earlier ratings count half. */
-const RATINGS_FADE_MS = 7 * DAY_MS;
 
 function updateSkills(
   app: Application,
@@ -60,22 +49,19 @@ function updateSkills(
 }
 
 function getLearner({ tx, at }: Application, task: TaskRecord): RowLearner {
-  return getRowLearner(tx.team(), at, hashCustomer(task));
+  return getTeamRoutingRules(tx).createRowLearner(at, hashCustomer(task));
 }
 
 /** @param measure absent if the attempt has failed */
-function addRecentAttempt(
+function recordAttempt(
   { tx, at }: Application,
   task: TaskRecord,
   name: string,
   requires: Requirements,
   measure?: StepMeasure,
 ): Pick<AgentRecord, "attempts"> {
-  const { drawsAmongAgents, followsMatrix } = getDefaults(tx.team());
-  if (!drawsAmongAgents || followsMatrix) return {};
-  const about = [at, hashCustomer(task), hashJob(requires)] as const;
-  const attempt: RecentAttempt = measure ? [...about, measure.serviceMs, measure.costUsd] : about;
-  return { attempts: addAttempt(tx.agent(name)?.attempts ?? [], attempt) };
+  const attempt = { at, customer: hashCustomer(task), requires, measure };
+  return getTeamRoutingRules(tx).recordAttempt?.(tx.agent(name), attempt) ?? {};
 }
 
 /**
@@ -110,7 +96,7 @@ export function learnCommitted(
   updateSkills(app, name, requires, update, {
     steps,
     ...latest,
-    ...addRecentAttempt(app, task, name, requires, measure),
+    ...recordAttempt(app, task, name, requires, measure),
     ...addVersionFigures(app, name, version, figures),
   });
 }
@@ -128,15 +114,12 @@ export function learnFailed(
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
   updateSkills(app, name, requires, getLearner(app, task).observeFailed, {
     failures,
-    ...addRecentAttempt(app, task, name, requires),
+    ...recordAttempt(app, task, name, requires),
     ...addVersionFigures(app, name, version, { failures: 1 }),
   });
 }
 
-/**
- * Learns from a rating. With `drawsAmongAgents`, old ratings fade, and only a few of each customer
- * count per day.
- */
+/** Learns from a rating. The statistics count every rating, but the matrix may ignore it. */
 export function learnQuality(
   app: Application,
   task: TaskRecord,
@@ -148,34 +131,15 @@ export function learnQuality(
   if (task.isStaffTry) return;
   countOutcome(app, name, requires, toQualityFigures(quality));
   const versionFigures = addVersionFigures(app, name, version, toQualityFigures(quality));
-  if (!getDefaults(app.tx.team()).drawsAmongAgents) {
-    updateSkills(
-      app,
-      name,
-      requires,
-      (stats, share) => observeQuality(stats, share, quality),
-      versionFigures,
-    );
-    return;
-  }
-  const { raters = [] } = app.tx.agent(name) ?? {};
-  const customer = hashCustomer(task);
-  const ratingsOfLastDay = raters.filter(([by, at]) => by === customer && at > app.at - DAY_MS);
-  // The hash 0 stands for a task without a known customer, which has no limit.
-  if (customer !== 0 && ratingsOfLastDay.length >= CUSTOMER_MAX) {
-    updateSkills(app, name, requires, (stats) => stats, versionFigures);
-    return;
-  }
-  const [, lastAt = app.at] = raters.at(-1) ?? [];
-  const fading = RATINGS_FADE_MS / (RATINGS_FADE_MS + Math.max(0, app.at - lastAt));
-  const update = (stats: SkillStatistics, share: number): SkillStatistics => {
-    const qualityWeight = Math.max(PRIOR_WEIGHT, stats.qualityWeight * fading);
-    return getLearner(app, task).observeQuality({ ...stats, qualityWeight }, share, quality);
-  };
-  updateSkills(app, name, requires, update, {
-    ...versionFigures,
-    raters: [...raters.slice(1 - WINDOW), [customer, app.at]],
+  const accepted = getTeamRoutingRules(app.tx).acceptRating({
+    agent: app.tx.agent(name),
+    customer: hashCustomer(task),
+    at: app.at,
   });
+  const learner = getLearner(app, task);
+  const update = (stats: SkillStatistics, share: number): SkillStatistics =>
+    accepted ? learner.observeQuality(accepted.fadeEarlierRatings(stats), share, quality) : stats;
+  updateSkills(app, name, requires, update, { ...versionFigures, ...accepted?.agentFields });
 }
 
 const toQualityFigures = (

@@ -21,6 +21,7 @@ import { countCandidates, describeChatAgent } from "../../learning/candidates.ts
 import { isForAnybody } from "../../learning/first-agent.ts";
 import { listHandoffAlternatives, listJobAgents } from "../../learning/jobs.ts";
 import { learnRouting } from "../../learning/lessons.ts";
+import { getTaskRoutingRules } from "../../learning/team-routing.ts";
 import { countHandOff } from "../../learning/work-counts.ts";
 import { formatNames } from "../../records/format-names.ts";
 import type {
@@ -31,7 +32,6 @@ import type {
   TaskRecord,
 } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";
-import { getTaskDefaults } from "../../store/task-defaults.ts";
 import { endTask } from "../lifecycle/task-lifecycle.ts";
 import { reuseStepRecords } from "../undo/undo.ts";
 import { assignPicks } from "./assignment.ts";
@@ -243,7 +243,7 @@ function inheritReceiver(
   if (tx.agent(next.named) === undefined) return {};
   // An agent that failover could have replaced in its next round can still be replaced.
   const isReplaceable = task.choice?.step === next.n - 1 && task.choice.routing !== null;
-  return isReplaceable && getTaskDefaults(tx, task).jobsAreSkills
+  return isReplaceable && getTaskRoutingRules(tx, task).jobsAreSkills
     ? { to: next.named, inheritedJob: getJob(next) }
     : { to: next.named };
 }

@@ -26,13 +26,10 @@ import {
   type TaskError,
 } from "@triad/protocol";
 import { blamesCustomer, forbidsRetry } from "@triad/protocol/internal";
-import {
-  findMostSimilarAgent,
-  sharesDescription,
-} from "../../../released/routing/similar-agent.ts";
 import { countReplaced } from "../../features/scores/count-scores.ts";
-import { listReplacements } from "../../learning/jobs.ts";
 import { learnFailed } from "../../learning/learning.ts";
+import { type Replacement, sharesDescription } from "../../learning/replacements.ts";
+import { getTaskRoutingRules } from "../../learning/team-routing.ts";
 import { keys } from "../../records/keys.ts";
 import type {
   EffectRecord,
@@ -57,8 +54,7 @@ function isSafeToRepeat(effect: EffectRecord): boolean {
   return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
 }
 
-interface Replacement extends Pick<Member, "alternatives"> {
-  readonly agent: string;
+interface RoutedReplacement extends Replacement {
   readonly routing: RoutingDecision;
 }
 
@@ -68,7 +64,7 @@ export function findReplacement(
   task: TaskRecord,
   failed: Member,
   isCustomersFault = false,
-): Replacement | undefined {
+): RoutedReplacement | undefined {
   if (isCustomersFault && !getTaskDefaults(tx, task).failsOverForCustomersKey) return undefined; // R4
   const { step } = task;
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
@@ -81,14 +77,9 @@ export function findReplacement(
     manifest.name,
   ];
   if (replaces.length > REPLACEMENTS_MAX) return undefined;
-  const routing = { ...failed.routing, replaces };
-  if (!getTaskDefaults(tx, task).jobsAreSkills) {
-    const agent = findMostSimilarAgent(tx, task, manifest, step, choice, replaces);
-    return agent === undefined ? undefined : { agent, routing };
-  }
-  const alternatives = listReplacements(tx, step, manifest, replaces);
-  const [agent] = alternatives?.agents ?? [];
-  return alternatives && agent !== undefined ? { agent, alternatives, routing } : undefined;
+  const failedStep = { step, agent: manifest, choice, tried: replaces };
+  const replacement = getTaskRoutingRules(tx, task).findReplacement(tx, failedStep);
+  return replacement && { ...replacement, routing: { ...failed.routing, replaces } };
 }
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
@@ -119,12 +110,9 @@ export function failOverAtOnce(
   { reason, isCustomersFault }: Outage,
 ): TaskRecord | undefined {
   const { tx } = app;
-  // Only teams whose defaults spread work among agents with the same job get this. In others, the
-  // agent uses up its attempts first, as in earlier releases.
-  const { drawsAmongAgents: failsOverEarly } = getTaskDefaults(tx, task);
-  const replacement = failsOverEarly
-    ? findReplacement(tx, task, failed, isCustomersFault)
-    : undefined;
+  const { onModelOutage } = getTaskRoutingRules(tx, task);
+  if (onModelOutage === "retry") return undefined;
+  const replacement = findReplacement(tx, task, failed, isCustomersFault);
   const failedAgent = tx.agent(failed.agent ?? "")?.manifest;
   if (replacement === undefined || failedAgent === undefined) return undefined;
   // If the agent declares skills, its replacement was chosen for sharing one.
@@ -137,7 +125,8 @@ export function failOverAtOnce(
     learnFailed(app, task, failedAgent.name, failed.requires);
     countReplaced(app, task, failedAgent.name);
   }
-  if (!getTaskDefaults(tx, task).jobsAreSkills) return replaceAgent(app, task, failed, replacement);
+  if (onModelOutage === "replace") return replaceAgent(app, task, failed, replacement);
+
   const place = { task: task.id, step: task.step.n, member: failed.member };
   recordFailedAttempt(app, place, failed, {
     error: { code: "TRIAD_MODEL_FAILED", message: reason },
@@ -300,7 +289,7 @@ function acceptRouterChoice(
 ): RoutingDecision | undefined {
   if (routing === null || routing.reason === "fallback") return undefined;
   if (routing.reason !== "named") return routing;
-  if (routing.rule === "keeps" && getTaskDefaults(tx, task).jobsAreSkills) return routing;
+  if (routing.rule === "keeps" && getTaskRoutingRules(tx, task).jobsAreSkills) return routing;
   // The built-in routing agent hands off by name, but it chooses on the router's behalf.
   return previousStep?.agent === ROUTING_AGENT
     ? { ...routing, candidates: previousStep.routing.candidates }
