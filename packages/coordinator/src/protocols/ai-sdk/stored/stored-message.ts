@@ -35,19 +35,14 @@ import {
   wasTold,
   wrapImported,
 } from "../../chats/history.ts";
-import { hasWorked, planRegeneration } from "../../chats/regenerated.ts";
+import { planRegeneration } from "../../chats/regenerated.ts";
 import { isInstructed } from "../../chats/unfinished-task.ts";
 import { listOpenQuestions } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
-import { parseAnswerId } from "../chunks/page-ids.ts";
 import type { PageMessage } from "../chunks/page-message.ts";
-import { isAboutCall, PageAnswers } from "../page-answer.ts";
-import { PageChat } from "../page-kept/page-chat.ts";
-import { compareHistory, importLacking } from "../route/compat/route-history.ts";
-import { findRoutePlace, type RoutePlace } from "../route/known-messages.ts";
+import type { RoutePlace } from "../route/known-messages.ts";
 import { planShape } from "../route/plan-shape.ts";
 import {
-  type RouteRequest,
   readRouteMessage,
   readUiMessage,
   type SentMessage,
@@ -65,14 +60,13 @@ import { chooseOtherVersions } from "./other-versions.ts";
 import {
   type FoundMessage,
   getPageMessage,
-  retryOnConflict,
   type StoredChat,
 } from "./stored-chat.ts";
 
 export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
 
 /** What a new task follows. */
-interface Position {
+export interface Position {
   readonly after: TaskRecord | undefined;
   /** What its conversation lacks. */
   readonly history: readonly EarlierSaid[];
@@ -84,66 +78,24 @@ interface Position {
 
 /** Of the questions that are open when a message is typed. */
 const OPEN_KEPT = 16;
-const NOT_LAST =
-  "the last message is known, so its answer is shown again and no model reads the message before it; a new message must come last";
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
 export const nothingLeft = async (): Promise<void> => undefined;
 
-/** @throws TriadError if the request is refused */
-export async function takeStored(
-  ports: AdapterPorts,
-  caller: ChatRequest["caller"],
-  chat: StoredChat,
-  asked: UiRequest,
-): Promise<Taken> {
-  checkSpeakers(caller, asked.said);
-  if (chat.record() === undefined && asked.route === undefined)
-    await adopt(ports, caller, chat, asked);
-  return retryOnConflict(ports, () => {
-    const message = new StoredMessage(ports, caller, chat, asked);
-    return asked.route === undefined ? message.take() : message.takeFromRoute(asked.route);
-  });
-}
-
-/** Follows S5. A page that shows another answer as its last one has left that conversation. */
-async function adopt(
-  ports: AdapterPorts,
-  caller: ChatRequest["caller"],
-  chat: StoredChat,
-  { messages }: UiRequest,
-): Promise<void> {
-  const { state } = ports;
-  const last = new PageChat(ports, caller, chat.id)
-    .tasks(chat.user)
-    .findLast(({ user }) => user === chat.user);
-  const shown = messages.findLast(({ role }) => role === "assistant");
-  if (
-    last === undefined ||
-    (shown !== undefined &&
-      state.task(parseAnswerId(shown.id) ?? "")?.conversation !== last.conversation)
-  )
-    return;
-  const [first = { task: last.id }] = state.conversationTasks(last.conversation);
-  await ports.commands.write({
-    type: "AdoptChat",
-    ...chat.names(state.input(first.task)?.input ?? ""),
-    task: last.id,
-  });
-}
-
-class StoredMessage {
-  private readonly ports: AdapterPorts;
-  private readonly caller: ChatRequest["caller"];
-  private readonly chat: StoredChat;
-  private readonly asked: UiRequest;
-  private readonly head: TaskRecord | undefined;
+/** One try to find the task. route/route-message.ts extends it for the messages of a route (S6). */
+export class StoredMessage {
+  readonly ports: AdapterPorts;
+  readonly chat: StoredChat;
+  readonly asked: UiRequest;
+  protected readonly caller: ChatRequest["caller"];
+  /** The last task of the branch that the chat shows. */
+  protected readonly head: TaskRecord | undefined;
+  protected readonly sent: SentMessage;
   /** The message that an edit or a regenerate names. */
   private readonly named: FoundMessage | undefined;
   /** The task that this very message has opened before. */
   private readonly repeated: TaskRecord | undefined;
-  private readonly sent: SentMessage;
   private readonly said: Said;
 
   constructor(
@@ -207,68 +159,8 @@ class StoredMessage {
       : this.reply(head, question); // Follows S3.
   }
 
-  /** Follows S6. A message that comes again in another call asks for another answer. */
-  async takeFromRoute({ request, hasBegun }: RouteRequest): Promise<Taken> {
-    const { ports, chat, head, sent, asked } = this;
-    const { state } = ports;
-    const session = new Session(ports, this.caller);
-    const route = chat.defaults().routeOwnsHistory
-      ? await findRoutePlace(ports, chat, asked.messages)
-      : undefined;
-    const { repeated, after, lacking, isEdit } =
-      route === undefined
-        ? await compareHistory(ports, chat, asked.messages)
-        : { ...route, lacking: [] };
-    const reply = readChatMessage(state, repeated?.id ?? "").replies?.find(
-      ({ message }) => message === sent.id,
-    );
-    if (repeated !== undefined && reply !== undefined) return this.repeatReply(repeated, reply);
-    const { digest } = this.request(request).sender;
-    const tried = findTasksByDigest(state, digest).at(-1);
-    if (tried !== undefined) return this.repeat(tried, []);
-    if (hasBegun)
-      throw new TriadError("TRIAD_CHAT_NOT_FOUND", "The chat was deleted during its answer.");
-
-    // An edit cancels what it replaces. Without `route`, other messages begin a branch of their own.
-    const leavesHead =
-      repeated === undefined
-        ? route !== undefined
-        : repeated.id !== head?.id || !hasWorked(state, repeated);
-    if (head !== undefined && leavesHead && !isEdit) {
-      const hasEnded = await new PageAnswers(session, chat.user, [head], asked).endDroppedWaits();
-      if (hasEnded) {
-        return new StoredMessage(ports, this.caller, chat, asked).takeFromRoute({ request });
-      }
-    }
-
-    const { task: same, notice } = planRegeneration(
-      state,
-      repeated === undefined ? [] : [repeated],
-    );
-    if (same !== undefined) {
-      for (const id of isEdit ? chat.openElsewhere(repeated) : []) await session.cancel(id);
-      const taken = await this.showAgain(same, notice);
-      await session.note(digest, same);
-      const followsUnknown = asked.messages.at(-2)?.role === "user" && !route?.known.at(-2);
-      return route !== undefined && followsUnknown ? { ...taken, warnings: [NOT_LAST] } : taken;
-    }
-
-    const history = await importLacking(ports, chat, lacking);
-    if (head !== undefined && after?.id === head.id && route?.isNext !== false) {
-      const question = asked.hasClicked || lacking.length > 0 ? undefined : this.questionOf(head);
-      if (question !== undefined && !isAboutCall(state, question))
-        return this.reply(head, question);
-      await new PageAnswers(session, chat.user, [head], asked).declineCalls();
-    }
-    return this.open(
-      { after, history, route, keepsOthers: !isEdit && repeated === undefined },
-      request,
-      notice,
-    );
-  }
-
   /** @param earlier the try that this one replaces */
-  private request(
+  protected request(
     earlier = "",
     place?: ChatPlace,
     otherVersions?: ChatRequest["otherVersions"],
@@ -346,7 +238,7 @@ class StoredMessage {
    * After an edit back to an earlier text, the page shows that branch again. If the first edit has
    * cancelled its task, a new one runs.
    */
-  private async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
+  protected async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
     if (isEdit && this.chat.defaults().editReplacesTasks) {
@@ -378,7 +270,7 @@ class StoredMessage {
     return this.open(this.before({ task }), tryDigest ?? tries.map(({ id }) => id).join(), notice);
   }
 
-  private async showAgain(task: string, notice: string | undefined): Promise<Taken> {
+  protected async showAgain(task: string, notice: string | undefined): Promise<Taken> {
     const shownAgain = { task, ...(notice === undefined ? {} : { notice }) };
     await this.ports.commands.write({
       type: "ChangeChat",
@@ -390,7 +282,7 @@ class StoredMessage {
   }
 
   /** Follows S2. */
-  private async open(
+  protected async open(
     { after, history: lacking, route, keepsOthers = false }: Position,
     earlier?: string,
     notice?: string,
@@ -455,7 +347,7 @@ class StoredMessage {
     ];
   }
 
-  private questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
+  protected questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
     return [...listQuestions(this.ports.state, task)].find(
@@ -479,7 +371,7 @@ class StoredMessage {
   }
 
   /** The log has the message first. So a repetition finds it, and never opens a task. */
-  private async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
+  protected async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
     const reply = this.replyTo(question);
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
     // The page still shows an earlier question, which somebody else has answered.
@@ -490,7 +382,7 @@ class StoredMessage {
     return complaint === undefined ? taken : this.noteReply(task.id, { ...reply, complaint });
   }
 
-  private async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
+  protected async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
     const { state } = this.ports;
     if (
       reply.text !== this.said.text ||

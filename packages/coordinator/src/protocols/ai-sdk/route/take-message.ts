@@ -1,0 +1,35 @@
+/**
+ * Finds or opens the task for a message of `client.streamChat`. The route's messages are the history:
+ * the model reads them as the route has passed them (plan-shape.ts).
+ */
+import { planRegeneration } from "../../chats/regenerated.ts";
+import { findRoutePlace } from "./known-messages.ts";
+import type { RouteMessage, RouteResult } from "./route-message.ts";
+
+const NOT_LAST =
+  "the last message is known, so its answer is shown again and no model reads the message before it; a new message must come last";
+
+export async function takeWithRouteHistory(message: RouteMessage): Promise<RouteResult> {
+  const { ports, chat, asked } = message;
+  const match = await findRoutePlace(ports, chat, asked.messages);
+  const earlierResult = await message.findEarlierResult(match);
+  if (earlierResult !== undefined) return earlierResult;
+
+  // An edit cancels the task that it replaces anyway. A task that has used tools is shown again.
+  const mayDropWaits = !match.isEdit && !message.repeatsHeadWithWork(match);
+  if (mayDropWaits && (await message.endDroppedWaits())) return "startOver";
+
+  const { task, notice } = planRegeneration(ports.state, match.repeated ? [match.repeated] : []);
+  if (task !== undefined) {
+    const taken = await message.showEarlierAnswer(match, task, notice);
+    const skipsNewMessage = asked.messages.at(-2)?.role === "user" && !match.known.at(-2);
+    return skipsNewMessage ? { ...taken, warnings: [NOT_LAST] } : taken;
+  }
+
+  if (match.isNext) {
+    const answered = await message.answerOpenQuestion(match);
+    if (answered !== undefined) return answered;
+    await message.declineOpenCalls(match);
+  }
+  return message.openTask(match, { history: [], route: match }, notice);
+}

@@ -1,0 +1,72 @@
+/**
+ * The entry for a new message of a stored chat. It selects the rules that find or open the message's
+ * task, by whether Triad or a route of `client.streamChat` has the chat's history.
+ */
+import { checkSpeakers } from "../../../api/access/chat-rules.ts";
+import type { AdapterPorts } from "../../adapter-ports.ts";
+import type { ChatRequest } from "../../chats/chat-request.ts";
+import { parseAnswerId } from "../chunks/page-ids.ts";
+import { PageChat } from "../page-kept/page-chat.ts";
+import { takeWithTriadHistory } from "../route/compat/take-message.ts";
+import { RouteMessage } from "../route/route-message.ts";
+import { takeWithRouteHistory } from "../route/take-message.ts";
+import type { RouteRequest, UiRequest } from "../ui-messages.ts";
+import { retryOnConflict, type StoredChat } from "./stored-chat.ts";
+import { StoredMessage, type Taken } from "./stored-message.ts";
+
+/** @throws TriadError if the request is refused */
+export async function takeStored(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  asked: UiRequest,
+): Promise<Taken> {
+  checkSpeakers(caller, asked.said);
+  const { route } = asked;
+  if (route !== undefined)
+    return retryOnConflict(ports, () => takeFromRoute(ports, caller, chat, { ...asked, route }));
+
+  if (chat.record() === undefined) await adoptPageChat(ports, caller, chat, asked);
+  return retryOnConflict(ports, () => new StoredMessage(ports, caller, chat, asked).take());
+}
+
+async function takeFromRoute(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  asked: UiRequest & { readonly route: RouteRequest },
+): Promise<Taken> {
+  const message = new RouteMessage(ports, caller, chat, asked);
+  const take = chat.defaults().routeOwnsHistory ? takeWithRouteHistory : takeWithTriadHistory;
+  const result = await take(message);
+  return result === "startOver" ? takeFromRoute(ports, caller, chat, asked) : result;
+}
+
+/**
+ * Stores a chat that the page has kept so far, with the conversation that Triad has of it (S5 in
+ * stored-message.ts). If the page's last answer is from another conversation, nothing is stored.
+ */
+async function adoptPageChat(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  { messages }: UiRequest,
+): Promise<void> {
+  const { state } = ports;
+  const last = new PageChat(ports, caller, chat.id)
+    .tasks(chat.user)
+    .findLast(({ user }) => user === chat.user);
+  const shown = messages.findLast(({ role }) => role === "assistant");
+  if (
+    last === undefined ||
+    (shown !== undefined &&
+      state.task(parseAnswerId(shown.id) ?? "")?.conversation !== last.conversation)
+  )
+    return;
+  const [first = { task: last.id }] = state.conversationTasks(last.conversation);
+  await ports.commands.write({
+    type: "AdoptChat",
+    ...chat.names(state.input(first.task)?.input ?? ""),
+    task: last.id,
+  });
+}
