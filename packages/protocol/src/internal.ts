@@ -112,6 +112,7 @@ export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
+export { CURRENT_SIZE_LIMITS, getSizeLimits, OLDER_SIZE_LIMITS, type SizeLimits } from "./team/size-limits.ts";
 export { findStringEnd } from "./text/json-string.ts";
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";
 export { pickOwnHeaders } from "./wire/own-headers.ts";

@@ -11,6 +11,7 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
+import { getSizeLimits, type SizeLimits } from "@triad/protocol/internal";
 import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
 import type {
   Called,
@@ -73,7 +74,7 @@ function checkCall(
     typeof callee === "string" ? `"${callee}"` : "an agent",
     input,
     options.facts,
-    ports.defaults.allowsLargeValues,
+    getSizeLimits(ports.defaults),
   );
   const deadlineMs =
     options.deadline === undefined
@@ -160,9 +161,9 @@ function checkSize(
   callee: string,
   input: string,
   facts: CallOptions["facts"],
-  allowsLargeValues: boolean,
+  { combinedRequestBytesMax }: SizeLimits,
 ): void {
-  if (allowsLargeValues) {
+  if (combinedRequestBytesMax === undefined) {
     checkValueSize(`The input of the call to ${callee} has`, utf8Length(input));
     const [bytes, bytesMax] = [utf8Length(JSON.stringify(facts ?? {})), limits.FACTS_BYTES_MAX];
     if (bytes <= bytesMax) return;
@@ -170,7 +171,7 @@ function checkSize(
     throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
   }
   const bytes = utf8Length(input) + (facts === undefined ? 0 : utf8Length(JSON.stringify(facts)));
-  const bytesMax = limits.INLINE_BODY_BYTES_MAX;
+  const bytesMax = combinedRequestBytesMax;
   if (bytes <= bytesMax) return;
   const message = `input and facts of the call to ${callee} have ${bytes} bytes; at most ${bytesMax} are allowed. Pass a reference to a longer text`;
   throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });

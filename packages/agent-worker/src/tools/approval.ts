@@ -10,6 +10,7 @@ import {
   refusalReason,
   utf8Length,
 } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import type { Checked } from "../authoring/answer-schema.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { ApprovalVerdict } from "../authoring/sdk-agent/sdk-types.ts";
@@ -21,8 +22,6 @@ import { askUntilFits } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
 import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";
 
-/** How much of the input the question shows, in a team without large values. */
-const INPUT_LENGTH_MAX = 2_000;
 const CHOICES = ["yes", "no"];
 
 export interface WantedCall {
@@ -68,17 +67,17 @@ export async function requestApproval<T extends WantedCall>(
   const answeredBy = isStaffTry ? "staff" : use.tool.answeredBy;
   const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
   const text = JSON.stringify(known) ?? "";
-  const isWhole = turn.defaults.allowsLargeValues;
+  const sizeLimits = getSizeLimits(turn.defaults);
   const shown =
-    isWhole || text.length <= INPUT_LENGTH_MAX
+    text.length <= sizeLimits.approvalTextLengthMax
       ? text
-      : `${text.slice(0, INPUT_LENGTH_MAX)}… (${text.length} characters)`;
+      : `${text.slice(0, sizeLimits.approvalTextLengthMax)}… (${text.length} characters)`;
   const about = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
     approves: {
       name,
-      arguments: isWhole ? text : truncateToBytes(text, limits.INPUT_SHOWN_BYTES_MAX),
+      arguments: truncateToBytes(text, sizeLimits.approvalArgumentsBytesMax),
     },
     ...(isRepeat ? { name: ASK_AGAIN } : { toolCall: toolCallId }),
     equality: { digest: digestCall(name, known) },
@@ -88,7 +87,7 @@ export async function requestApproval<T extends WantedCall>(
       ...(onlyStaffEdits && { onlyStaffEdits }),
       ...(isRepeat
         ? describeFixedInput(name, text)
-        : await describeEditableInput(use, text, isWhole)),
+        : await describeEditableInput(use, text, sizeLimits.editableArgumentsLengthMax)),
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
@@ -163,10 +162,9 @@ function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool
 async function describeEditableInput(
   { name, tool, input, onChanged }: WantedCall,
   text: string,
-  mayBeLarge: boolean,
+  lengthMax: number,
 ): Promise<Pick<AnswerRules, "tool">> {
-  if (onChanged === undefined || (!mayBeLarge && text.length > limits.ARGUMENTS_LENGTH_MAX))
-    return {};
+  if (onChanged === undefined || text.length > lengthMax) return {};
   // What is shown may have been transformed already, such as euros to cents. A schema may refuse
   // such values, or transform them again.
   const again = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(

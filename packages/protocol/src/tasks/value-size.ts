@@ -7,14 +7,17 @@ export const FACTS_ADVICE: string =
 
 /**
  * @param what the beginning of a sentence
- * @param olderBytesMax the limit, if the team does not allow large values
+ * @param bytesMax is below the default in a team with older `defaults`
  * @throws TriadError TRIAD_BODY_TOO_LARGE
  */
-export function checkValueSize(what: string, bytes: number, olderBytesMax?: number): void {
-  const bytesMax = olderBytesMax ?? VALUE_BYTES_MAX;
+export function checkValueSize(
+  what: string,
+  bytes: number,
+  bytesMax: number = VALUE_BYTES_MAX,
+): void {
   if (bytes <= bytesMax) return;
   const advice =
-    olderBytesMax === undefined
+    bytesMax === VALUE_BYTES_MAX
       ? "Send more as a file."
       : 'A team with `defaults: "0.8"` takes 4 MiB.';
   throw new TriadError(

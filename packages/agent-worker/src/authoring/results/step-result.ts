@@ -21,6 +21,7 @@ import {
   TriadError,
   utf8Length,
 } from "@triad/protocol";
+import type { SizeLimits } from "@triad/protocol/internal";
 import { toInputText } from "@triad/protocol/words";
 import { wholeCharacters } from "../../core/index.ts";
 import type {
@@ -160,8 +161,8 @@ function repairTexts<T>(value: T): T {
 export function checkResult(
   returned: unknown,
   ensemble: boolean,
-  ofTools?: FactsDelta,
-  allowsLargeValues = false,
+  ofTools: FactsDelta | undefined,
+  { stepFactsBytesMax }: SizeLimits,
 ): CheckedResult {
   if (!isResult(returned)) {
     const what =
@@ -176,12 +177,7 @@ export function checkResult(
   const facts = ofTools === undefined ? returned.facts : { ...ofTools, ...returned.facts };
   const factBytes = countFactBytes(facts, outputBytes);
   checkBytes("the step's output is", outputBytes, limits.BODY_BYTES_MAX);
-  checkBytes(
-    "the step's facts are",
-    factBytes,
-    allowsLargeValues ? limits.FACTS_BYTES_MAX : limits.INLINE_BODY_BYTES_MAX,
-    `. ${FACTS_ADVICE}`,
-  );
+  checkBytes("the step's facts are", factBytes, stepFactsBytesMax, `. ${FACTS_ADVICE}`);
   const {
     output,
     quality,

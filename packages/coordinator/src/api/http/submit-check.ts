@@ -4,13 +4,15 @@
  * same schema as the route.
  */
 import { DEFAULTS_VERSIONS, getDefaults, TriadError } from "@triad/protocol";
+import { CURRENT_SIZE_LIMITS, getSizeLimits } from "@triad/protocol/internal";
 import type { SubmitRequest } from "../requests/api.ts";
 import { checkOrderSize } from "../requests/value-limits.ts";
 import { badRequest, type Issue } from "./problems.ts";
 import { submitFields } from "./shapes/requests.ts";
 
 /** The limits of the newest defaults. The cluster knows whether the team has lower ones. */
-export const checkSubmitSize = (body: SubmitRequest): void => checkOrderSize(body, true);
+export const checkSubmitSize = (body: SubmitRequest): void =>
+  checkOrderSize(body, CURRENT_SIZE_LIMITS);
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
 export function submitRefusal(body: unknown, allowsLargeValues = true): TriadError | undefined {
@@ -24,7 +26,7 @@ export function submitRefusal(body: unknown, allowsLargeValues = true): TriadErr
   if (!parsed.success)
     return badRequest("body", parsed.error.issues as readonly Issue[], submitFields);
   try {
-    checkOrderSize(parsed.data, allowsLargeValues);
+    checkOrderSize(parsed.data, getSizeLimits({ allowsLargeValues }));
     return undefined;
   } catch (error) {
     if (error instanceof TriadError) return error;

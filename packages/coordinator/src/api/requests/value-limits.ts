@@ -7,45 +7,55 @@ import {
   type TaskOrder,
   TriadError,
 } from "@triad/protocol";
+import type { SizeLimits } from "@triad/protocol/internal";
 import { countDeltaBytes } from "../../rules/state/conversations/facts.ts";
 import type { SubmitRequest } from "./api.ts";
 
 export const countTextBytes = (messages: readonly { readonly text: string }[]): number =>
   messages.reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
 
+type SizedOrder = Pick<SubmitRequest, "input" | "observations" | "facts">;
+
 /** @throws TriadError TRIAD_BODY_TOO_LARGE, TRIAD_BAD_REQUEST */
-export function checkOrderSize(
-  { input, observations = [], facts = {} }: Pick<SubmitRequest, "input" | "observations" | "facts">,
-  allowsLargeValues: boolean,
+export function checkOrderSize(order: SizedOrder, { combinedRequestBytesMax }: SizeLimits): void {
+  if (combinedRequestBytesMax === undefined) checkSeparateSizes(order);
+  else checkCombinedSize(order, combinedRequestBytesMax);
+}
+
+function checkSeparateSizes({ input, observations = [], facts = {} }: SizedOrder): void {
+  checkValueSize("The input has", Buffer.byteLength(input));
+  checkValueSize("The observations have", countTextBytes(observations));
+  const [bytes, bytesMax] = [countDeltaBytes(facts), limits.FACTS_BYTES_MAX];
+  if (bytes <= bytesMax) return;
+  const message = `The facts have ${bytes} bytes; at most ${bytesMax} are allowed. Upload large data with POST /v1/files, and pass it in \`files\`.`;
+  throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
+}
+
+/** For teams with `defaults` before "0.8", which also have a limit on the number of observations. */
+function checkCombinedSize(
+  { input, observations = [], facts = {} }: SizedOrder,
+  bytesMax: number,
 ): void {
-  const [inputBytes, historyBytes] = [Buffer.byteLength(input), countTextBytes(observations)];
-  if (allowsLargeValues) {
-    checkValueSize("The input has", inputBytes);
-    checkValueSize("The observations have", historyBytes);
-    const [bytes, bytesMax] = [countDeltaBytes(facts), limits.FACTS_BYTES_MAX];
-    if (bytes <= bytesMax) return;
-    const message = `The facts have ${bytes} bytes; at most ${bytesMax} are allowed. Upload large data with POST /v1/files, and pass it in \`files\`.`;
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
-  }
   if (observations.length > limits.OBSERVATIONS_MAX) {
     const message = `must have at most ${limits.OBSERVATIONS_MAX} items, unless the team has \`defaults: "0.8"\``;
     throw new TriadError("TRIAD_BAD_REQUEST", `observations: ${message}`, [
       { path: "observations", message },
     ]);
   }
-  const bytes = inputBytes + historyBytes + Buffer.byteLength(JSON.stringify(facts));
-  checkValueSize("Input, facts and observations have", bytes, limits.INLINE_BODY_BYTES_MAX);
+  const bytes =
+    Buffer.byteLength(input) +
+    countTextBytes(observations) +
+    Buffer.byteLength(JSON.stringify(facts));
+  checkValueSize("Input, facts and observations have", bytes, bytesMax);
 }
 
 /**
  * Returns the command with a history that has few enough parts.
  * @throws TriadError TRIAD_BODY_TOO_LARGE, TRIAD_BAD_REQUEST
  */
-export function applyValueLimits(command: Command, allowsLargeValues: boolean): Command {
-  const orOlder = (bytesMax: number): number | undefined =>
-    allowsLargeValues ? undefined : bytesMax;
+export function applyValueLimits(command: Command, sizeLimits: SizeLimits): Command {
   const limitOrder = <T extends TaskOrder>(order: T): T => {
-    checkOrderSize(order, allowsLargeValues);
+    checkOrderSize(order, sizeLimits);
     const { observations } = order;
     return observations.length <= limits.HISTORY_PARTS_MAX
       ? order
@@ -57,25 +67,25 @@ export function applyValueLimits(command: Command, allowsLargeValues: boolean): 
     checkValueSize(
       "The signal's data has",
       Buffer.byteLength(command.data),
-      orOlder(limits.SIGNAL_BYTES_MAX),
+      sizeLimits.signalBytesMax,
     );
   if (command.type === "ChangeChat")
     checkValueSize(
       "The answer has",
       Buffer.byteLength(command.reply?.text ?? ""),
-      orOlder(3 * limits.INLINE_BODY_BYTES_MAX),
+      sizeLimits.chatReplyBytesMax,
     );
   if (command.type === "EffectResolved" && command.verdict.kind === "done") {
     const { value } = command.verdict;
     // A text counts without the quotes and escapes of JSON, as long as it fits a body.
     const isText =
-      allowsLargeValues &&
+      !sizeLimits.countsTextAnswerAsJson &&
       value.startsWith('"') &&
       Buffer.byteLength(value) <= limits.BODY_BYTES_MAX;
     checkValueSize(
       "The answer has",
       Buffer.byteLength(isText ? JSON.parse(value) : value),
-      orOlder(limits.INLINE_BODY_BYTES_MAX),
+      sizeLimits.answerBytesMax,
     );
   }
   return command;

@@ -18,6 +18,7 @@ import {
   splitBody,
   TriadError,
 } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { addFirstSlot } from "../../leader/duties/slots.ts";
 import { attachChatAnswer } from "../../leader/questions/chat-answer.ts";
 import type { Clock, Sha256 } from "../../ports.ts";
@@ -57,9 +58,9 @@ export class ValueProposer {
   /** @throws TriadError if a value is too large, or can't be stored now */
   async propose(given: Command): Promise<CommandResult> {
     const { state, propose } = this.parts;
-    const { allowsLargeValues } = getCommandDefaults(state, given);
-    const command = applyValueLimits(given, allowsLargeValues);
-    const large = allowsLargeValues ? listLargeValues(command) : [];
+    const defaults = getCommandDefaults(state, given);
+    const command = applyValueLimits(given, getSizeLimits(defaults));
+    const large = defaults.allowsLargeValues ? listLargeValues(command) : [];
     const bytes = large.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
     if (bytes === 0) return propose(command);
     if (this.waitingBytes + bytes > limits.VALUES_WAITING_BYTES_MAX)

@@ -7,23 +7,15 @@ import {
   calledName,
   type DispatchBody,
   isAgentsDeed,
-  limits,
   SCORED_CALLS_MAX,
   type ScoredDispatch,
 } from "@triad/protocol";
-import { isQuestionOutcome } from "@triad/protocol/internal";
+import { getSizeLimits, isQuestionOutcome } from "@triad/protocol/internal";
 import { truncateText } from "../../rules/state/conversations/notes.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { buildInputFields } from "./dispatch-fields.ts";
-
-/**
- * For the inputs and results of all calls, in UTF-16 units. Older calls are left out. Both apply
- * only to a team without large values.
- */
-const CALLS_LENGTH_MAX = 48_000;
-const RESULT_LENGTH_MAX = 8_000;
 
 export function buildScoringFields(
   tx: StateReader,
@@ -57,9 +49,8 @@ export function buildScoringFields(
 function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
-  const isWhole = getTaskDefaults(tx, task).allowsLargeValues;
-  const lengthMax = isWhole ? limits.VALUE_BYTES_MAX : CALLS_LENGTH_MAX;
-  let room = task.strategy.kind === "single" ? lengthMax : 0;
+  const { scoredCallsLengthMax, scoredResultLengthMax } = getSizeLimits(getTaskDefaults(tx, task));
+  let room = task.strategy.kind === "single" ? scoredCallsLengthMax : 0;
   for (let n = task.steps + 1; n > Math.max(0, task.steps - SCORED_CALLS_MAX); n--) {
     const agent = n > task.steps ? task.failedStep?.members[0]?.agent : tx.step(task.id, n)?.agent;
     if (agent == null) continue;
@@ -67,7 +58,7 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
     for (const effect of room > 0 ? tx.effects(task.id, n, 0).toReversed() : []) {
       if (!isAgentsDeed(effect) || isQuestionOutcome(effect.outcome) || effect.undoes !== undefined)
         continue;
-      const call = describeCall(agent, effect, isWhole);
+      const call = describeCall(agent, effect, scoredResultLengthMax);
       room -= call.name.length + call.input.length + (call.result ?? call.error ?? "").length;
       if (room >= 0 && calls.length < SCORED_CALLS_MAX) calls.unshift(call);
     }
@@ -78,15 +69,16 @@ function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "
 function describeCall(
   agent: string,
   effect: EffectRecord,
-  isWhole: boolean,
+  resultLengthMax: number | undefined,
 ): ScoredDispatch["calls"][number] {
   const { input = "", outcome } = effect;
   const call = { agent, name: calledName(effect), input };
   if (outcome?.kind !== "returned")
     return { ...call, error: outcome?.error.message ?? "it has no result" };
   const { value, body } = outcome;
+  const isWhole = resultLengthMax === undefined;
   if (body === undefined)
-    return { ...call, result: isWhole ? value : truncateText(value, RESULT_LENGTH_MAX) };
+    return { ...call, result: isWhole ? value : truncateText(value, resultLengthMax) };
   return {
     ...call,
     result: `${body.head}… [the beginning of ${body.bytes} bytes]`,

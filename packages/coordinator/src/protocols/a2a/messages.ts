@@ -4,6 +4,7 @@
  */
 
 import { isId, limits, utf8Length } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf } from "../../api/access/owners.ts";
@@ -101,7 +102,7 @@ export async function takeMessage(
     await describeReferences(session, message.referenceTaskIds ?? [], contextId),
     utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
     [],
-    getRequestDefaults(state, where.conversation).allowsLargeValues,
+    getSizeLimits(getRequestDefaults(state, where.conversation)),
   );
   // Only a message without anything else answers a question with `inChat`.
   const more =

@@ -1,5 +1,6 @@
 /** What an agent is told of the tasks in a message's `referenceTaskIds`. */
-import { type Body, isId, limits, toBody } from "@triad/protocol";
+import { type Body, isId, toBody } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { markBeginning } from "../../api/views/whole-texts.ts";
 import { getAgentInput, getAgentInputBody } from "../../rules/state/records/input-records.ts";
@@ -7,9 +8,6 @@ import { isUnchecked } from "../../rules/state/store/guardrail-state.ts";
 import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { Said } from "../chats/chat-request.ts";
 import type { Session } from "../session/session.ts";
-
-/** For the large texts of all references. The rest of a history's room is for the small ones. */
-const WHOLE_BYTES_MAX = limits.VALUE_BYTES_MAX - limits.INLINE_BODY_BYTES_MAX;
 
 /** Leaves out the tasks of the message's own conversation, which the agent knows. */
 export async function describeReferences(
@@ -19,9 +17,8 @@ export async function describeReferences(
 ): Promise<readonly Said[]> {
   const { caller, ports } = session;
   const { state } = ports;
-  let room = getRequestDefaults(state, contextId ?? undefined).allowsLargeValues
-    ? WHOLE_BYTES_MAX
-    : 0;
+  const defaults = getRequestDefaults(state, contextId ?? undefined);
+  let room = getSizeLimits(defaults).referencedTextsBytesMax;
   async function read(body: Body): Promise<string> {
     if (typeof body === "string" || body.bytes > room) return markBeginning(body);
     room -= body.bytes;

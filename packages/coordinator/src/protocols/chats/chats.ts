@@ -17,6 +17,7 @@
  *   So a client that shortens its history does not pay twice.
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -339,7 +340,7 @@ export class ChatMessage {
       history,
       utf8Length(input),
       attached,
-      getRequestDefaults(this.ports.state, where.conversation).allowsLargeValues,
+      getSizeLimits(getRequestDefaults(this.ports.state, where.conversation)),
     );
     const order = {
       input,

@@ -6,6 +6,7 @@ import {
   type Observation,
   utf8Length,
 } from "@triad/protocol";
+import type { SizeLimits } from "@triad/protocol/internal";
 import { countTextBytes, joinOldest } from "../../api/requests/value-limits.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { endedBeforeAnyAgent } from "../../rules/state/store/guardrail-state.ts";
@@ -103,15 +104,18 @@ function withFiles(
 export function toObservations(
   history: readonly Said[],
   inputBytes: number,
-  attached: readonly ChatFile[] = [],
-  allowsLargeValues = false,
+  attached: readonly ChatFile[],
+  { combinedRequestBytesMax }: SizeLimits,
 ): readonly Observation[] {
   const kept: Observation[] = [];
   const hashes = new Set(attached.map(({ hash }) => hash));
   const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
-  const room = allowsLargeValues
-    ? limits.VALUE_BYTES_MAX
-    : limits.INLINE_BODY_BYTES_MAX - inputBytes - "{}".length;
+  // Under a combined limit, the history gets what the input and the empty facts leave.
+  const combinedRoom =
+    combinedRequestBytesMax === undefined
+      ? undefined
+      : combinedRequestBytesMax - inputBytes - "{}".length;
+  const room = combinedRoom ?? limits.VALUE_BYTES_MAX;
   let left = room - NOTE_BYTES;
   for (const one of all.toReversed()) {
     left -= utf8Length(one.text) + one.by.length + 3;
@@ -125,7 +129,7 @@ export function toObservations(
       by: "history",
       text: `[Earlier messages left out, because the chat is too long: ${lost}]`,
     });
-  return joinOldest(kept, allowsLargeValues ? undefined : room);
+  return joinOldest(kept, combinedRoom);
 }
 
 /**

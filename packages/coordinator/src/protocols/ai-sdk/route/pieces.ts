@@ -1,6 +1,7 @@
 /** A piece is one text or call of a route's history that no task has recorded in this form. */
 import { hash } from "node:crypto";
 import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
+import { CURRENT_SIZE_LIMITS } from "@triad/protocol/internal";
 import { isLinkedFile } from "../../../rules/state/features/chats/linked-files.ts";
 import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import { importMessages } from "../stored/imported-chat.ts";
@@ -61,9 +62,10 @@ export function importPieces(
     id: message.id === allowed[n - 1]?.message.id ? `${message.id}-${n}` : message.id,
     parts: message.parts.map((part) => explainDenial(part, hasGuardrails)),
   }));
-  const taken = importMessages(messages, { isFromRoute: true, allowsLargeValues: true }).filter(
-    ({ shown }, n) => n > 0 || JSON.parse(shown).id === messages[0]?.id,
-  );
+  const taken = importMessages(messages, {
+    isFromRoute: true,
+    sizeLimits: CURRENT_SIZE_LIMITS,
+  }).filter(({ shown }, n) => n > 0 || JSON.parse(shown).id === messages[0]?.id);
   const lost = fresh.length - taken.length;
   if (lost > 0)
     warnings.push(

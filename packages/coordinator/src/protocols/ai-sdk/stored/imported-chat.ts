@@ -13,6 +13,7 @@ import {
   truncateText,
   utf8Length,
 } from "@triad/protocol";
+import type { SizeLimits } from "@triad/protocol/internal";
 import {
   encodeLinkedFiles,
   isLinkedFile,
@@ -45,14 +46,11 @@ const SIZES: readonly Sizes[] = [
   { shown: 4_000, heard: 4_000 },
 ];
 
-/** In a team that allows large values, nothing is cut as long as the whole history fits. */
+/** With `importsWholeValues`, nothing is cut as long as the whole history fits. */
 const WHOLE: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTES_MAX };
-/** A message counts twice: as its page shows it, and as a model gets it. Both are JSON in JSON. */
-const LARGE_IMPORT_BYTES_MAX = 3 * limits.VALUE_BYTES_MAX;
 
 interface ImportOptions {
-  /** The team's default. */
-  readonly allowsLargeValues?: boolean;
+  readonly sizeLimits: SizeLimits;
   /** A route sends the messages again with each request, and a page may have written them. */
   readonly isFromRoute?: boolean;
   /** How many messages of the user are taken. */
@@ -65,9 +63,7 @@ function takeNewest(
   options: ImportOptions,
 ): readonly ImportedMessage[] {
   const { isFromRoute = false, userMessagesMax = Number.POSITIVE_INFINITY } = options;
-  const bytesMax = options.allowsLargeValues
-    ? LARGE_IMPORT_BYTES_MAX
-    : limits.CHAT_IMPORT_BYTES_MAX;
+  const bytesMax = options.sizeLimits.chatImportBytesMax;
   const kept: ImportedMessage[] = [];
   let [bytes, events, ofUser] = [0, 0, 0];
   for (const message of messages.toReversed()) {
@@ -91,10 +87,10 @@ function takeNewest(
 
 export function importMessages(
   messages: readonly SentMessage[],
-  options: ImportOptions = {},
+  options: ImportOptions,
 ): readonly ImportedMessage[] {
   let kept: readonly ImportedMessage[] = [];
-  for (const sizes of options.allowsLargeValues ? [WHOLE, ...SIZES] : SIZES) {
+  for (const sizes of options.sizeLimits.importsWholeValues ? [WHOLE, ...SIZES] : SIZES) {
     if (kept.length === messages.length) break;
     const taken = takeNewest(messages, sizes, options);
     if (taken.length > kept.length) kept = taken;

@@ -16,6 +16,7 @@
  */
 
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
+import { getSizeLimits, OLDER_SIZE_LIMITS } from "@triad/protocol/internal";
 import { checkSpeakers } from "../../../api/access/chat-rules.ts";
 import { readChatMessage } from "../../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -57,11 +58,7 @@ import {
   readUserMessage,
 } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
-import {
-  type FoundMessage,
-  getPageMessage,
-  type StoredChat,
-} from "./stored-chat.ts";
+import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
 
 export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
 
@@ -217,9 +214,12 @@ export class StoredMessage {
       this.caller,
       kept.map(({ role }) => ({ by: role })),
     );
-    const replaced = importMessages(oldMessages.slice(kept.length));
+    // The replaced messages only become a note of their calls, so every team has the lower limits here.
+    const replaced = importMessages(oldMessages.slice(kept.length), {
+      sizeLimits: OLDER_SIZE_LIMITS,
+    });
     const imported = [
-      ...importMessages(kept, this.chat.defaults()),
+      ...importMessages(kept, { sizeLimits: getSizeLimits(this.chat.defaults()) }),
       ...noteReplacedCalls(replaced),
     ];
     return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];

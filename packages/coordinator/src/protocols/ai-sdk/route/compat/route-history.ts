@@ -11,6 +11,7 @@
  */
 
 import { limits } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { Pace } from "../../../../api/views/pace.ts";
 import { readChatMessage } from "../../../../rules/state/features/chats/chat-store.ts";
 import type { TaskRecord } from "../../../../rules/state/records/records.ts";
@@ -128,7 +129,7 @@ export async function importLacking(
   return importMessages(corrected, {
     isFromRoute: true,
     userMessagesMax,
-    allowsLargeValues: chat.defaults().allowsLargeValues,
+    sizeLimits: getSizeLimits(chat.defaults()),
   }).map(wrapImported);
 }
 

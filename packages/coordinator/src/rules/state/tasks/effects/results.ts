@@ -17,6 +17,7 @@ import {
   utf8Bytes,
   utf8Length,
 } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import type { JournalRecord } from "../../records/effect-records.ts";
 import { keys } from "../../records/keys.ts";
 import type { EffectRecord } from "../../records/records.ts";
@@ -123,13 +124,8 @@ function storeInlineOrAsChunk(
   if (utf8Length(whole) <= Math.min(inlineBytesMax, bytesLeft))
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
-  // The value has a called agent's facts, as JSON.
-  const bytesMax = Math.min(
-    bytesLeft,
-    getTaskDefaults(app.tx, app.tx.task(task)).allowsLargeValues
-      ? 2 * limits.FACTS_BYTES_MAX
-      : limits.INLINE_BODY_BYTES_MAX,
-  );
+  const { subagentResultBytesMax } = getSizeLimits(getTaskDefaults(app.tx, app.tx.task(task)));
+  const bytesMax = Math.min(bytesLeft, subagentResultBytesMax);
   if (bytes > bytesMax) {
     const message = `the facts that "${name}" (effect ${n}) returned have ${bytes} bytes; there is room for ${bytesMax} among the results of this step. Return large data as the output`;
     return { kind: "threw", error: { code: "TRIAD_EFFECTS_TOO_LARGE", message } };

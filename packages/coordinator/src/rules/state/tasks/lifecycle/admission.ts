@@ -13,6 +13,7 @@ import {
   type TaskOrder,
   utf8Length,
 } from "@triad/protocol";
+import { getSizeLimits } from "@triad/protocol/internal";
 import { checkOverload } from "../../accounts/shares.ts";
 import { isFree } from "../../conversations/conversation-order.ts";
 import { countDeltaBytes, FACTS_TOO_LARGE } from "../../conversations/facts.ts";
@@ -94,7 +95,7 @@ export function validateTaskOrder(
   app: { readonly tx: StateReader },
   command: TaskOrder & Pick<OpenTask, "chatRequest">,
   asker: Asker = "user",
-  { allowsLargeValues }: Defaults = getRequestDefaults(app.tx),
+  defaults: Defaults = getRequestDefaults(app.tx),
 ): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refuseCommand("TRIAD_NO_TEAM", "no team is registered yet");
@@ -134,8 +135,8 @@ export function validateTaskOrder(
     return refuseCommand(USER_MISSING.code, USER_MISSING.message);
   if (countDeltaBytes(command.facts) > limits.FACTS_BYTES_MAX)
     return refuseCommand("TRIAD_BODY_TOO_LARGE", FACTS_TOO_LARGE.message);
-  // An imported chat has a limit of its own. With large values, so have the facts.
-  const facts = allowsLargeValues ? {} : command.facts;
+  // An imported chat has a limit of its own. So have the facts, unless the team has a combined one.
+  const facts = getSizeLimits(defaults).combinedRequestBytesMax === undefined ? {} : command.facts;
   const bytes = countRequestBytes({ ...command, facts, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refuseCommand(
