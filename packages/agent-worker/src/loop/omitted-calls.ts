@@ -50,7 +50,6 @@ export function createOmittedCallsLoader(
     if (cached !== undefined) return cached;
 
     const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, omittedCalls });
-    // A coordinator of 0.7.0 does not know the question.
     if (reply.kind !== "memory" || reply.omittedCalls === undefined) return undefined;
     known.set(key, reply.omittedCalls, 1);
     return reply.omittedCalls;

@@ -94,7 +94,7 @@ async function outcomeOf(
 }
 
 describe("the result of a step", () => {
-  test("contains output, facts, quality and evidence", async () => {
+  test("contains output, facts and quality", async () => {
     const outcome = await outcomeOf((turn) =>
       turn.finish({
         output: { a: [1] },
@@ -110,8 +110,6 @@ describe("the result of a step", () => {
       next: { kind: "finish" },
     });
     expect(outcome.kind === "finished" && Object.keys(outcome.facts)).toEqual(["area", "gone"]);
-    expect(outcome.kind === "finished" && outcome.evidence?.vector.length).toBe(CONTEXT_DIM);
-    expect(outcome.kind === "finished" && outcome.evidence?.scale).toBeGreaterThan(0);
   });
 
   test("contains a hand-off by name or by skills", async () => {
@@ -498,7 +496,7 @@ describe("the turn of a step", () => {
     expect(await outcomeOf(read)).toMatchObject({ output: `${CONTEXT_DIM} 0` });
   });
 
-  test("computes the context from its transcript if the dispatch has terms, and then sends no evidence", async () => {
+  test("computes the context from its transcript if the dispatch has terms", async () => {
     const events = chainOf([{ by: "b", text: "a room for two" }]);
     const terms = [0.2, 1, 0.2, null] as const;
     const read: Step = (turn) => turn.finish({ output: turn.context.join() });
@@ -511,7 +509,6 @@ describe("the turn of a step", () => {
     const wanted = contextAfter(events, "a", terms);
     expect(Math.hypot(...wanted)).toBeGreaterThan(0.5);
     expect(outcome).toMatchObject({ output: wanted.join() });
-    expect(outcome).not.toHaveProperty("evidence");
   });
 
   test("renders the prompt, and the outcome reports what the view showed", async () => {

@@ -139,10 +139,7 @@ export function decodeMessage(bytes: Uint8Array): Envelope {
 
 /** Encodes the part of a dispatch that only the thread with the step reads. */
 export function encodeDispatchBody(body: DispatchBody): Uint8Array {
-  if (body.inputBody === undefined || body.input !== "") return packr.pack(body);
-  // Without `input`, a worker of 0.7.0 refuses the step. It must not run it with an empty input.
-  const { input: _, ...rest } = body;
-  return packr.pack(rest);
+  return packr.pack(body);
 }
 
 /**

@@ -3,10 +3,7 @@ import { mintId, type NoteShown } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-/**
- * A worker that is gone, or one of the previous release, does not answer. The task is then stopped
- * without its text.
- */
+/** A worker that is gone does not answer. The task is then stopped without its text. */
 const ANSWER_MS = 1_000;
 
 interface Ports {

@@ -63,9 +63,8 @@ export class HeartbeatCheck {
     this.ports.noteAlive(worker.id);
     this.completeRegistration(worker, message);
     if (worker.state === "draining") dispatcher.tell(worker.id, { kind: "drain" });
-    // A worker of 0.6.0 does not report this, and would not understand the message.
     const isFailing = isVersionFailing(tx, getWorkerVersion(tx, worker));
-    if ((message.isVersionFailing ?? isFailing) !== isFailing)
+    if ((message.isVersionFailing ?? false) !== isFailing)
       dispatcher.tell(worker.id, { kind: "versionVerdict", isFailing });
     const firstUnissuedFence = (tx.meta().seq + 1) * limits.FENCE_STRIDE;
     dispatcher.compare(message, firstUnissuedFence);

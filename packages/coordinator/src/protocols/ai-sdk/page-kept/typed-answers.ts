@@ -41,13 +41,13 @@ export async function noteTypedAnswer(
     complaint: complaint?.slice(0, COMPLAINT_LENGTH_MAX),
     laterAnswers: [answered, ...open.slice(0, OPEN_QUESTIONS_MAX).map(({ id }) => id)],
   };
-  const note = { type: "NoteRequest", task, isLeft: false } as const;
-  const shown = JSON.stringify(message);
-  await Promise.all([
-    ports.commands.write({ ...note, digest: hashLatestMessage(ports, task), shown }),
-    // Coordinators of 0.7.0 write and read only this note.
-    fits && ports.commands.write({ ...note, digest }),
-  ]);
+  await ports.commands.write({
+    type: "NoteRequest",
+    task,
+    isLeft: false,
+    digest: hashLatestMessage(ports, task),
+    shown: JSON.stringify(message),
+  });
   return message.mark;
 }
 
@@ -55,6 +55,7 @@ export function findLatestMessage(ports: AdapterPorts, task: TaskRecord): PageMe
   const { state } = ports;
   const shown = state.request(hashLatestMessage(ports, task.id))?.tasks.at(-1)?.shown;
   if (shown !== undefined) return JSON.parse(shown) as PageMessage;
+  // Releases up to 0.7.0 stored a note for each answered question instead.
   for (const [{ id }] of listQuestions(state, task)) {
     const digest = hashAnswer(ports, id);
     if (state.request(digest) !== undefined)
