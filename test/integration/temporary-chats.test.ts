@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { TriadClient } from "@triad/client";
-import { limits } from "@triad/protocol";
+import { TEMPORARY_CHAT_MS } from "@triad/protocol/internal";
 import { TestCluster } from "@triad/testkit";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { AppPage } from "./chat-agent/app-page.ts";
@@ -141,7 +141,7 @@ describe("in one process", () => {
       )
       .toEqual(new Set(["log", "state", "chunks"]));
 
-    passTime(limits.TEMPORARY_CHAT_MS - 60_000);
+    passTime(TEMPORARY_CHAT_MS - 60_000);
     const later = openTemporary(house.owner);
     await later.say();
     expect(await exists(page)).toBe(true);
@@ -162,7 +162,7 @@ describe("in one process", () => {
       await waiting.request(clicked, { id: chat.id, body });
     }
     expect(approving.world.runs).toHaveLength(1);
-    passTime(limits.TEMPORARY_CHAT_MS);
+    passTime(TEMPORARY_CHAT_MS);
     await expect
       .poll(() => Promise.all(all.map(exists)), ERASED)
       .toEqual([false, false, false, false, false, true]);

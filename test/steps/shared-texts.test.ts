@@ -9,7 +9,7 @@ import {
 } from "@triad/protocol";
 import { CACHE_IDLE_MS, CACHE_SWEEP_MS, sweepCaches } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
-import { KeptChats } from "../../packages/agent-worker/src/core/index.ts";
+import { KeptChats } from "../../packages/agent-worker/src/core/transcript/kept-chats.ts";
 import { shortenPrompt } from "../../packages/agent-worker/src/effects/journal/shortened-prompt.ts";
 import { truncateToBytes } from "../../packages/agent-worker/src/effects/replay/effect-input.ts";
 import { splitInput } from "../../packages/agent-worker/src/process/cluster/input-parts.ts";

@@ -73,6 +73,13 @@ export {
   listMarks,
   type TreeLine,
 } from "./display/tree-lines.ts";
+export {
+  BUSY_LEADER_MS,
+  NEW_TASK_WAIT_MS_MAX,
+  OUTAGE_ATTEMPTS,
+  OUTAGE_BACKOFF_MS,
+  TEMPORARY_CHAT_MS,
+} from "./internal-limits.ts";
 export { type Described, declaresJob, describeDeclaredJob } from "./meaning/purposes.ts";
 export { REFUSAL_MESSAGE, RefusalWatch } from "./nats/refusal-watch.ts";
 export { startCacheSweeps } from "./runtime/cache-sweeps.ts";
@@ -108,11 +115,17 @@ export {
   type WritingRequest,
 } from "./tasks/key-rule.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
+export { INPUT_COLUMN_PREFIX } from "./tasks/object-input.ts";
 export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";
 export { isKeyService, nameKeyService, nameService } from "./tasks/service-name.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
-export { CURRENT_SIZE_LIMITS, getSizeLimits, OLDER_SIZE_LIMITS, type SizeLimits } from "./team/size-limits.ts";
+export {
+  CURRENT_SIZE_LIMITS,
+  getSizeLimits,
+  OLDER_SIZE_LIMITS,
+  type SizeLimits,
+} from "./team/size-limits.ts";
 export { findStringEnd } from "./text/json-string.ts";
 export { BUSY_WINDOW_MS, BusyRatio } from "./time/busy-ratio.ts";
 export { pickOwnHeaders } from "./wire/own-headers.ts";

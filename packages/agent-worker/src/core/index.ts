@@ -34,7 +34,6 @@ export { garbledAt, PieceJoiner, textsIn, wholeCharacters } from "./text/broken-
 export { beforeNote, NoteFilter } from "./text/forged-notes.ts";
 export { ThoughtFilter, withoutThoughts } from "./text/thoughts.ts";
 export { countTokens } from "./tokens.ts";
-export { KeptChats } from "./transcript/kept-chats.ts";
 export { KeptTranscripts } from "./transcript/kept-transcripts.ts";
 export { PinnedCache } from "./transcript/pinned-cache.ts";
 export { eventIdOf, type Sha256Hex, verifyEvents } from "./transcript/verify-events.ts";

@@ -8,7 +8,8 @@
  * T3: the cells of a typed input are sent as texts, by the names of their columns. Only the worker
  * has the agent's schema, so it converts them.
  */
-import { INPUT_COLUMN_PREFIX, longNumberIn, TriadError } from "@triad/protocol/words";
+import { INPUT_COLUMN_PREFIX } from "@triad/protocol/internal";
+import { longNumberIn, TriadError } from "@triad/protocol/words";
 import { CsvError, parse } from "csv-parse/sync";
 import { describeOddRow } from "./odd-rows.ts";
 

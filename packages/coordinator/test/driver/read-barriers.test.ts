@@ -1,5 +1,6 @@
 /** Linearizable reads while the leader is slow. */
 import { limits } from "@triad/protocol";
+import { BUSY_LEADER_MS } from "@triad/protocol/internal";
 import { expect, it } from "vitest";
 import type { ReadIndexError } from "../../src/log/driver/ports.ts";
 import { ReadBarriers } from "../../src/log/driver/read-barriers.ts";
@@ -67,7 +68,7 @@ it("many reads cause no more requests than a few while the leader does not answe
 
 it.each([
   ["silent", limits.SILENT_LEADER_MS],
-  ["busy", limits.BUSY_LEADER_MS],
+  ["busy", BUSY_LEADER_MS],
 ])("a read waits for a %s leader for %i ms", async (leader, waitMs) => {
   const { barriers, read, wait, outcomes } = setUp();
   const eachTick = (): void => (leader === "busy" ? barriers.noteCommit() : undefined);

@@ -1,5 +1,6 @@
 /** The rules for temporary chats, and for a chat agent beside guardrails. */
 import { type Command, limits, type OpenTask, type TeamManifest } from "@triad/protocol";
+import { TEMPORARY_CHAT_MS } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
 import { TemporaryChats } from "../../src/api/requests/temporary-chats.ts";
 import { tooEarly } from "../../src/rules/released/older-levels.ts";
@@ -45,14 +46,14 @@ describe("a temporary chat", () => {
     }
     state.begin("running", "running", TEMPORARY);
     const countChats = (): number => state.list(keys.chats).size;
-    await chats.removeDue(state.at + limits.TEMPORARY_CHAT_MS / 2);
+    await chats.removeDue(state.at + TEMPORARY_CHAT_MS / 2);
     expect([countChats(), state.get(keys.erasure)]).toEqual([66, undefined]);
 
-    state.pass(limits.TEMPORARY_CHAT_MS);
+    state.pass(TEMPORARY_CHAT_MS);
     await chats.removeDue(state.at);
     expect(countChats()).toBe(1);
     state.run(finished(state, "running"));
-    state.pass(limits.TEMPORARY_CHAT_MS);
+    state.pass(TEMPORARY_CHAT_MS);
     await chats.removeDue(state.at);
     state.pass(0);
     expect([state.left(), state.list(keys.temporaryChats).size]).toEqual([[], 0]);

@@ -2,7 +2,7 @@
  * Converts a row that `triad run` has read from a table, such as `{ "input.euros": "65" }`, to the
  * object that the agent's schema expects. A cell that could mean two things is refused.
  */
-import { INPUT_COLUMN_PREFIX } from "@triad/protocol/words";
+import { INPUT_COLUMN_PREFIX } from "@triad/protocol/internal";
 import type { Checked } from "../answer-schema.ts";
 import { type JsonSchema, listBranches } from "./input-schema.ts";
 import { CellError, convertCell } from "./table-cell.ts";

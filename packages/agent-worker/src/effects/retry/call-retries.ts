@@ -17,6 +17,7 @@
  * 6. No retry begins after the call's `retryForMs`.
  */
 import { limits } from "@triad/protocol";
+import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";
 import type { RetryOptions } from "../../authoring/retry-options.ts";
 import type { EffectCall, JournalPorts } from "../effect-call.ts";
 import { isAtMostOnce } from "../outcome/at-most-once.ts";
@@ -47,13 +48,13 @@ export class CallRetries {
 
   constructor({ defaults, agentRetry = {} }: JournalPorts) {
     const defaultRetry = defaults.retriesInPlace ? agentRetry : undefined;
-    const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
+    const { attempts = OUTAGE_ATTEMPTS, backoffMs = 0 } = defaultRetry ?? {};
     // An agent's `retry` can only raise the defaults, unless it asks for fewer attempts than a step
     // gets anyway.
     const wantsFewer = attempts < limits.RETRY_ATTEMPTS_DEFAULT;
     const raised = {
-      attempts: Math.max(attempts, limits.OUTAGE_ATTEMPTS),
-      backoffMs: Math.max(backoffMs, limits.OUTAGE_BACKOFF_MS),
+      attempts: Math.max(attempts, OUTAGE_ATTEMPTS),
+      backoffMs: Math.max(backoffMs, OUTAGE_BACKOFF_MS),
     };
     this.defaultOptions = defaultRetry && (wantsFewer ? defaultRetry : raised);
     this.retriesUnrecognizedErrors = defaults.handlesUnknownErrors && !wantsFewer;
@@ -158,7 +159,7 @@ function mayRepeat(call: EffectCall, failure: CallFailure): boolean {
 }
 
 function computeBackoff(retry: RetryOptions, tries: number, askedMs: number): number | "exhausted" {
-  const { attempts = limits.OUTAGE_ATTEMPTS, backoffMs = limits.OUTAGE_BACKOFF_MS } = retry;
+  const { attempts = OUTAGE_ATTEMPTS, backoffMs = OUTAGE_BACKOFF_MS } = retry;
   if (tries >= attempts) return "exhausted";
   const exponentialMs = Math.min(limits.RETRY_BACKOFF_MS_MAX, backoffMs * 2 ** (tries - 1));
   // The jitter avoids `Math.random`, whose value would be taken for one that the step's code has

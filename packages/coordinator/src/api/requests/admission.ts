@@ -8,7 +8,8 @@
  * - A task that has waited here for too long is refused. For a moment after that, further tasks are
  *   refused at once. This covers a leader that does not answer at all.
  */
-import { limits, TriadError } from "@triad/protocol";
+import { TriadError } from "@triad/protocol";
+import { NEW_TASK_WAIT_MS_MAX } from "@triad/protocol/internal";
 import type { Clock } from "../../ports.ts";
 
 const IN_FLIGHT_MIN = 8;
@@ -66,7 +67,7 @@ export class Admission {
 
   #wouldWaitTooLong(): boolean {
     if (this.#latestResponseMs <= SLOW_MS) return false;
-    const expectedAnswers = (this.#countRecentAnswers() * limits.NEW_TASK_WAIT_MS_MAX) / RECENT_MS;
+    const expectedAnswers = (this.#countRecentAnswers() * NEW_TASK_WAIT_MS_MAX) / RECENT_MS;
     return this.#waiting.size >= IN_FLIGHT_MIN + expectedAnswers;
   }
 
@@ -82,7 +83,7 @@ export class Admission {
         cancel();
         resolve();
       };
-      const cancel = this.#clock.schedule(limits.NEW_TASK_WAIT_MS_MAX, () => {
+      const cancel = this.#clock.schedule(NEW_TASK_WAIT_MS_MAX, () => {
         this.#waiting.delete(admit);
         this.#pause();
         reject(leaderOverloaded());

@@ -7,6 +7,7 @@
  * (rules/state/features/chats/chat-retention.ts).
  */
 import { type Command, limits, type StoredBody } from "@triad/protocol";
+import { TEMPORARY_CHAT_MS } from "@triad/protocol/internal";
 import { ChunkLines, type UiChunk } from "@triad/protocol/words";
 import { isUnusedApproval } from "../../rules/state/features/chats/chat-approvals.ts";
 import { readChat } from "../../rules/state/features/chats/chat-store.ts";
@@ -38,7 +39,7 @@ export class TemporaryChats {
   /** Removes all that are due. If an answer can't be read, it throws after it has removed the others. */
   async removeDue(nowMs: number): Promise<void> {
     const { state, write } = this.ports;
-    const usedBefore = nowMs - limits.TEMPORARY_CHAT_MS;
+    const usedBefore = nowMs - TEMPORARY_CHAT_MS;
     const errors: unknown[] = [];
     for (let { after } = this; ; ) {
       const listed = state.first(keys.temporaryChats, limits.CHATS_REMOVED_MAX, after);

@@ -27,6 +27,7 @@ import {
   limits,
   TriadError,
 } from "@triad/protocol";
+import { NEW_TASK_WAIT_MS_MAX } from "@triad/protocol/internal";
 import { PROPOSAL_BYTES_MAX, type ProposeOutcome } from "../../log/driver/raft-driver.ts";
 import type { Clock } from "../../ports.ts";
 import type { Load } from "../live/load.ts";
@@ -131,7 +132,7 @@ export class ProposalQueue {
     if (!this.ports.leads()) return Promise.reject(new ProposalError("notLeader"));
     const sinceMs = this.ports.clock.monotonicMs();
     const queue = command.type === "OpenTask" ? this.newTasks : this.runningWork;
-    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > limits.NEW_TASK_WAIT_MS_MAX;
+    const isBehind = sinceMs - (queue[0]?.sinceMs ?? sinceMs) > NEW_TASK_WAIT_MS_MAX;
     if (queue.length >= QUEUE_MAX || (isBehind && queue === this.newTasks))
       return Promise.reject(new ProposalError("busy"));
     if (queue === this.newTasks && queue.length === 0) this.burstSinceMs = sinceMs;

@@ -11,6 +11,7 @@
  *   to an earlier process of this node may have a stale index, and so matches no request.
  */
 import { limits } from "@triad/protocol";
+import { BUSY_LEADER_MS } from "@triad/protocol/internal";
 import type { Clock } from "../../ports.ts";
 import type { ReadState } from "../../raft/types.ts";
 import { ReadIndexError, type ReadIndexFailure } from "./ports.ts";
@@ -93,7 +94,7 @@ export class ReadBarriers {
     if (this.#reads.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
     const isLeaderBusy = nowMs - this.#lastCommitMs < limits.FORWARD_MS;
-    const waitMsMax = isLeaderBusy ? limits.BUSY_LEADER_MS : limits.SILENT_LEADER_MS;
+    const waitMsMax = isLeaderBusy ? BUSY_LEADER_MS : limits.SILENT_LEADER_MS;
     const expired = this.#takeWhile(({ sinceMs }) => nowMs - sinceMs >= waitMsMax);
     rejectAll(expired, "timeout");
   }

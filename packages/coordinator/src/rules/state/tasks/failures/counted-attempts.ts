@@ -4,6 +4,7 @@
  * ended always counts.
  */
 import { limits, type StepFailed } from "@triad/protocol";
+import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";
 import type { Member } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { getTaskDefaults } from "../../store/task-defaults.ts";
@@ -21,8 +22,8 @@ export function getRetryPolicy(
     tx.agent(member?.agent ?? "")?.manifest.retry ?? {};
   if (mayBeTransient !== true) return { attempts, backoffMs };
   return {
-    attempts: Math.max(attempts, limits.OUTAGE_ATTEMPTS),
-    backoffMs: Math.max(backoffMs, limits.OUTAGE_BACKOFF_MS),
+    attempts: Math.max(attempts, OUTAGE_ATTEMPTS),
+    backoffMs: Math.max(backoffMs, OUTAGE_BACKOFF_MS),
   };
 }
 
