@@ -1,6 +1,6 @@
 /**
  * Tests the layers that the pages for contributors list: a folder may import only from folders
- * further down in the table.
+ * further down in the table. Also limits the size of folders, and the core's imports of features.
  */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, normalize, resolve } from "node:path";
@@ -15,10 +15,15 @@ function orderUnder(heading: string, page: string): readonly string[] {
   return [...table.matchAll(/^\| `([\w.-]+)` \|/gm)].map(([, name = ""]) => name);
 }
 
+/** The paths of a source text's relative imports, as they are written. */
+function listRelativeImports(source: string): readonly string[] {
+  return [...source.matchAll(/(?:from|import\() ?"(\.[^"]+)"/g)].map(([, path = ""]) => path);
+}
+
 /** The imports of a file that lead to a folder which is not below its own. */
 function upward(file: string, source: string, order: readonly string[]): readonly string[] {
   const own = file.split("/")[0] ?? "";
-  return [...source.matchAll(/(?:from|import\() ?"(\.[^"]+)"/g)].flatMap(([, path = ""]) => {
+  return listRelativeImports(source).flatMap((path) => {
     const [folder = ""] = normalize(join(dirname(file), path)).split("/");
     const isOutside = folder === ".." || (folder.endsWith(".ts") && !order.includes(folder));
     return isOutside || folder === own || order.indexOf(folder) > order.indexOf(own)
@@ -59,4 +64,71 @@ it("an import from a folder further up in the table is found", () => {
   expect(upward("middle/file.ts", source, ["top", "middle", "low"])).toEqual([
     "middle/file.ts imports ../top/a.ts",
   ]);
+});
+
+/**
+ * The files of the coordinator's core rules that import from a feature, such as chats or memory.
+ * This list may only shrink. Call new code of a feature from a file that is already listed.
+ */
+const RULES_THAT_IMPORT_FEATURES: readonly string[] = [
+  "state/accounts/paid-calls.ts",
+  "state/apply.ts",
+  "state/conversations/acting-tasks.ts",
+  "state/conversations/call-notes.ts",
+  "state/conversations/chat-answers.ts",
+  "state/conversations/concurrent-facts.ts",
+  "state/conversations/copied-events.ts",
+  "state/conversations/input-store.ts",
+  "state/conversations/opening-events.ts",
+  "state/conversations/watched-tasks.ts",
+  "state/learning/candidates.ts",
+  "state/retention/forget.ts",
+  "state/retention/overdue.ts",
+  "state/retention/removal-batches.ts",
+  "state/retention/removal.ts",
+  "state/retention/retention.ts",
+  "state/state-machine.ts",
+  "state/tasks/call-history/call-lists.ts",
+  "state/tasks/effects/effect-intended.ts",
+  "state/tasks/ensembles/member-answers.ts",
+  "state/tasks/execution/assignment.ts",
+  "state/tasks/execution/commit-step.ts",
+  "state/tasks/execution/steps.ts",
+  "state/tasks/failures/failover.ts",
+  "state/tasks/lifecycle/admission.ts",
+  "state/tasks/lifecycle/message-check.ts",
+  "state/tasks/lifecycle/open-task.ts",
+  "state/tasks/lifecycle/retry.ts",
+  "state/tasks/lifecycle/task-counts.ts",
+  "state/tasks/lifecycle/task-lifecycle.ts",
+  "state/tasks/subagents/call-context.ts",
+  "state/tasks/subagents/calls.ts",
+  "state/tasks/undo/undo.ts",
+  "state/tasks/undo/undone-work.ts",
+  "state/tasks/waits/effect-resolved.ts",
+  "state/team/install-team.ts",
+  "state/team/registry.ts",
+  "state/team/versions.ts",
+];
+
+it("only the listed files of the core rules import from features", () => {
+  const rules = join(root, "packages/coordinator/src/rules");
+  const isFeature = (file: string): boolean => file.startsWith("state/features/");
+  const importsFeature = (file: string): boolean =>
+    listRelativeImports(readFileSync(join(rules, file), "utf8")).some((path) =>
+      isFeature(join(dirname(file), path)),
+    );
+  const coreFiles = globSync("**/*.ts", { cwd: rules }).filter((file) => !isFeature(file));
+  expect(coreFiles.filter(importsFeature).sort()).toEqual(RULES_THAT_IMPORT_FEATURES);
+});
+
+const FOLDER_FILES_MAX = 35;
+
+it(`no source folder has more than ${FOLDER_FILES_MAX} files`, () => {
+  const files = globSync("packages/*/{src,page}/**/*.{ts,tsx}", { cwd: root });
+  const tooLarge = [...Map.groupBy(files, (file) => dirname(file))]
+    .filter(([, inFolder]) => inFolder.length > FOLDER_FILES_MAX)
+    .map(([folder, inFolder]) => `${folder} has ${inFolder.length} files`);
+  expect(files.length).toBeGreaterThan(FOLDER_FILES_MAX);
+  expect(tooLarge).toEqual([]);
 });
