@@ -59,16 +59,16 @@ async function main(runner: Runner): Promise<number> {
   let played = 0;
   const failures = await runner.findFailures([...names.keys()], (play) => {
     if (++played % 100 === 0) console.log(`\n== ${played} stories are played`);
-    if (names.size === 1 || play.trace.violations.size > 0) print(names.get(play.story)!, play);
+    if (names.size === 1 || play.trace.violations.size > 0) print(names.get(play.given)!, play);
   });
   for (const play of failures.slice(0, SHRINK))
-    print(`${names.get(play.story)}, shrunk`, await shrinkPlay(runner, play));
+    print(`${names.get(play.given)}, shrunk`, await shrinkPlay(runner, play));
 
   console.log("\n== Summary");
   const errors = runner.listInternalErrors();
   for (const line of errors) console.log(`accounts/internal-error: ${line}`);
-  for (const { story, trace } of failures)
-    console.log(`${names.get(story)}: ${[...trace.violations.keys()].join(", ")}`);
+  for (const { given, trace } of failures)
+    console.log(`${names.get(given)}: ${[...trace.violations.keys()].join(", ")}`);
   console.log(`${names.size - failures.length} passed, ${failures.length + errors.length} failed`);
   return failures.length + errors.length === 0 ? 0 : 1;
 }

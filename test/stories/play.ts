@@ -28,6 +28,9 @@ export interface Access {
 }
 
 export class Play {
+  /** The story as it was passed in. Results are reported for this object. */
+  readonly given: Story;
+  /** The story as it is played: without the features that the team's defaults lack. */
   readonly story: Story;
   readonly defaults: Defaults;
   readonly access: Access;
@@ -49,6 +52,7 @@ export class Play {
     const story = defaults.allowsLargeValues
       ? given
       : { ...given, hasLargeValues: undefined, hasOwnLoop: undefined };
+    this.given = given;
     this.story = story;
     this.defaults = defaults;
     this.access = access;

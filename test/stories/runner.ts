@@ -49,7 +49,7 @@ export class Runner implements AsyncDisposable {
   async findFailures(stories: readonly Story[], onPlayed?: OnPlayed): Promise<readonly Play[]> {
     const failures = new Map<Story, Play>();
     const collect = (play: Play): void => {
-      if (play.trace.violations.size > 0) failures.set(play.story, play);
+      if (play.trace.violations.size > 0) failures.set(play.given, play);
       onPlayed?.(play);
     };
     // The cluster comes last, because it costs processor time even while it is idle.
