@@ -19,7 +19,7 @@ const variables = z
       .optional(),
     COUNT: z.coerce.number().int().positive().optional(),
     STORIES: z.string().optional(),
-    DEFAULTS: z.enum(DEFAULTS_VERSIONS).default(NEWEST_DEFAULTS),
+    DEFAULTS: z.enum([...DEFAULTS_VERSIONS, "none"]).default(NEWEST_DEFAULTS),
     SHRINK: z.coerce.number().int().nonnegative().default(1),
     REQUESTS: z.stringbool().default(false),
     KEPT_STEPS: z.string().regex(/^\d+$/, "must be a whole number").optional(),
@@ -73,7 +73,9 @@ async function main(runner: Runner): Promise<number> {
   return failures.length + errors.length === 0 ? 0 : 1;
 }
 
-const runner = new Runner(DEFAULTS, { TRIAD_KEPT_STEPS: variables.data.KEPT_STEPS ?? "" });
+const runner = new Runner(DEFAULTS === "none" ? undefined : DEFAULTS, {
+  TRIAD_KEPT_STEPS: variables.data.KEPT_STEPS ?? "",
+});
 const exitCode = await main(runner).catch((error: unknown) => {
   console.error(error);
   return 1;

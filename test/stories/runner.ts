@@ -34,13 +34,16 @@ const needsCluster = (story: Story): boolean =>
   ["killLeader", "killWorker"].includes(findDisruption(story) ?? "");
 
 export class Runner implements AsyncDisposable {
-  private readonly defaults: DefaultsVersion;
+  private readonly defaults: DefaultsVersion | undefined;
   private readonly env: Environment;
   private readonly sites = new Map<string, Site>();
   private spaces = 0;
 
-  /** @param env further variables for Triad's processes */
-  constructor(defaults: DefaultsVersion, env: Environment = {}) {
+  /**
+   * @param defaults undefined for a team that declares no `defaults`
+   * @param env further variables for Triad's processes
+   */
+  constructor(defaults: DefaultsVersion | undefined, env: Environment = {}) {
     this.defaults = defaults;
     this.env = env;
   }
@@ -96,7 +99,7 @@ export class Runner implements AsyncDisposable {
     const env = {
       ...this.env,
       WORLD_URL: await worldServer.start(),
-      DEFAULTS: this.defaults,
+      DEFAULTS: this.defaults ?? "",
       GUARDED: story.isGuarded ? "yes" : "",
     };
     const deployment = await (needsCluster(story) ? startCluster(env) : startServer(env));

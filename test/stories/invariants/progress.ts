@@ -7,14 +7,21 @@ import type { Play } from "../play.ts";
 
 /** The errors that a story's faults cause. */
 const PLANNED = /filter|BUDGET|The bank|outcome is unknown|fetch failed|did not end within/;
+const OUTAGE = /simulated (outage|fault: unavailable)/;
+
+/** Without `defaults`, a task does not wait for an unavailable provider. It fails after its attempts. */
+const hasFailedInOutage = ({ defaults }: Play, row: TaskRow | undefined): boolean =>
+  defaults.outageWaitMs === 0 && OUTAGE.test(JSON.stringify(row?.error ?? null));
 
 /** @param last the task of the last message, which meets no fault */
-export function checkOutcomes({ tasks, trace, cancelled }: Play, last: TaskRow | undefined): void {
-  if (last?.status !== "completed")
+export function checkOutcomes(play: Play, last: TaskRow | undefined): void {
+  const { tasks, trace, cancelled } = play;
+  if (last?.status !== "completed" && !hasFailedInOutage(play, last))
     trace.fail("progress/next-message-fails", last?.error?.message ?? "it has no task");
-  for (const { task, status, error } of tasks.rows) {
+  for (const row of tasks.rows) {
+    const { task, status, error } = row;
     const text = JSON.stringify(error ?? null);
-    if (status === "failed" && !PLANNED.test(text))
+    if (status === "failed" && !PLANNED.test(text) && !hasFailedInOutage(play, row))
       trace.fail("progress/fails-without-reason", `${trace.name(task)}: ${error?.message}`);
     if (status === "completed" && cancelled.has(task))
       trace.fail("progress/cancelled-task-completes", trace.name(task));

@@ -70,7 +70,12 @@ function checkPayment(play: Play, request: ModelRequest, payment: Payment): void
   const claim = readClaim(statement);
   const detail = `${where}: ${statement.slice(0, 200)}`;
   if (claim === "undone" && stands(payment, request.at)) trace.fail("truth/told-as-undone", detail);
-  if (claim === "not made" && isOwed && hasStood) trace.fail("truth/told-as-not-made", detail);
+  // Without `defaults`, a model reads the plain error of a lost response, and no unknown outcome.
+  const mayReadPlainError =
+    play.defaults.retriesUnansweredTool &&
+    !payment.tries.some(({ call, isAnswered }) => call === payment.call && isAnswered);
+  if (claim === "not made" && isOwed && hasStood && !mayReadPlainError)
+    trace.fail("truth/told-as-not-made", detail);
   if (claim === "done" && isOwed && payment.undos.some(({ at }) => at < viewAt))
     trace.fail("truth/told-as-done", detail);
 }
@@ -86,7 +91,7 @@ function findEarliestView({ world, tasks }: Play, { task, step, at }: ModelReque
 
 /** By "What a model knows of earlier calls" in docs/agents/tools.md, and by docs/connect/users.md. */
 function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): boolean {
-  const { tasks, story } = play;
+  const { tasks, story, defaults } = play;
   if (request.agent === "scribe" || request.agent === "writer") return false;
   if (call.task === request.task) return true;
   if (story.hasOwnLoop) return false;
@@ -96,7 +101,13 @@ function isOwedTo(play: Play, request: ModelRequest, { call, user }: Payment): b
     return false;
   const payer = chain.at(-1);
   if (payer === undefined || reader === undefined) return false;
-  return hasVersions(story.channel) || payer.conversation === reader.conversation;
+  // Without `defaults`, a model gets only the answers of ensembles and of completed subagents.
+  const isInCompletedSubagent = chain.some((row) => row.calledBy && row.status === "completed");
+  if (!defaults.reportsAllCalls && (isInCompletedSubagent || play.isInEnsemble(call.task)))
+    return false;
+  // Without `defaults`, a model knows nothing of the tasks that an edit has replaced.
+  const knowsOtherVersions = hasVersions(story.channel) && defaults.editReplacesTasks;
+  return knowsOtherVersions || payer.conversation === reader.conversation;
 }
 
 export async function checkFacts(play: Play, conversation: string): Promise<void> {

@@ -18,10 +18,29 @@ export async function answerThroughApi(
   const [, toUndo] = /\(effect (\d+)\) could not be undone/.exec(text) ?? [];
   if (question.approval) await decideApproval(play, question, options);
   else if (question.choices) await send(play, question, { answer: "yes" });
-  else if (text.startsWith("The page must run"))
+  else if (isPageCall(question))
     await send(play, question, { done: { output: "yes" } });
   else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));
   else await resolveDoubt(play, question);
+}
+
+const isPageCall = ({ question = "" }: Question): boolean =>
+  question.startsWith("The page must run");
+
+/**
+ * Without `defaults`, the user of a chat is also asked about a failed undo, and whether a call has
+ * happened. Any click or message would answer that, but the simulated user can't look into the
+ * ledger. So the staff answers these questions before the user acts.
+ * @returns whether there was such a question
+ */
+export async function answerLedgerQuestionsFirst(play: Play): Promise<boolean> {
+  if (play.defaults.staffRepairsCalls || play.story.channel === "tasks") return false;
+  await play.tasks.refresh();
+  const questions = play.tasks.questions.filter(
+    (question) => !question.approval && !question.choices && !isPageCall(question),
+  );
+  for (const question of questions) await answerThroughApi(play, question, {});
+  return questions.length > 0;
 }
 
 const findTool = ({ question }: Question): string | undefined => question?.match(/pay\d+/)?.[0];

@@ -21,6 +21,7 @@ import {
 import { CHAT, type Play, USER } from "../play.ts";
 import type { Question } from "../task-list.ts";
 import { Stuck } from "../trace.ts";
+import { answerLedgerQuestionsFirst } from "./answers.ts";
 import type { Channel } from "./channel.ts";
 import { createOwnRoute } from "./own-route.ts";
 import { choose, createCheckedFetch } from "./requests.ts";
@@ -131,6 +132,7 @@ export class ChatPage implements Channel {
       await this.waitUntilIdle();
     }
     if (!(await tasks.isOpen(question))) return true;
+    if (await answerLedgerQuestionsFirst(this.play)) return true;
     if (this.listButtons().length === 0)
       throw new Stuck("page/lacks-question", describeMessage(this.chat.lastMessage));
     return this.clickButtons(isYes);

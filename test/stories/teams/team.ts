@@ -41,7 +41,8 @@ import {
 } from "../world/contract.ts";
 
 const { WORLD_URL, DEFAULTS, GUARDED, VERSION } = process.env;
-const defaults = getDefaults({ defaults: DEFAULTS as DefaultsVersion });
+const declaredDefaults = DEFAULTS ? { defaults: DEFAULTS as DefaultsVersion } : {};
+const defaults = getDefaults(declaredDefaults);
 const hasJobs = Boolean(GUARDED) && defaults.jobsAreSkills;
 const price = { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE };
 /** The world holds a response back while other stories get ready for a kill. */
@@ -334,7 +335,7 @@ const refuseForbidden = (turn: Turn) => (turn.input.includes(FORBIDDEN) ? "Refus
 
 export default defineTeam({
   name: "stories",
-  defaults: DEFAULTS as DefaultsVersion,
+  ...declaredDefaults,
   model: `openai-compatible:${WORLD_URL}/v1#simulated`,
   price,
   entry: "desk",
