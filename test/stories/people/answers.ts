@@ -18,8 +18,7 @@ export async function answerThroughApi(
   const [, toUndo] = /\(effect (\d+)\) could not be undone/.exec(text) ?? [];
   if (question.approval) await decideApproval(play, question, options);
   else if (question.choices) await send(play, question, { answer: "yes" });
-  else if (isPageCall(question))
-    await send(play, question, { done: { output: "yes" } });
+  else if (isPageCall(question)) await send(play, question, { done: { output: "yes" } });
   else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));
   else await resolveDoubt(play, question);
 }

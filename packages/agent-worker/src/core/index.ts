@@ -1,6 +1,9 @@
 /**
  * The worker's pure modules: templates, views, actors, supervision, triples, and the verification
  * of transcripts.
+ *
+ * This file is the entry point `@triad/agent-worker/core`, so its released names must stay. Import
+ * a new name from its own file.
  */
 export { fileLine, filesIn, splitAtFiles, withFileLines } from "@triad/protocol";
 export {
@@ -13,18 +16,16 @@ export {
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
 export {
-  addRepeatMark,
+  addRepeatMark as settledLike,
   EffectMatcher,
-  encodeLike,
+  encodeLike as likeOf,
   hasSameInput,
-  hasSameStableInput,
-  hasSameVersion,
   isIdentified,
   type RecordedEffect,
   type SoughtEffect,
-  withoutRepeatMark,
+  withoutRepeatMark as unsettled,
 } from "./effects/effect-matcher.ts";
-export { extractNamesAndNumbers } from "./effects/names-and-numbers.ts";
+export { extractNamesAndNumbers as particularsOf } from "./effects/names-and-numbers.ts";
 export { type DueResult, ResultOrder } from "./effects/result-order.ts";
 export { sketchOf } from "./effects/text-sketch.ts";
 export { parseTemplate } from "./template/parse-template.ts";

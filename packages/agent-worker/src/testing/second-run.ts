@@ -4,7 +4,7 @@
  * Here the author is told which call it is.
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
-import { withoutRepeatMark } from "../core/index.ts";
+import { withoutRepeatMark } from "../core/effects/effect-matcher.ts";
 import {
   type StepBegin,
   withoutVolatileValues,

@@ -9,7 +9,7 @@
  */
 
 import { ASKED } from "@triad/protocol";
-import { hasSameStableInput, hasSameVersion } from "../core/index.ts";
+import { hasSameStableInput, hasSameVersion } from "../core/effects/effect-matcher.ts";
 import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
 import { StepStorage } from "../step-storage.ts";
 

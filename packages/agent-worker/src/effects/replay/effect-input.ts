@@ -4,7 +4,8 @@
  */
 import { limits, utf8Length } from "@triad/protocol";
 import type { DrawRun } from "@triad/protocol/internal";
-import { addRepeatMark, type SoughtEffect } from "../../core/index.ts";
+import { addRepeatMark } from "../../core/effects/effect-matcher.ts";
+import type { SoughtEffect } from "../../core/index.ts";
 import { type EffectCall, getCallKind } from "../effect-call.ts";
 import { shortenPrompt } from "../journal/shortened-prompt.ts";
 import { createFingerprint } from "./changed-input/fingerprint.ts";

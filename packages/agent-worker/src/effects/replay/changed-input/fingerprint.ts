@@ -9,7 +9,9 @@
 
 import type { Json } from "@triad/protocol";
 import { ExpiringMap } from "@triad/protocol/internal";
-import { encodeLike, extractNamesAndNumbers, sketchOf } from "../../../core/index.ts";
+import { encodeLike } from "../../../core/effects/effect-matcher.ts";
+import { extractNamesAndNumbers } from "../../../core/effects/names-and-numbers.ts";
+import { sketchOf } from "../../../core/index.ts";
 import type { EffectCall, InputPart } from "../../effect-call.ts";
 import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
 import { type StepBegin, withoutVolatileValues } from "./volatile-values.ts";
