@@ -134,9 +134,7 @@ export const dispatchBodySchema = z.object({
    * and if there are `terms`.
    */
   context: bytesMax(CONTEXT_DIM * 4),
-  /**
-   * With these, the worker computes C from the events if the step reads it, and sends no evidence.
-   */
+  /** With these, the worker computes C from the events if the step reads it. */
   terms: optional(termsSchema),
   /** For trust weights: the mean quality of the agents in the events. */
   trust: optional(list(trustSchema, limits.DISPATCH_EVENTS_MAX)),
