@@ -220,14 +220,14 @@ const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [
 
 export async function runAudit(flags: Flags & { readonly all?: boolean }): Promise<number> {
   const client = await connectCluster(flags);
-  const deeds = [...(await client.deeds())];
-  for (let oldest = deeds.at(-1); flags.all === true && oldest !== undefined; ) {
-    const earlier = await client.deeds({ before: oldest.n });
-    deeds.push(...earlier);
+  const entries = [...(await client.auditLog())];
+  for (let oldest = entries.at(-1); flags.all === true && oldest !== undefined; ) {
+    const earlier = await client.auditLog({ before: oldest.n });
+    entries.push(...earlier);
     oldest = earlier.at(-1);
   }
-  if (flags.json === true) json({ deeds });
-  else if (deeds.length === 0) data("nobody has done anything yet");
-  else data(table(["WHEN", "WHO", "DID", "WHAT"], deeds.map(deedCells)));
+  if (flags.json === true) json({ deeds: entries });
+  else if (entries.length === 0) data("nobody has done anything yet");
+  else data(table(["WHEN", "WHO", "DID", "WHAT"], entries.map(deedCells)));
   return EXIT.done;
 }
