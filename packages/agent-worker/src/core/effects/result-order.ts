@@ -45,11 +45,12 @@ export class ResultOrder {
   }
 
   /** This start has reached the recorded call. */
-  noteReached(n: number): void {
+  made(n: number): void {
     this.unreached.delete(n);
   }
 
-  noteDelivered(n: number): void {
+  /** The code has received the result of this call. */
+  told(n: number): void {
     this.repeated.delete(n);
   }
 
@@ -76,7 +77,7 @@ export class ResultOrder {
   }
 
   /** Gives up on the recorded calls that the code has not reached. */
-  stopWaitingForCalls(): void {
+  leaveOut(): void {
     this.unreached.clear();
   }
 

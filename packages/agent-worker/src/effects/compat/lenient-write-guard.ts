@@ -20,7 +20,7 @@ export class LenientWriteGuard extends WriteGuard {
 
   /** The step may end without repeating a failed call that has certainly not happened. */
   protected override mustBeReached(record: RecordedEffect): boolean {
-    return record.didNotHappen !== true && super.mustBeReached(record);
+    return record.isVoid !== true && super.mustBeReached(record);
   }
 
   protected override findObjectionToNewWrite(current: NewCall): Objection | undefined {

@@ -91,7 +91,7 @@ export class CallResults {
       return this.deliverError(error);
     }
     const whole = (await loading) ?? outcome;
-    matcher.noteDelivery(undefined);
+    matcher.isGiven(undefined);
     return this.deliverResult(n, record.seq ?? 0, call, whole);
   }
 
@@ -129,7 +129,7 @@ export class CallResults {
     }
 
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
-    if (n <= lastRecordedNumber) matcher.noteDelivery(n);
+    if (n <= lastRecordedNumber) matcher.isGiven(n);
     return this.deliverResult(n, delivery.seq, call, outcome);
   }
 
@@ -289,7 +289,7 @@ export class CallResults {
 
   private deliverError(error: unknown): never {
     this.start.attemptEnd.noteDeliveredError(error);
-    this.start.matcher.noteDelivery(undefined);
+    this.start.matcher.isGiven(undefined);
     throw error;
   }
 

@@ -76,13 +76,13 @@ export function isOutcomeUnknown(
 export function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt, isWatchDoubt } = entry;
   // The error is classified again, because records from before feature level 3 have no `doubt`.
-  const didNotHappen =
+  const isVoid =
     again === true &&
     doubt !== true &&
     isWatchDoubt !== true &&
     outcome.kind === "threw" &&
     !mayHaveHappened(recordToError(outcome.error));
-  return didNotHappen ? { ...entry, didNotHappen } : entry;
+  return isVoid ? { ...entry, isVoid } : entry;
 }
 
 export function mayHaveHappened(thrown: unknown): boolean {

@@ -38,7 +38,7 @@ export class ResultQueue {
 
   /** This start has reached a recorded call. */
   noteReached(n: number): void {
-    this.order.noteReached(n);
+    this.order.made(n);
     this.wake();
   }
 
@@ -108,12 +108,12 @@ export class ResultQueue {
       const next = this.order.next(this.waiting) as Waiting | undefined;
       if (next?.isReady === true) {
         this.waiting.shift();
-        this.order.noteDelivered(next.n);
+        this.order.told(next.n);
         this.onDelivery();
         this.prepareEnd();
         next.deliver();
       } else if (this.waiting.length > 0 && !(await this.awaitChange(next === undefined)))
-        this.order.stopWaitingForCalls();
+        this.order.leaveOut();
     }
     this.isRunning = false;
   }

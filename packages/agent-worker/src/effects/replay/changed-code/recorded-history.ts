@@ -29,11 +29,11 @@ export function isUsable({
   outcome,
   isOpen,
   again,
-  didNotHappen,
+  isVoid,
   retryAt,
 }: RecordedEffect): boolean {
   return (
-    !again && !didNotHappen && retryAt === undefined && (outcome !== undefined || isOpen === true)
+    !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true)
   );
 }
 

@@ -33,8 +33,8 @@ export const isWait = ({ name, kind }: CallOrRecord): boolean =>
   effectKind({ name, kind }).endedBy !== "worker";
 
 /** The call was rejected or undone, so nothing of it remains. */
-const isReverted = ({ didNotHappen, again, outcome }: RecordedEffect): boolean =>
-  didNotHappen === true || (again === true && outcome?.kind === "returned");
+const isReverted = ({ isVoid, again, outcome }: RecordedEffect): boolean =>
+  isVoid === true || (again === true && outcome?.kind === "returned");
 
 interface ProgressParts {
   readonly dispatch: Dispatch;

@@ -154,7 +154,7 @@ export class WriteGuard {
 
   /** Whether the step must not end while this record lies ahead. */
   protected mustBeReached(record: RecordedEffect): boolean {
-    return record.didNotHappen === true || isWrite(record) || isAwaited(record);
+    return record.isVoid === true || isWrite(record) || isAwaited(record);
   }
 
   /** Says why the write must not run, or returns undefined if it may. */

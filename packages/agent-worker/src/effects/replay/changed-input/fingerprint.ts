@@ -24,7 +24,7 @@ const SKETCHED_LENGTH = 8_192;
 interface StableInput {
   /** The digest of the input without the values that differ between starts. */
   readonly digest: string;
-  readonly words?: { readonly text: string; readonly namesAndNumbers: string };
+  readonly words?: { readonly text: string; readonly particulars: string };
 }
 
 /** @param input the call's input as JSON */
@@ -44,7 +44,7 @@ export function createFingerprint(call: EffectCall, input: Json, begin: StepBegi
     version: begin.version,
     ...(words === undefined
       ? {}
-      : { words: { namesAndNumbers: words.namesAndNumbers, sketch: sketchOnce(words.text) } }),
+      : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
   });
 }
 
@@ -58,7 +58,7 @@ function describeInput(
   const text = withoutVolatileValues(words, begin) as string;
   return {
     digest,
-    words: { text, namesAndNumbers: hashJson(extractNamesAndNumbers(text)) },
+    words: { text, particulars: hashJson(extractNamesAndNumbers(text)) },
   };
 }
 
@@ -85,7 +85,7 @@ function joinParts(parts: readonly StableInput[]): StableInput {
   const last = takeSketchedTexts(texts.slice(first.length).reverse()).reverse();
   const words = {
     text: [...first, ...last].join("\n"),
-    namesAndNumbers: combineDigests(worded.map(({ namesAndNumbers }) => namesAndNumbers)),
+    particulars: combineDigests(worded.map(({ particulars }) => particulars)),
   };
   return { digest: combineDigests(parts.map(({ digest }) => digest)), words };
 }
