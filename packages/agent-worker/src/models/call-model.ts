@@ -15,7 +15,7 @@ import { asJson } from "../tools/json-value.ts";
 import { validateToolCall } from "../tools/tool-input.ts";
 import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { createTextRoute } from "./control-route.ts";
+import { createTextRoute } from "./probe-route.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
 import {
   addFileReader,

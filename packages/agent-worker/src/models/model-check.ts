@@ -10,7 +10,7 @@ import { getModelLabel } from "../authoring/models/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { isTransientRejection, refusesNameOrKey } from "../core/failures/classify.ts";
 import type { Model } from "../model.ts";
-import { createTextRoute } from "./control-route.ts";
+import { createTextRoute } from "./probe-route.ts";
 
 /** For all requests to one model together. */
 const MODEL_CHECK_MS = 20_000;

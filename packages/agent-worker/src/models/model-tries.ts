@@ -16,8 +16,8 @@ import {
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget } from "./ask-model.ts";
-import type { ControlRoute } from "./control-route.ts";
-import { noteRouteWorks } from "./controls.ts";
+import type { ProbeRoute } from "./probe-route.ts";
+import { noteRouteWorks } from "./probes.ts";
 import { type ModelKey, sharesPauses } from "./model-keys.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import { type AdapterTry, adapterTry } from "./reductions.ts";
@@ -51,7 +51,7 @@ export interface ModelTry<Cut = never> {
   /** The answer must be streamed, because only a stream tells when a model has begun. */
   readonly isTimed: boolean;
   /** Call this before the request is sent. Without a route, it gets no controls. */
-  setRoute(route: ControlRoute | undefined): void;
+  setRoute(route: ProbeRoute | undefined): void;
   /** Call this with each piece of the answer. */
   hear(isText: boolean): void;
   /** Passes a piece on to people. For a reduced request, that waits until its answer counts. */
@@ -91,7 +91,7 @@ export class ModelTries<T, Cut> implements ModelState {
   readonly model: ListedModel;
   private readonly call: ListCall<T, Cut>;
   private readonly ports: ModelPorts;
-  private readonly controlPorts: ModelPorts;
+  private readonly probePorts: ModelPorts;
   private readonly forms: RequestForms<Cut>;
   private readonly candidates = new Map<
     RequestForm,
@@ -110,7 +110,7 @@ export class ModelTries<T, Cut> implements ModelState {
     // Other calls would wait in this model's line, although its spare is free.
     const getSharedBackoffMs = (error: unknown): number =>
       model === call.models.at(-1) && sharesPauses(key) ? computePauseAfter(error, 0) : 0;
-    this.controlPorts = { ...ports, price, key, limits, getSharedBackoffMs };
+    this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs };
     this.ports = {
       ...ports,
       price,
@@ -166,7 +166,7 @@ export class ModelTries<T, Cut> implements ModelState {
     return this.forms.summarizableForm;
   }
 
-  get hasControls(): boolean {
+  get hasProbes(): boolean {
     return this.suspect.route !== undefined;
   }
 
@@ -212,7 +212,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const getSharedBackoffMs = (error: unknown): number => {
       if (!sharesPauses(model.key)) return 0;
       // A request that fails again may be at fault. It pauses the others only if controls fail too.
-      const isSuspect = !isFirstTry && this.hasControls && this.waiting !== "declined";
+      const isSuspect = !isFirstTry && this.hasProbes && this.waiting !== "declined";
       return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computePauseAfter(error, pauses);
     };
     const beganAtMs = ports.nowMs();
@@ -246,7 +246,7 @@ export class ModelTries<T, Cut> implements ModelState {
       if (isFirstTry) suspect.noteFirstTry("answered", beganAtMs);
     } catch (error) {
       const failure =
-        silence.failure ?? classifyFailure(error, this.waiting === "allowed", this.hasControls);
+        silence.failure ?? classifyFailure(error, this.waiting === "allowed", this.hasProbes);
       if (failure === undefined || ports.signal().aborted || this.call.mayRepeat?.(error) === false)
         throw error;
       if (isFirstTry && failure.isCertain !== true) suspect.noteFirstTry("failed", beganAtMs);
@@ -261,7 +261,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const control = await this.suspect.control(
       last.failure,
       this.model.declared ?? this.service,
-      this.controlPorts,
+      this.probePorts,
     );
     this.tries = this.tries.with(-1, { ...last, control });
     if (!needsSummary(this.strikes, last.failure)) return;

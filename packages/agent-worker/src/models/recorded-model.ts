@@ -21,7 +21,7 @@ import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
 import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import { withinBudget } from "./compat/prompt-results.ts";
-import { createTextRoute } from "./control-route.ts";
+import { createTextRoute } from "./probe-route.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";

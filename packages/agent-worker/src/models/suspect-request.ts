@@ -2,16 +2,16 @@
 
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
-import { addControl, type ControlResult } from "../core/failures/fault.ts";
-import type { ControlRoute } from "./control-route.ts";
-import { Controls } from "./controls.ts";
+import { addProbe, type ProbeResult } from "../core/failures/fault.ts";
+import type { ProbeRoute } from "./probe-route.ts";
+import { Probes } from "./probes.ts";
 import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 
 /** The least time between two starts. So no request is the control of both. */
 const BETWEEN_STARTS_MS = 1_000;
 
 export class SuspectRequest {
-  route: ControlRoute | undefined;
+  route: ProbeRoute | undefined;
   /** The cluster passes it on to the next start. */
   suspicion: Suspicion;
   /** The failure for which the request was blamed. */
@@ -38,21 +38,21 @@ export class SuspectRequest {
    * a 429, the next control may wait for minutes behind other calls.
    */
   get isCleared(): boolean {
-    return this.route !== undefined && Controls.of(this.route).hasFailed(this.firstTryAtMs);
+    return this.route !== undefined && Probes.of(this.route).hasFailed(this.firstTryAtMs);
   }
 
   /** A first try is the control of other requests. */
-  noteFirstTry(result: ControlResult, beganAtMs: number): void {
-    if (this.route !== undefined) Controls.of(this.route).note(result, beganAtMs);
+  noteFirstTry(result: ProbeResult, beganAtMs: number): void {
+    if (this.route !== undefined) Probes.of(this.route).note(result, beganAtMs);
     this.controlledAtMs = beganAtMs;
     this.firstTryAtMs = beganAtMs;
   }
 
-  async control(failure: Failure, line: string, ports: ModelPorts): Promise<ControlResult> {
-    const route = this.route as ControlRoute;
-    const result = await Controls.of(route).check(route, line, this.controlledAtMs, ports);
+  async control(failure: Failure, line: string, ports: ModelPorts): Promise<ProbeResult> {
+    const route = this.route as ProbeRoute;
+    const result = await Probes.of(route).check(route, line, this.controlledAtMs, ports);
     this.controlledAtMs = ports.nowMs();
-    this.suspicion = addControl(this.suspicion, result, failure);
+    this.suspicion = addProbe(this.suspicion, result, failure);
     return result;
   }
 

@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
 import { FREE } from "../../src/authoring/models/price.ts";
 import type { Model } from "../../src/model.ts";
-import { Controls } from "../../src/models/controls.ts";
+import { Probes } from "../../src/models/probes.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import type { ModelPorts } from "../../src/models/model-ports.ts";
 
@@ -21,7 +21,7 @@ function createControls() {
     modelCalled: vi.fn(),
     reportUnrecordedCost: vi.fn(),
   };
-  const controls = new Controls();
+  const controls = new Probes();
   const check = (sinceMs: number) =>
     controls.check({ model: { label: "m" } as Model, send }, "m", sinceMs, ports as ModelPorts);
   return { controls, check, send, nowMs, ports };

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { Controls } from "../../src/models/controls.ts";
+import { Probes } from "../../src/models/probes.ts";
 
 test("the failure of another request clears a suspect, until a request is answered", () => {
-  const controls = new Controls();
+  const controls = new Probes();
   const ownAtMs = 1;
   controls.note("failed", ownAtMs);
   expect(controls.hasFailed(ownAtMs)).toBe(false);

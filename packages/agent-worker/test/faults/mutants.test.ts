@@ -33,7 +33,7 @@ const RULES: readonly Mutant[] = [
   {
     name: "an unknown error is awaited",
     file: `${SOURCE}/core/failures/classify.ts`,
-    find: "mayWait && hasControls &&",
+    find: "mayWait && hasProbes &&",
     replace: "false &&",
   },
   {

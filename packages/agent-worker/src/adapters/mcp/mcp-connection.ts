@@ -34,7 +34,7 @@ const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 const REFUSALS: ReadonlySet<number> = new Set([
   400, 401, 402, 403, 404, 405, 406, 409, 410, 413, 414, 415, 422, 431,
 ]);
-const CONTROL_WITHIN_MS = 10_000;
+const PROBE_TIMEOUT_MS = 10_000;
 
 interface Open {
   readonly session: Promise<Session>;
@@ -116,7 +116,7 @@ export class McpConnection {
   }
 
   /** M10. Marks the error of a call as a strike, if the server lists its tools. */
-  async controlAfter(
+  async probeAfter(
     error: Error & { readonly isOverload?: boolean },
     token: ServerToken | undefined,
     signal: AbortSignal,
@@ -126,7 +126,7 @@ export class McpConnection {
     // A rate limit may hold for calls alone.
     if (outage === undefined || session === undefined || neverArrived(error)) return;
     // If the control fails too, the call's own error says why.
-    const isAnswered = await askers.run({ token }, sendControl, session, signal).catch(() => false);
+    const isAnswered = await askers.run({ token }, sendProbe, session, signal).catch(() => false);
     if (isAnswered)
       markOutage(error, { ...outage, strike: { isOverload: error.isOverload === true } });
   }
@@ -214,11 +214,11 @@ export class McpConnection {
  * may still take a call.
  * @throws NotTaken if it is down
  */
-export async function sendControl({ client }: Session, signal: AbortSignal): Promise<boolean> {
+export async function sendProbe({ client }: Session, signal: AbortSignal): Promise<boolean> {
   try {
     await client.request({ method: "tools/list" }, z.unknown(), {
       signal,
-      timeout: CONTROL_WITHIN_MS,
+      timeout: PROBE_TIMEOUT_MS,
     });
     return true;
   } catch (error) {

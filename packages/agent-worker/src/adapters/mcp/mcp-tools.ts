@@ -15,7 +15,7 @@ import { assertNotRounded } from "../../tools/rounded-numbers.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, shareFirstList, type ToolList } from "./last-lists.ts";
-import { type McpConnection, sendControl } from "./mcp-connection.ts";
+import { type McpConnection, sendProbe } from "./mcp-connection.ts";
 import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
 import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
@@ -244,7 +244,7 @@ async function callTool(
     const { client, id, calls } = session;
     if (lasting?.detectLoss(expectedSession, id) === true) throw new SessionLost({ hasBegun });
     if ("url" in server && !isHarmless(definition) && !calls.has(key))
-      await sendControl(session, options.abortSignal);
+      await sendProbe(session, options.abortSignal);
     lasting?.recordToolCall(id);
     tried.add(key);
     return calls.run({
@@ -262,7 +262,7 @@ async function callTool(
       .request(call, { token, sleep: user?.sleep ?? sleepOnTimer })
       .catch(async (error) => {
         if (isHarmless(definition))
-          await connection.controlAfter(error, token, options.abortSignal);
+          await connection.probeAfter(error, token, options.abortSignal);
         throw error;
       }),
   );

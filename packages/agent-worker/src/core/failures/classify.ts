@@ -84,12 +84,12 @@ export function attachProviderBody(error: TriadError, body: string): TriadError 
 /**
  * Undefined if the error is not the model's, such as a spent budget or the end of the step.
  * @param mayWait the task waits for this service, if the cluster has ever reached it
- * @param hasControls they would end that wait if the fault is the request's
+ * @param hasProbes they would end that wait if the fault is the request's
  */
 export function classifyFailure(
   error: unknown,
   mayWait = false,
-  hasControls = false,
+  hasProbes = false,
 ): Failure | undefined {
   if (!(error instanceof TriadError) || !error.code.startsWith("TRIAD_MODEL_")) return undefined;
   if (error.code !== "TRIAD_MODEL_FAILED") return { kind: "lasting", isCertain: true };
@@ -111,7 +111,7 @@ export function classifyFailure(
   // From an address that has worked, a web page is a notice of maintenance.
   if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
 
-  const waitsInDoubt = mayWait && hasControls && body !== undefined;
+  const waitsInDoubt = mayWait && hasProbes && body !== undefined;
   const retryAfterMs =
     typeof details["retryAfterMs"] === "number" ? details["retryAfterMs"] : undefined;
   if (retryable === false) {

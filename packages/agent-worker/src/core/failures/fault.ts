@@ -5,7 +5,7 @@
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "./classify.ts";
 
-export type ControlResult = "answered" | "failed";
+export type ProbeResult = "answered" | "failed";
 
 /** With the cluster's pauses, about three minutes. So several windows of a rate limit have passed. */
 const OVERLOAD_STRIKES_TO_BLAME = 2 * STRIKES_TO_BLAME;
@@ -13,9 +13,9 @@ const OVERLOAD_STRIKES_TO_BLAME = 2 * STRIKES_TO_BLAME;
 const LONG_PAUSE_MS = 20_000;
 
 /** A failed control shows that others fail too, so the count begins anew. */
-export function addControl(
+export function addProbe(
   before: Suspicion,
-  control: ControlResult,
+  control: ProbeResult,
   { isOverload = false }: Pick<Failure, "isOverload">,
 ): Suspicion {
   if (control === "failed") return { ...before, strikes: 0, paidUsd: 0 };

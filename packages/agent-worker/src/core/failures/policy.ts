@@ -13,7 +13,7 @@
  */
 import { computePauseMs } from "./backoff.ts";
 import type { Failure } from "./classify.ts";
-import { type ControlResult, isRequestsFault, needsSummary } from "./fault.ts";
+import { type ProbeResult, isRequestsFault, needsSummary } from "./fault.ts";
 
 /** The whole request, or the index of one of its reductions. */
 export type RequestForm = "whole" | number;
@@ -26,7 +26,7 @@ export interface Try {
   readonly mayBeRefusal?: boolean;
   /** People have seen some of its text. Only a new start of the step can take that back. */
   readonly isShown?: boolean;
-  readonly control?: ControlResult;
+  readonly control?: ProbeResult;
   /** The call's `waitedMs` at that time. */
   readonly waitedMs: number;
 }
@@ -38,7 +38,7 @@ export interface ModelState {
   readonly canShorten: boolean;
   /** The reduction that leaves out old messages, if a summary could keep them instead. */
   readonly summarizableForm: number | undefined;
-  readonly hasControls: boolean;
+  readonly hasProbes: boolean;
   /** Those of earlier starts count too. */
   readonly strikes: number;
   readonly isBlamed: boolean;
@@ -127,9 +127,9 @@ export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
 export const getLastFailure = ({ tries }: ModelState): Failure | undefined => tries.at(-1)?.failure;
 
 /** Whether only a control can tell whose fault the last failure is. */
-function isInDoubt({ tries, hasControls, waiting }: ModelState): boolean {
+function isInDoubt({ tries, hasProbes, waiting }: ModelState): boolean {
   const { form, failure } = tries.at(-1) ?? {};
-  if (!hasControls || form !== "whole" || failure === undefined) return false;
+  if (!hasProbes || form !== "whole" || failure === undefined) return false;
   if (failure.isCertain === true || failure.isBadAnswer === true) return false;
   if (waiting !== "allowed") return failure.mayBeContent === true;
   return ["away", "interrupted", "refused", "denied"].includes(failure.kind);

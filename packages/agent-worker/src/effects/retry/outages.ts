@@ -5,7 +5,7 @@
  */
 import { type Dispatch, isStoreOutage, limits, messageOf, type Outage } from "@triad/protocol";
 import type { Suspicion } from "@triad/protocol/internal";
-import { addControl, isRequestsFault } from "../../core/failures/fault.ts";
+import { addProbe, isRequestsFault } from "../../core/failures/fault.ts";
 import { callMarks } from "../journal/call-marks.ts";
 
 interface MarkedOutage extends Omit<Outage, "reason" | "waitMs"> {
@@ -114,7 +114,7 @@ export class OutageWaits {
     const wait = { ...fields, services, reason, waitMs: this.waitMs };
     if (strike === undefined) return { ...wait, suspicions };
 
-    const suspicion = addControl(this.findSuspicion(services[0] as string), "answered", strike);
+    const suspicion = addProbe(this.findSuspicion(services[0] as string), "answered", strike);
     return isRequestsFault(suspicion.strikes, strike)
       ? undefined
       : { ...wait, suspicions: [suspicion] };

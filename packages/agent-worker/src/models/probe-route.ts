@@ -8,15 +8,15 @@ import { MODEL_KEYS } from "../authoring/sdk-agent/sdk-hooks.ts";
 import type { CallOptions, Model } from "../model.ts";
 import { OWN_PROVIDER } from "./compat/answering-model.ts";
 
-export type SendControl = (text: string, signal: AbortSignal) => Promise<TokenCounts>;
+export type SendProbe = (text: string, signal: AbortSignal) => Promise<TokenCounts>;
 
 /** The way that a request takes to its model. Its control takes the same one. */
-export interface ControlRoute {
+export interface ProbeRoute {
   readonly model: Model;
   readonly settingsDigest?: string;
-  readonly send: SendControl;
+  readonly send: SendProbe;
   /** Sends it without the settings. Absent if the request has none. */
-  readonly sendPlain?: SendControl;
+  readonly sendPlain?: SendProbe;
 }
 
 /** Options of providers that name a stored item, hold a text, or need the request's tools. */
@@ -39,7 +39,7 @@ export function createTextRoute(
   model: Model,
   isStreamed: boolean,
   request: object,
-): ControlRoute | undefined {
+): ProbeRoute | undefined {
   if (model.sdk.provider === OWN_PROVIDER) return undefined;
   const { headers = {} } = request as Partial<CallOptions>;
   const settings: Partial<CallOptions> = Object.fromEntries(
@@ -49,7 +49,7 @@ export function createTextRoute(
   );
   if (settings.providerOptions) settings.providerOptions = omitContent(settings.providerOptions);
   const createSender =
-    (own: Partial<CallOptions>): SendControl =>
+    (own: Partial<CallOptions>): SendProbe =>
     async (text, abortSignal) => {
       const onText = isStreamed ? () => undefined : undefined;
       const options: CallOptions = {

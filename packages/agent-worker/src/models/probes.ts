@@ -12,16 +12,16 @@
 import { BoundedMap } from "@triad/protocol";
 import type { TokenCounts } from "../authoring/models/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
-import type { ControlResult } from "../core/failures/fault.ts";
+import type { ProbeResult } from "../core/failures/fault.ts";
 import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
 import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
-import type { ControlRoute } from "./control-route.ts";
+import type { ProbeRoute } from "./probe-route.ts";
 import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
-const CONTROLS_PER_MINUTE = 120;
-const CONTROL_LIMITS = { withinMs: 30_000, limitsPausesInText: false, mayWait: true };
+const PROBES_PER_MINUTE = 120;
+const PROBE_LIMITS = { withinMs: 30_000, limitsPausesInText: false, mayWait: true };
 /** A failed control counts for this long, so that an outage causes few of them. */
 const FAILURE_HOLDS_MS = 20_000;
 
@@ -32,29 +32,29 @@ const ROUTES_KEPT = 4_096;
 
 /** C5: the models and settings with which this thread has got an answer. */
 const provenRoutes = new BoundedMap<true>(ROUTES_KEPT);
-const nameRoute = ({ model, settingsDigest = "" }: ControlRoute): string =>
+const nameRoute = ({ model, settingsDigest = "" }: ProbeRoute): string =>
   `${model.label} ${settingsDigest}`;
 
-export function noteRouteWorks(route: ControlRoute): void {
+export function noteRouteWorks(route: ProbeRoute): void {
   if (route.sendPlain !== undefined) provenRoutes.set(nameRoute(route), true, 1);
 }
 
-export class Controls {
-  private static readonly byModel = new WeakMap<Model, BoundedMap<Controls>>();
-  private latest: { readonly result: ControlResult; readonly beganAtMs: number } | undefined;
+export class Probes {
+  private static readonly byModel = new WeakMap<Model, BoundedMap<Probes>>();
+  private latest: { readonly result: ProbeResult; readonly beganAtMs: number } | undefined;
   private failsUntilMs = Number.NEGATIVE_INFINITY;
-  private sending: Promise<ControlResult> | undefined;
+  private sending: Promise<ProbeResult> | undefined;
 
   /** C4: how often a real request was answered right after a tiny one had failed. */
   private contradictions = 0;
   private answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  static of({ model, settingsDigest = "" }: ControlRoute): Controls {
-    const bySettings = Controls.byModel.get(model) ?? new BoundedMap<Controls>(ROUTES_KEPT);
-    const controls = bySettings.get(settingsDigest) ?? new Controls();
-    bySettings.set(settingsDigest, controls, 1);
-    Controls.byModel.set(model, bySettings);
-    return controls;
+  static of({ model, settingsDigest = "" }: ProbeRoute): Probes {
+    const bySettings = Probes.byModel.get(model) ?? new BoundedMap<Probes>(ROUTES_KEPT);
+    const probes = bySettings.get(settingsDigest) ?? new Probes();
+    bySettings.set(settingsDigest, probes, 1);
+    Probes.byModel.set(model, bySettings);
+    return probes;
   }
 
   /** Whether the latest control has failed. @param ownAtMs a request is not its own control */
@@ -63,7 +63,7 @@ export class Controls {
   }
 
   /** C1. A request has ended that was under no suspicion. */
-  note(result: ControlResult, beganAtMs: number): void {
+  note(result: ProbeResult, beganAtMs: number): void {
     this.latest = { result, beganAtMs };
     if (result === "failed") {
       this.contradictions = 0;
@@ -76,11 +76,11 @@ export class Controls {
 
   /** @param sinceMs only a request that has begun after this time counts */
   async check(
-    route: ControlRoute,
+    route: ProbeRoute,
     queue: string,
     sinceMs: number,
     ports: ModelPorts,
-  ): Promise<ControlResult> {
+  ): Promise<ProbeResult> {
     const resumeClock = ports.pause();
     try {
       // If that one throws, its own step gets the error.
@@ -98,13 +98,13 @@ export class Controls {
   }
 
   private async send(
-    route: ControlRoute,
+    route: ProbeRoute,
     queue: string,
     ports: ModelPorts,
-  ): Promise<ControlResult> {
+  ): Promise<ProbeResult> {
     const limits = {
-      key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
-      perMinute: CONTROLS_PER_MINUTE,
+      key: `probes of ${ports.key?.service ?? route.model.label.slice(-128)}`,
+      perMinute: PROBES_PER_MINUTE,
     };
     const freePlace = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3
     const beganAtMs = ports.nowMs();
@@ -121,7 +121,7 @@ export class Controls {
 }
 
 /** Whether the service answers. */
-async function probe(route: ControlRoute, queue: string, ports: ModelPorts): Promise<boolean> {
+async function probe(route: ProbeRoute, queue: string, ports: ModelPorts): Promise<boolean> {
   const failure = await sendTinyRequest(route, queue, ports);
   if (failure === undefined) return true;
   const { model, sendPlain } = route;
@@ -132,13 +132,13 @@ async function probe(route: ControlRoute, queue: string, ports: ModelPorts): Pro
 
 /** C2 */
 async function sendTinyRequest(
-  { model, send }: ControlRoute,
+  { model, send }: ProbeRoute,
   queue: string,
   ports: ModelPorts,
 ): Promise<Failure | undefined> {
   // The number keeps a gateway from answering out of its cache.
   const text = `Reply with OK. (${Math.floor(ports.random() * 1e9)})`;
-  const silence = new SilenceWatch(model.label, CONTROL_LIMITS, ports.clock, ports.signal());
+  const silence = new SilenceWatch(model.label, PROBE_LIMITS, ports.clock, ports.signal());
   const request: MeteredRequest<TokenCounts> = {
     label: `${model.label} (control)`,
     queue,
