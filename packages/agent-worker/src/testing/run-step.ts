@@ -62,11 +62,11 @@ export async function runStepWith(
   }
   watchVolatileValues();
   const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
-  const { cluster, standIns, warnings } = attempt.test;
+  const { cluster, mocks, warnings } = attempt.test;
   placeStep(cluster.leader, givenStep(definition, given));
   const { dispatch, begin, outcome } = await attempt.run();
   const { effects, openEffects } = journalAfter(cluster.leader, dispatch);
-  attempt.test.reportStandIns();
+  attempt.test.reportMocks();
   const ended = { ...NOTHING, ...endOf(checkedHandoff(team, outcome), attempt.question) };
   const journal = effects.map((entry) => withWholeText(cluster, entry));
   const run: StepRun = {
@@ -74,7 +74,7 @@ export async function runStepWith(
     ...withRounds(ended, attempt.rounds),
     ...attempt.seen,
     warnings: [...warnings],
-    unusedStandIns: standIns.unused,
+    unusedStandIns: mocks.unused,
     journal,
     openEffects,
   };

@@ -15,14 +15,14 @@ import {
 import { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { findToolQuestion } from "../tools/tool-question.ts";
-import { type StandIns, UNDO } from "./stand-ins.ts";
+import { type StandIns, UNDO } from "./mocks.ts";
 import type { EffectRun, ToolRun } from "./step-run.ts";
 
 type Invoke = (key: string) => unknown;
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface JournalWatch {
-  readonly standIns: StandIns;
+  readonly mocks: StandIns;
   readonly effects: EffectRun[];
   readonly toolCalls: ToolRun[];
   /** The calls with `effect: false` that the starts of this attempt have made. */
@@ -62,12 +62,12 @@ export class WatchedJournal extends EffectJournal {
       return super.run(call, invoke, undoing);
     // The stand-in of an agent elsewhere replaces the whole agent.
     if (call.kind === "message" || call.kind === "poll") return super.run(call, invoke);
-    const { standIns } = this.watch;
-    standIns.use(name);
-    const isDeed = kind.work === "deed";
-    const standIn = isDeed ? standIns.ofDeed(name) : standIns.named(name);
+    const { mocks } = this.watch;
+    mocks.use(name);
+    const isAction = kind.work === "deed";
+    const mock = isAction ? mocks.ofAction(name) : mocks.named(name);
     const undo =
-      call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
+      call.undo && isAction ? { undo: this.undoOf(name, call.undo, mock !== undefined) } : {};
     if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
     const seen: Writable<EffectRun> = {
       name,
@@ -79,8 +79,8 @@ export class WatchedJournal extends EffectJournal {
     if (call.kind === "effect") this.watch.effects.push(seen);
     const replaced: Invoke = (key) => {
       seen.key = key;
-      if (standIn !== undefined) return standIn(input, key);
-      return isDeed ? this.asWritten(name, "effect", () => invoke(key)) : invoke(key);
+      if (mock !== undefined) return mock(input, key);
+      return isAction ? this.asWritten(name, "effect", () => invoke(key)) : invoke(key);
     };
     return noted(super.run({ ...call, ...undo }, replaced), seen);
   }
@@ -90,9 +90,9 @@ export class WatchedJournal extends EffectJournal {
   ): unknown {
     const { input } = tool;
     const name = TOOL_PREFIX + tool.name;
-    if (this.watch.agentTools.includes(tool.name) && this.watch.standIns.named(name) === undefined)
+    if (this.watch.agentTools.includes(tool.name) && this.watch.mocks.named(name) === undefined)
       return execute();
-    const standIn = this.watch.standIns.ofDeed(name);
+    const mock = this.watch.mocks.ofAction(name);
     const isUnrecorded = tool.tool.effect === false;
     // A replay runs such a tool again, but it is still one call.
     const at = isUnrecorded
@@ -111,12 +111,12 @@ export class WatchedJournal extends EffectJournal {
     const call = async (): Promise<unknown> => {
       if (earlier === undefined) this.watch.toolCalls.push(seen);
       if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(seen);
-      return standIn === undefined
+      return mock === undefined
         ? execute()
-        : standIn(input, options.key, options as ToolContext);
+        : mock(input, options.key, options as ToolContext);
     };
     const run = (): Promise<unknown> => noted(call(), seen);
-    return standIn === undefined
+    return mock === undefined
       ? this.asWritten(name, isUnrecorded ? "unrecorded tool" : "tool", run)
       : run();
   }
@@ -131,11 +131,11 @@ export class WatchedJournal extends EffectJournal {
     undo: NonNullable<EffectCall["undo"]>,
     isReplaced: boolean,
   ): EffectCall["undo"] {
-    const { standIns } = this.watch;
+    const { mocks } = this.watch;
     return (result, key) => {
       if (findToolQuestion(result) !== undefined) return undefined;
-      const standIn = standIns.named(UNDO + name);
-      if (standIn !== undefined) return standIn(result, key);
+      const mock = mocks.named(UNDO + name);
+      if (mock !== undefined) return mock(result, key);
       return isReplaced
         ? undefined
         : this.asWritten(UNDO + name, "effect", () => undo(result, key));
@@ -147,7 +147,7 @@ export class WatchedJournal extends EffectJournal {
     is: Parameters<StandIns["objection"]>[1],
     call: () => unknown,
   ): unknown {
-    const objection = this.watch.standIns.objection(name, is);
+    const objection = this.watch.mocks.objection(name, is);
     if (objection === undefined) return call();
     this.watch.fail(objection);
     return never();

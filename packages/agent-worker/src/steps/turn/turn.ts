@@ -173,7 +173,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       calls,
       defaults: this.defaults,
       listModels: calls.listModels,
-      findStandIn: async (model) =>
+      findMock: async (model) =>
         surroundings.hasModelScript ? (await surroundings.model(definition, model)).sdk : undefined,
       runInBranch: (name, code) => this.randomness.runInBranch(name, code),
       async readOpenCalls(openCalls) {

@@ -37,7 +37,7 @@ export class StandIns {
     { effects = {}, calls = {} }: Given,
     refusesTypos: boolean,
   ) {
-    this.effects = new Map(Object.entries(effects).filter(([, standIn]) => standIn !== undefined));
+    this.effects = new Map(Object.entries(effects).filter(([, mock]) => mock !== undefined));
     this.calls = new Map(
       Object.entries(calls).map(([name, answer]) => [
         (isAddress(name) && URL.parse(name)?.href) || name,
@@ -77,11 +77,11 @@ export class StandIns {
    * call was found in the records.
    */
   named(name: string): EffectStandIn | undefined {
-    const standIn = this.effects.get(name);
-    if (standIn === undefined) return undefined;
+    const mock = this.effects.get(name);
+    if (mock === undefined) return undefined;
     return (...given) => {
       this.use(name);
-      return standIn(...given);
+      return mock(...given);
     };
   }
 
@@ -90,7 +90,7 @@ export class StandIns {
   }
 
   /** Undefined if the call runs as written. */
-  ofDeed(name: string): EffectStandIn | undefined {
+  ofAction(name: string): EffectStandIn | undefined {
     return this.named(name) ?? this.named(ANY);
   }
 
@@ -121,24 +121,24 @@ export class StandIns {
     const message = `"${name}" was about to run as written, but no call has matched the stand-in ${quoted(meant)}. ${advice}`;
     return new TriadError("TRIAD_STAND_IN_UNKNOWN", message, {
       call: name,
-      standIns: meant as Json,
+      mocks: meant as Json,
     });
   }
 
   private mayMean(
-    standIn: string,
+    mock: string,
     name: string,
     is: "tool" | "unrecorded tool" | "effect",
   ): boolean {
-    if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(standIn, UNDO);
-    if (is === "effect") return this.refusesTypos && isTypo(standIn, name);
+    if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(mock, UNDO);
+    if (is === "effect") return this.refusesTypos && isTypo(mock, name);
     // A tool that is not recorded may call `turn.effect` under its own name.
-    return this.isUnknownTool(standIn, "") || (is === "tool" && TOOL_PREFIX + standIn === name);
+    return this.isUnknownTool(mock, "") || (is === "tool" && TOOL_PREFIX + mock === name);
   }
 
-  private isUnknownTool(standIn: string, prefix: string): boolean {
+  private isUnknownTool(mock: string, prefix: string): boolean {
     return (
-      standIn.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(standIn.slice(prefix.length))
+      mock.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(mock.slice(prefix.length))
     );
   }
 
