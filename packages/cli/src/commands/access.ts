@@ -183,7 +183,7 @@ export async function runSpacesWebhook(
   return EXIT.done;
 }
 
-const DEEDS: Readonly<Record<string, string>> = {
+const AUDIT_ACTIONS: Readonly<Record<string, string>> = {
   RegisterTeam: "deployed a version",
   SetVariant: "stopped or started a variant of",
   ShareVersion: "shared the tasks with a version",
@@ -211,10 +211,10 @@ const DEEDS: Readonly<Record<string, string>> = {
   NoteBackup: "downloaded a backup",
 };
 
-const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [
+const auditEntryCells = ({ at, who, did, on }: DeedView): readonly string[] => [
   at,
   who,
-  DEEDS[did] ?? did,
+  AUDIT_ACTIONS[did] ?? did,
   on,
 ];
 
@@ -228,6 +228,6 @@ export async function runAudit(flags: Flags & { readonly all?: boolean }): Promi
   }
   if (flags.json === true) json({ deeds: entries });
   else if (entries.length === 0) data("nobody has done anything yet");
-  else data(table(["WHEN", "WHO", "DID", "WHAT"], entries.map(deedCells)));
+  else data(table(["WHEN", "WHO", "DID", "WHAT"], entries.map(auditEntryCells)));
   return EXIT.done;
 }

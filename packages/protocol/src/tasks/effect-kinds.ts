@@ -72,7 +72,7 @@ const ANSWER = { input: "Question", output: "Answer", ended: "answered" } as con
 /** A call that the agent's own code makes. */
 type Declared = Omit<EffectKind, "fits">;
 
-const DEED: Declared = {
+const ACTION: Declared = {
   endedBy: "worker",
   work: "deed",
   labels: RESULT,
@@ -150,17 +150,17 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
       return textOf(result ?? problem ?? output);
     },
   },
-  effect: DEED,
-  message: DEED,
-  poll: { ...DEED, isOwn: true },
-  listing: { ...DEED, isOwn: true },
-  note: { ...DEED, work: "note" },
+  effect: ACTION,
+  message: ACTION,
+  poll: { ...ACTION, isOwn: true },
+  listing: { ...ACTION, isOwn: true },
+  note: { ...ACTION, work: "note" },
   browser: {
     endedBy: "person",
     labels: RESULT,
     title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}, in the browser`,
   },
-  data: { ...DEED, work: "note" },
+  data: { ...ACTION, work: "note" },
 };
 
 const KINDS = Object.fromEntries(

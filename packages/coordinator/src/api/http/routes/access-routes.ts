@@ -10,8 +10,8 @@ import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import {
   accessKeyView,
   callerIdentity,
-  deedFilterSchema,
-  deedView,
+  auditFilterSchema,
+  auditEntryView,
   keyRequest,
   newKeyView,
   spaceView,
@@ -207,9 +207,9 @@ function registerSpaceRoutes(
       tags,
       operationId: "listDeeds",
       summary: "Who did what, without texts. The newest first.",
-      querystring: deedFilterSchema,
+      querystring: auditFilterSchema,
       response: {
-        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })),
+        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(auditEntryView) })),
         ...errorAnswers(),
       },
     },

@@ -103,7 +103,7 @@ export const spaceView = z
   })
   .meta({ id: "Space" });
 
-export const deedView = z
+export const auditEntryView = z
   .object({
     n: whole.describe("From 1, without gaps."),
     at: time,
@@ -117,7 +117,7 @@ export const deedView = z
   })
   .meta({ id: "Deed" });
 
-export const deedFilterSchema = z.strictObject({
+export const auditFilterSchema = z.strictObject({
   before: optional(
     z
       .string()
