@@ -16,7 +16,7 @@ import {
   pause,
   untilAnswered,
 } from "@triad/protocol";
-import type { CallEnd, CallParty, Clock, ModelTurns } from "../../ports.ts";
+import type { CallEnd, CallQueueKey, Clock, ModelTurns } from "../../ports.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 
 const MINUTE_MS = 60_000;
@@ -35,7 +35,7 @@ interface Line {
   limits: ModelLimits;
   readonly calls: Set<number>;
   /** In order. `begin` lets the call begin. */
-  readonly waiting: Map<number, { readonly begin: () => void; readonly party: CallParty }>;
+  readonly waiting: Map<number, { readonly begin: () => void; readonly party: CallQueueKey }>;
   /** The estimated tokens of the calls that wait or run, if the model has a limit for them. */
   readonly estimates: Map<number, number>;
   tokens: number;
@@ -69,7 +69,7 @@ export class ModelQueue implements ModelTurns {
   enter(
     model: string,
     modelLimits: ModelLimits,
-    party: CallParty = [0, 0],
+    party: CallQueueKey = [0, 0],
     estimatedTokens?: number,
   ): { readonly call: number; readonly begun: Promise<void> } {
     const line = this.lineOf(model);

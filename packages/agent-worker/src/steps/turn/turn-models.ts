@@ -43,7 +43,7 @@ import { createRecordedModel } from "../../models/recorded-model.ts";
 import { SdkPrompts } from "../../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../../models/shown-files.ts";
 import type {
-  CallParty,
+  CallQueueKey,
   EffectRecorder,
   ModelCall,
   SdkPorts,
@@ -343,7 +343,7 @@ export class TurnModels {
       turn:
         turnAtModel &&
         ((line, signal, wish) =>
-          turnAtModel(line, signal, { ...wish, party: hashParty(dispatch, ports.stepTurn) })),
+          turnAtModel(line, signal, { ...wish, party: hashQueueKey(dispatch, ports.stepTurn) })),
       reportUnrecordedCost: (model, usage, kind) =>
         recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
       sleep: ports.sleep,
@@ -360,7 +360,7 @@ export class TurnModels {
   }
 }
 
-const hashParty = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [
+const hashQueueKey = ({ task }: Dispatch, { user = "" }: Turn): CallQueueKey => [
   crc32(spaceOf(task)),
   crc32(user),
 ];

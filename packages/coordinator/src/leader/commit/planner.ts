@@ -33,7 +33,7 @@ import {
 } from "../../rules/state/tasks/failures/counted-attempts.ts";
 import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { addFirstSlot } from "../duties/slots.ts";
-import { getParty } from "../live/fair-queue.ts";
+import { getQueueKey } from "../live/fair-queue.ts";
 import type { OutageLines } from "../live/outage-lines.ts";
 import type { Blocker, TryResult, WaitingQueue } from "../live/waiting-queue.ts";
 import { attachChatAnswer } from "../questions/chat-answer.ts";
@@ -217,9 +217,9 @@ export class Planner {
     const task = tx.task(id);
     if (task === undefined || isBeingCancelled(tx, task)) return { kind: "asleep" };
 
-    const party = getParty(task);
-    const blocker = this.findBlocker(task, party.space, outages, at, batch);
-    if (blocker !== undefined) return { kind: "blocked", ...blocker, party };
+    const queueKey = getQueueKey(task);
+    const blocker = this.findBlocker(task, queueKey.space, outages, at, batch);
+    if (blocker !== undefined) return { kind: "blocked", ...blocker, queueKey };
 
     const { picks, full: fullAgent } = this.router.placeTask(tx, task, at, batch.picks);
     if (fullAgent && tx.team()?.pools !== undefined) {
@@ -233,12 +233,12 @@ export class Planner {
       return { kind: "placed" };
     }
     if (fullAgent !== undefined) {
-      return { kind: "full", agent: fullAgent, wants: getQueueGroupKey(task), party };
+      return { kind: "full", agent: fullAgent, wants: getQueueGroupKey(task), queueKey };
     }
 
     // A member that is due but was not tried is part of an entry that is not applied yet.
     const isInFlight = listDueMembers(task, at).length > 0;
-    return isInFlight ? { kind: "blocked", by: "entryInFlight", party } : { kind: "asleep" };
+    return isInFlight ? { kind: "blocked", by: "entryInFlight", queueKey } : { kind: "asleep" };
   }
 
   private findBlocker(

@@ -7,9 +7,9 @@
  * whatever its group. The order of each map is the order of the turns, and decides a tie.
  */
 
-import { FairQueue, moveToEnd, NOBODY, type Party, type PlaceCounts } from "./fair-queue.ts";
+import { FairQueue, moveToEnd, NOBODY, type QueueKey, type PlaceCounts } from "./fair-queue.ts";
 import { comparePlaceCounts, estimateTasksAhead } from "./fair-shares.ts";
-import { PartyCounts } from "./party-counts.ts";
+import { QueueKeyCounts } from "./queue-key-counts.ts";
 
 /** Stands for the name of the full agent if the task waits for no particular one. */
 export const NO_AGENT = "";
@@ -25,14 +25,14 @@ export interface TaskGroup {
 interface NextTask {
   readonly group: TaskGroup;
   readonly item: string;
-  readonly party: Party;
+  readonly queueKey: QueueKey;
 }
 
 export class AgentLines {
   /** Agent → wants → group. */
   private readonly lines = new Map<string, Map<string, TaskGroup>>();
   private readonly groupOf = new Map<string, TaskGroup>();
-  private readonly counts = new PartyCounts();
+  private readonly counts = new QueueKeyCounts();
 
   /** The number of lines. None of them is empty. */
   get size(): number {
@@ -52,16 +52,16 @@ export class AgentLines {
   }
 
   /** A task that is in this group already keeps its position. */
-  add(task: string, agent: string, wants: string, party: Party): void {
+  add(task: string, agent: string, wants: string, queueKey: QueueKey): void {
     const before = this.groupOf.get(task);
     if (before?.agent === agent && before.wants === wants) return;
     this.remove(task);
     const line = this.lines.get(agent) ?? new Map<string, TaskGroup>();
     const group = line.get(wants) ?? { agent, wants, tasks: new FairQueue() };
     this.lines.set(agent, line.set(wants, group));
-    group.tasks.add(task, party);
+    group.tasks.add(task, queueKey);
     this.groupOf.set(task, group);
-    this.counts.add(agent, party, 1);
+    this.counts.add(agent, queueKey, 1);
   }
 
   remove(task: string): void {
@@ -69,7 +69,7 @@ export class AgentLines {
     if (group === undefined) return;
     const { agent, wants, tasks } = group;
     this.groupOf.delete(task);
-    this.counts.add(agent, tasks.findParty(task) ?? NOBODY, -1);
+    this.counts.add(agent, tasks.findQueueKey(task) ?? NOBODY, -1);
     tasks.delete(task);
     const line = this.lines.get(agent);
     if (tasks.size === 0) line?.delete(wants);
@@ -92,7 +92,7 @@ export class AgentLines {
       if (except?.has(group)) continue;
       const candidate = group.tasks.next(places);
       if (candidate === undefined) continue;
-      if (best === undefined || comparePlaceCounts(best.party, candidate.party, places) > 0)
+      if (best === undefined || comparePlaceCounts(best.queueKey, candidate.queueKey, places) > 0)
         best = { group, ...candidate };
       if (++compared >= GROUPS_COMPARED_MAX) break;
     }
@@ -100,8 +100,8 @@ export class AgentLines {
   }
 
   /** The party and the group have had their turn. */
-  markServed(group: TaskGroup, party: Party): void {
-    group.tasks.markServed(party);
+  markServed(group: TaskGroup, queueKey: QueueKey): void {
+    group.tasks.markServed(queueKey);
     const line = this.lines.get(group.agent);
     if (line !== undefined) moveToEnd(line, group.wants);
   }
@@ -118,7 +118,7 @@ export class AgentLines {
    * For a task that is in this agent's line already, the result is 0 if a place is free, because it
    * is next. Otherwise the rest of the line counts, so that the router may prefer another agent.
    */
-  countAhead(task: string, agent: string, placeFree: boolean, { space, user }: Party): number {
+  countAhead(task: string, agent: string, placeFree: boolean, { space, user }: QueueKey): number {
     const atAgent = this.counts.of(agent);
     const isInLine = this.groupOf.get(task)?.agent === agent;
     if (atAgent.count === 0 || (isInLine && placeFree)) return 0;

@@ -9,20 +9,20 @@
 import { spaceOf } from "@triad/protocol";
 
 /** Whose work something is. "" stands for no space, and for no user. */
-export interface Party {
+export interface QueueKey {
   readonly space: string;
   readonly user: string;
 }
 
-export const NOBODY: Party = { space: "", user: "" };
+export const NOBODY: QueueKey = { space: "", user: "" };
 
-export function getParty({
+export function getQueueKey({
   id,
   user = "",
 }: {
   readonly id: string;
   readonly user?: string | undefined;
-}): Party {
+}): QueueKey {
   return { space: spaceOf(id), user };
 }
 
@@ -33,7 +33,7 @@ export function getParty({
 export interface PlaceCounts {
   /** Infinity: the space may not have another place. */
   ofSpace(space: string): number;
-  ofUser(party: Party): number;
+  ofUser(queueKey: QueueKey): number;
 }
 
 const EQUAL: PlaceCounts = { ofSpace: () => 0, ofUser: () => 0 };
@@ -70,40 +70,40 @@ export function moveToEnd<V>(map: Map<string, V>, key: string): void {
 export class FairQueue {
   /** Space → user → items. The order of each map is the order of the turns. */
   private readonly spaces = new Map<string, Map<string, Set<string>>>();
-  private readonly parties = new Map<string, Party>();
+  private readonly parties = new Map<string, QueueKey>();
 
   get size(): number {
     return this.parties.size;
   }
 
-  findParty(item: string): Party | undefined {
+  findQueueKey(item: string): QueueKey | undefined {
     return this.parties.get(item);
   }
 
   /** An item that is there already keeps its position. */
-  add(item: string, party: Party): void {
+  add(item: string, queueKey: QueueKey): void {
     if (this.parties.has(item)) return;
-    this.parties.set(item, party);
-    const users = this.spaces.get(party.space) ?? new Map<string, Set<string>>();
+    this.parties.set(item, queueKey);
+    const users = this.spaces.get(queueKey.space) ?? new Map<string, Set<string>>();
     this.spaces.set(
-      party.space,
-      users.set(party.user, (users.get(party.user) ?? new Set<string>()).add(item)),
+      queueKey.space,
+      users.set(queueKey.user, (users.get(queueKey.user) ?? new Set<string>()).add(item)),
     );
   }
 
   delete(item: string): void {
-    const party = this.parties.get(item);
-    const users = party && this.spaces.get(party.space);
-    if (party === undefined || users === undefined) return;
+    const queueKey = this.parties.get(item);
+    const users = queueKey && this.spaces.get(queueKey.space);
+    if (queueKey === undefined || users === undefined) return;
     this.parties.delete(item);
-    const items = users.get(party.user);
+    const items = users.get(queueKey.user);
     items?.delete(item);
-    if (items?.size === 0) users.delete(party.user);
-    if (users.size === 0) this.spaces.delete(party.space);
+    if (items?.size === 0) users.delete(queueKey.user);
+    if (users.size === 0) this.spaces.delete(queueKey.space);
   }
 
   /** The party has had its turn. */
-  markServed({ space, user }: Party): void {
+  markServed({ space, user }: QueueKey): void {
     const users = this.spaces.get(space);
     if (users !== undefined) moveToEnd(users, user);
     moveToEnd(this.spaces, space);
@@ -112,13 +112,13 @@ export class FairQueue {
   /** The item whose turn it is. It stays in the queue. */
   next(
     holdings: PlaceCounts = EQUAL,
-  ): { readonly item: string; readonly party: Party } | undefined {
+  ): { readonly item: string; readonly queueKey: QueueKey } | undefined {
     const space = findLeastServed(this.spaces.keys(), (name) => holdings.ofSpace(name));
     const users = space === undefined ? undefined : this.spaces.get(space);
     if (space === undefined || users === undefined) return undefined;
     const user =
       findLeastServed(users.keys(), (name) => holdings.ofUser({ space, user: name })) ?? "";
     const [item] = users.get(user) ?? [];
-    return item === undefined ? undefined : { item, party: { space, user } };
+    return item === undefined ? undefined : { item, queueKey: { space, user } };
   }
 }

@@ -4,17 +4,17 @@
  * so spaces take turns, and so do the users within a space.
  */
 
-import type { Party, PlaceCounts } from "./fair-queue.ts";
-import { PartyCounts } from "./party-counts.ts";
+import type { QueueKey, PlaceCounts } from "./fair-queue.ts";
+import { QueueKeyCounts } from "./queue-key-counts.ts";
 
 /** The steps that run. */
 export interface RunningSteps {
-  readonly steps: PartyCounts;
+  readonly steps: QueueKeyCounts;
   /** Whether the space runs as many as it may. */
   isFull(space: string): boolean;
 }
 
-export const NOTHING_RUNS: RunningSteps = { steps: new PartyCounts(), isFull: () => false };
+export const NOTHING_RUNS: RunningSteps = { steps: new QueueKeyCounts(), isFull: () => false };
 
 /**
  * The places that each party occupies at the agent. `more` are steps that are not in `steps` yet.
@@ -22,7 +22,7 @@ export const NOTHING_RUNS: RunningSteps = { steps: new PartyCounts(), isFull: ()
 export function countPlaces(
   agent: string,
   { steps, isFull }: RunningSteps,
-  more: PartyCounts = NOTHING_RUNS.steps,
+  more: QueueKeyCounts = NOTHING_RUNS.steps,
 ): PlaceCounts {
   return {
     ofSpace: (space) =>
@@ -37,7 +37,7 @@ export function countPlaces(
 /**
  * How many places `a` has more than `b`. Users are compared within a space, and spaces otherwise.
  */
-export function comparePlaceCounts(a: Party, b: Party, places: PlaceCounts): number {
+export function comparePlaceCounts(a: QueueKey, b: QueueKey, places: PlaceCounts): number {
   return a.space === b.space
     ? places.ofUser(a) - places.ofUser(b)
     : places.ofSpace(a.space) - places.ofSpace(b.space);
@@ -48,7 +48,7 @@ export function comparePlaceCounts(a: Party, b: Party, places: PlaceCounts): num
  * has 2 tasks ahead of it and Bob has 100, Bob gets 3 turns first, so the result is 5.
  * @param waiting the waiting tasks of all who take turns with `name`, and its own
  */
-export function estimateTasksAhead(waiting: PartyCounts, name: string, ownAhead: number): number {
+export function estimateTasksAhead(waiting: QueueKeyCounts, name: string, ownAhead: number): number {
   const othersTasks = waiting.count - waiting.of(name).count;
   const othersTurns = waiting.countOthers(name) * (ownAhead + 1);
   return ownAhead + Math.min(othersTasks, othersTurns);

@@ -14,7 +14,7 @@ import { type Assignment, spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
-import { getParty, NOBODY } from "./fair-queue.ts";
+import { getQueueKey, NOBODY } from "./fair-queue.ts";
 import { comparePlaceCounts, countPlaces, type RunningSteps } from "./fair-shares.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
@@ -116,7 +116,7 @@ export class Load {
       task?.id ?? "",
       agent,
       placeFree,
-      task === undefined ? NOBODY : getParty(task),
+      task === undefined ? NOBODY : getQueueKey(task),
     );
   }
 
@@ -155,11 +155,11 @@ export class Load {
    *   runs at least two steps fewer
    */
   mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
-    const next = this.waiting.findNextParty(agent, this.running(tx, []));
+    const next = this.waiting.findNextQueueKey(agent, this.running(tx, []));
     if (next === undefined || !hasPlace) return next !== undefined;
     return (
       comparePlaceCounts(
-        getParty(task),
+        getQueueKey(task),
         next,
         countPlaces(agent, { steps: this.index.parties, isFull: () => false }),
       ) > 1

@@ -2,13 +2,13 @@
  * A tree of counters: agent, then space (tenant), then user. Fair queuing uses it to see how many
  * steps or tasks each of them has at an agent, and serves the one with the fewest first.
  */
-import type { Party } from "./fair-queue.ts";
+import type { QueueKey } from "./fair-queue.ts";
 
-export class PartyCounts {
+export class QueueKeyCounts {
   count = 0;
-  private parts: Map<string, PartyCounts> | undefined;
+  private parts: Map<string, QueueKeyCounts> | undefined;
 
-  add(agent: string, { space, user }: Party, by: 1 | -1): void {
+  add(agent: string, { space, user }: QueueKey, by: 1 | -1): void {
     this.addAlong([agent, space, user], 0, by);
   }
 
@@ -16,7 +16,7 @@ export class PartyCounts {
    * The counts of an agent, of one of its spaces, or of a user there:
    * `of(agent).of(space).of(user)`.
    */
-  of(name: string): PartyCounts {
+  of(name: string): QueueKeyCounts {
     return this.parts?.get(name) ?? NONE;
   }
 
@@ -35,11 +35,11 @@ export class PartyCounts {
     const name = path[depth];
     if (name === undefined) return;
     this.parts ??= new Map();
-    const part = this.parts.get(name) ?? new PartyCounts();
+    const part = this.parts.get(name) ?? new QueueKeyCounts();
     part.addAlong(path, depth + 1, by);
     if (part.count > 0) this.parts.set(name, part);
     else this.parts.delete(name);
   }
 }
 
-const NONE: PartyCounts = new PartyCounts();
+const NONE: QueueKeyCounts = new QueueKeyCounts();
