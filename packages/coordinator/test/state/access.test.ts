@@ -2,7 +2,7 @@
 import { limits, MEANING_DIM, type OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { getMonthStart, readSpace } from "../../src/rules/state/accounts/spaces.ts";
-import { listTexts, readLessons } from "../../src/rules/state/learning/lesson-store.ts";
+import { listTexts, readFeedback } from "../../src/rules/state/learning/feedback-store.ts";
 import type { AuditRecord } from "../../src/rules/state/records/access-records.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
@@ -199,7 +199,7 @@ it.for([
     },
     AT,
   );
-  expect(listTexts(readLessons(state, "alice"))).toHaveLength(lessons);
+  expect(listTexts(readFeedback(state, "alice"))).toHaveLength(lessons);
 });
 
 describe("the audit log", () => {

@@ -121,7 +121,7 @@ export class Matcher {
   teach(agent: string, lessons: Lessons): void {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
-    const learned = this.readLessons(lessons);
+    const learned = this.readFeedback(lessons);
     const right = listRightTexts(learned);
     this.counts.taught += right.length - listRightTexts(profile.learned).length;
     profile.learned = learned;
@@ -173,7 +173,7 @@ export class Matcher {
     return agents.map((agent) => {
       const { texts = [], learned = NO_EVIDENCE } = this.profiles.get(agent) ?? {};
       const given = lessons?.get(agent);
-      const evidence = given === undefined ? learned : this.readLessons(given);
+      const evidence = given === undefined ? learned : this.readFeedback(given);
       const fits = [...texts.map((one) => this.known(one)), ...evidence.fits];
       return computeAffinity(own, { ...evidence, fits });
     });
@@ -207,7 +207,7 @@ export class Matcher {
     return computeAffinity(unrelated, { ...NO_EVIDENCE, fits });
   }
 
-  private readLessons({ fits, misfits, ratings = [], distant = 0 }: Lessons): Evidence {
+  private readFeedback({ fits, misfits, ratings = [], distant = 0 }: Lessons): Evidence {
     const read = (stored: Uint8Array): Known => {
       if (!this.lessons.has(stored))
         this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });

@@ -69,20 +69,20 @@ export class ModelRanking {
       vector: quantiseScaled(matcher.own(vector)).vector,
       agents: agents.slice(0, limits.COMPARED_AGENTS_MAX),
     });
-    const lessonsByAgent = new Map(nearLessons?.map((lessons) => [lessons.agent, lessons]));
-    const modelAffinities = matcher.affinities(vector, agents, lessonsByAgent);
+    const feedbackByAgent = new Map(nearLessons?.map((lessons) => [lessons.agent, lessons]));
+    const modelAffinities = matcher.affinities(vector, agents, feedbackByAgent);
 
     // 3. Both affinities are mixed.
-    const unembeddedLessons =
+    const unembeddedFeedback =
       nearLessons?.reduce((sum, { unembedded }) => sum + unembedded, 0) ?? builtIn.lessons;
-    const builtInShare = computeBuiltInShare(builtIn, unembeddedLessons, matcher.counts.declared);
+    const builtInShare = computeBuiltInShare(builtIn, unembeddedFeedback, matcher.counts.declared);
     const mixed = mixRankings(builtIn, builtInShare, agents, modelAffinities);
     // The more texts are compared, the better the best one fits by chance, and the confidence
     // allows for that. Built-in lessons add to that chance only as far as their vectors count.
-    const effectiveLessons = builtIn.lessons * builtInShare ** 2;
+    const effectiveFeedback = builtIn.lessons * builtInShare ** 2;
     return {
       lessons: builtIn.lessons,
-      confidence: this.computeConfidence(matcher, mixed, effectiveLessons),
+      confidence: this.computeConfidence(matcher, mixed, effectiveFeedback),
       candidates: mixed.filter(({ isIncumbent }, rank) => rank < RANKED_MAX || isIncumbent),
     };
   }
@@ -107,12 +107,12 @@ export class ModelRanking {
  */
 function computeBuiltInShare(
   { candidates, lessons }: Choice,
-  unembeddedLessons: number,
+  unembeddedFeedback: number,
   purposeCount: number,
 ): number {
   const bestAffinity = Math.max(0, ...candidates.map(({ affinity }) => affinity));
   const recognition = scaleToUnit(bestAffinity, ...RECOGNISED);
-  const unknownToModel = scaleToUnit(unembeddedLessons, 0, Math.max(1, purposeCount + lessons));
+  const unknownToModel = scaleToUnit(unembeddedFeedback, 0, Math.max(1, purposeCount + lessons));
   // With the square, the model keeps most of its weight until it lacks most of the texts.
   const takenFromModel = unknownToModel ** 2 * recognition;
   return BUILT_IN_SHARE + (1 - BUILT_IN_SHARE) * takenFromModel;

@@ -65,7 +65,7 @@ import { factsOfHead, recordedHead } from "../../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../../workspace/workspace-tools.ts";
 import { EmittedParts } from "../emitted-text.ts";
 import { orderFileFields } from "../event-order.ts";
-import { fetchLessons } from "../fetch-lessons.ts";
+import { fetchFeedback } from "../fetch-feedback.ts";
 import { loadMemberAnswers } from "../joined-answers.ts";
 import { createChoiceSchema } from "../judge-choice.ts";
 import { holdsText, LiveOutput } from "../live-output.ts";
@@ -439,7 +439,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   get findLessons(): RoutingTurn["findLessons"] {
     const { dispatch, surroundings } = this;
-    return (query) => fetchLessons(surroundings.memory.reader, dispatch, query);
+    return (query) => fetchFeedback(surroundings.memory.reader, dispatch, query);
   }
 
   get scoring(): ScoringTurn["scoring"] {

@@ -29,7 +29,7 @@ import type { MatchResult, RoutedText } from "../../rules/routing/text-match.ts"
 import { getAsker, listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { hashCustomer } from "../../rules/state/learning/customer-hash.ts";
 import { findFixedAgent, isForAnybody } from "../../rules/state/learning/first-agent.ts";
-import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import { getRouterSettings } from "../../rules/state/learning/team-routing.ts";
 import type {
   ConversationRecord,

@@ -15,7 +15,7 @@ import {
 } from "@triad/protocol";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
-import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { getTaskDefaults } from "../../rules/state/store/task-defaults.ts";
 import { computeIncumbentBonus } from "./incumbent-bonus.ts";

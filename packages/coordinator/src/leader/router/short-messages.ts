@@ -10,7 +10,7 @@ import { type Defaults, getDefaults, type RoutingDecision } from "@triad/protoco
 import { CONFIDENCE_OF_CHANCE, gistOf } from "@triad/protocol/meaning";
 import type { RoutedText } from "../../rules/routing/text-match.ts";
 import { listRecentTasks } from "../../rules/state/conversations/recent-tasks.ts";
-import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import type { ConversationRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { classifyAnswer, QUESTION_MARK } from "./closings.ts";

@@ -7,7 +7,7 @@
 import { type Assignment, type ClusterView, getDefaults } from "@triad/protocol";
 import { describeUnreadTexts } from "@triad/protocol/words";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
-import { readRoutingSettings } from "../../rules/state/learning/lessons.ts";
+import { readRoutingSettings } from "../../rules/state/learning/routing-feedback.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { VECTORS } from "./meaning-match.ts";
 

@@ -9,7 +9,7 @@ import type { TaskRecord } from "../records/records.ts";
 import { listOpenWaits } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { getRequestDefaults } from "../store/task-defaults.ts";
-import { readRoutingSettings } from "./lessons.ts";
+import { readRoutingSettings } from "./routing-feedback.ts";
 
 /** The tasks whose question this message ends. */
 export function listIgnoredQuestions(tx: StateReader, message: OpenTask): readonly TaskRecord[] {

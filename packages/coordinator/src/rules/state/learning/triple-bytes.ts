@@ -5,7 +5,7 @@
  */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
-import { listTexts, readLessons } from "./lesson-store.ts";
+import { listTexts, readFeedback } from "./feedback-store.ts";
 
 /** The matrix has a row for each skill: seven numbers (SkillStatistics) of at most eight bytes. */
 const ROW_BYTES = 56;
@@ -20,7 +20,7 @@ export function countTripleBytes(state: StateReader): number {
       utf8Length(agent.manifest.prompt.template) +
       agent.profile.length +
       ROW_BYTES * Object.keys(agent.skills).length;
-    const texts = listTexts(readLessons(tx, name));
+    const texts = listTexts(readFeedback(tx, name));
     for (const vector of [...agent.prototypes, ...texts]) bytes += vector.length;
   }
   return bytes;

@@ -14,7 +14,7 @@ import {
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { createStatistics } from "../../routing/statistics.ts";
 import { forgetVariants } from "../features/scores/arms.ts";
-import { forgetLessons } from "../learning/lesson-store.ts";
+import { forgetFeedback } from "../learning/feedback-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -108,7 +108,7 @@ function removeAgents(app: Application, gone: readonly string[]): void {
   for (const name of gone) {
     app.tx.remove(keys.agent(name));
     forgetVariants(app, name);
-    forgetLessons(app, name);
+    forgetFeedback(app, name);
   }
   beginGoneAgentScan(app, gone);
 }

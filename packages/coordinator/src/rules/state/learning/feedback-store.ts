@@ -15,20 +15,20 @@ import {
   type TextRating,
 } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
-import type { LessonsRecord, LessonVectorRecord } from "../records/lesson-records.ts";
+import type { LessonsRecord, LessonVectorRecord } from "../records/feedback-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkReachable } from "./candidates.ts";
 
 /** What a lesson is about. `text` is the built-in vector of the task's input. */
-export interface LessonSubject {
+export interface FeedbackSubject {
   readonly task: TaskRecord;
   readonly agent: string;
   readonly text: Uint8Array;
 }
 
-export function readLessons(tx: StateReader, agent: string): Required<LessonsRecord> {
+export function readFeedback(tx: StateReader, agent: string): Required<LessonsRecord> {
   const stored = tx.get(keys.lessons(agent));
   return { fits: [], misfits: [], ratings: [], ...stored };
 }
@@ -41,8 +41,8 @@ const isSameVector = (a: Uint8Array, b: Uint8Array): boolean =>
   a.every((value, i) => value === b[i]);
 
 /** The lessons that count: a good and a bad rating of the same text cancel each other. */
-export function readNetLessons(tx: StateReader, agent: string): Required<LessonsRecord> {
-  const lessons = readLessons(tx, agent);
+export function readNetFeedback(tx: StateReader, agent: string): Required<LessonsRecord> {
+  const lessons = readFeedback(tx, agent);
   const ratings: TextRating[] = [];
   for (const rating of lessons.ratings) {
     const opposite = ratings.findIndex(
@@ -55,12 +55,12 @@ export function readNetLessons(tx: StateReader, agent: string): Required<Lessons
 }
 
 /** Replaces all that the agent has learned about the same text. The oldest lesson makes room. */
-export function addLesson(
+export function addFeedback(
   app: Application,
-  subject: LessonSubject,
+  subject: FeedbackSubject,
   kind: "fits" | "misfits",
 ): void {
-  changeLessons(app, subject, ({ fits, misfits, ratings }, text) => {
+  changeFeedback(app, subject, ({ fits, misfits, ratings }, text) => {
     const isOther = (known: Uint8Array): boolean => !isSameVector(known, text);
     const kept = {
       fits: fits.filter(isOther),
@@ -74,11 +74,11 @@ export function addLesson(
 /** Replaces the user's earlier rating of the text. No user and no text can push out all others. */
 export function addRating(
   app: Application,
-  subject: LessonSubject,
+  subject: FeedbackSubject,
   rater: string,
   isGood: boolean,
 ): void {
-  changeLessons(app, subject, (lessons, vector) => {
+  changeFeedback(app, subject, (lessons, vector) => {
     const hasText = (rating: TextRating): boolean => isSameVector(rating.vector, vector);
     const hasRater = (rating: TextRating): boolean => rating.rater === rater;
     const others = lessons.ratings.filter((rating) => !(hasRater(rating) && hasText(rating)));
@@ -92,22 +92,22 @@ export function addRating(
   });
 }
 
-export function forgetLessons(app: Application, agent: string): void {
+export function forgetFeedback(app: Application, agent: string): void {
   if (app.tx.get(keys.lessons(agent)) === undefined) return;
-  for (const text of listTexts(readLessons(app.tx, agent))) removeVector(app, agent, text);
+  for (const text of listTexts(readFeedback(app.tx, agent))) removeVector(app, agent, text);
   app.tx.remove(keys.lessons(agent));
 }
 
-function changeLessons(
+function changeFeedback(
   app: Application,
-  { task, agent, text }: LessonSubject,
+  { task, agent, text }: FeedbackSubject,
   change: (lessons: Required<LessonsRecord>, text: Uint8Array) => LessonsRecord,
 ): void {
   const { tx } = app;
   // A vector of an older embedding can't be compared, and one of zeros says nothing.
   if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
   if (agent === ROUTING_AGENT || checkReachable(tx, agent, "user") !== undefined) return;
-  const before = readLessons(tx, agent);
+  const before = readFeedback(tx, agent);
   // A copy, because the vector may be a view of a whole entry.
   const after = change(before, new Uint8Array(text));
   tx.put(keys.lessons(agent), after);

@@ -8,20 +8,20 @@
  */
 import { hash } from "node:crypto";
 import { type LessonQuery, limits, type NearLessons, type TextRating } from "@triad/protocol";
-import { readNetLessons } from "../../rules/state/learning/lesson-store.ts";
+import { readNetFeedback } from "../../rules/state/learning/feedback-store.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 /** The search reads only the dimensions in which a text is strongest, however large the model. */
 const DIMENSIONS_READ = 192;
 
-interface Lesson {
+interface FeedbackItem {
   readonly isGood: boolean;
   /** Only a rating has one. */
   readonly rater?: string;
 }
 
-interface Embedding extends Lesson {
+interface Embedding extends FeedbackItem {
   readonly model: string;
   readonly vector: Uint8Array;
   /** The bytes of `vector` as signed numbers. `norm` is their Euclidean length. */
@@ -29,17 +29,17 @@ interface Embedding extends Lesson {
   readonly norm: number;
 }
 
-interface AgentLessons {
+interface AgentFeedback {
   readonly embedded: readonly Embedding[];
   /** The number of its right texts, with or without a vector. */
   readonly right: number;
 }
 
-const countRight = (lessons: readonly Lesson[]): number =>
+const countRight = (lessons: readonly FeedbackItem[]): number =>
   lessons.filter(({ isGood }) => isGood).length;
 
-export class ModelLessons {
-  private readonly agents = new Map<string, AgentLessons>();
+export class FeedbackSearch {
+  private readonly agents = new Map<string, AgentFeedback>();
 
   /** Call this when an agent has learned something. */
   invalidate(agent: string): void {
@@ -50,7 +50,7 @@ export class ModelLessons {
     const isComparable = ({ model, vector }: Embedding): boolean =>
       model === query.model && vector.length === query.vector.length;
     const agents = query.agents.map((agent) => {
-      const lessons = this.agents.get(agent) ?? loadLessons(tx, agent);
+      const lessons = this.agents.get(agent) ?? loadFeedback(tx, agent);
       this.agents.set(agent, lessons);
       return { agent, right: lessons.right, comparable: lessons.embedded.filter(isComparable) };
     });
@@ -70,8 +70,8 @@ export class ModelLessons {
   }
 }
 
-function loadLessons(tx: StateReader, agent: string): AgentLessons {
-  const { fits, misfits, ratings } = readNetLessons(tx, agent);
+function loadFeedback(tx: StateReader, agent: string): AgentFeedback {
+  const { fits, misfits, ratings } = readNetFeedback(tx, agent);
   const lessons = [
     ...fits.map((vector) => ({ vector, isGood: true })),
     ...misfits.map((vector) => ({ vector, isGood: false })),

@@ -21,7 +21,7 @@ import type { StepRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refuseCommand } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkReachable } from "./candidates.ts";
-import { addLesson, addRating } from "./lesson-store.ts";
+import { addFeedback, addRating } from "./feedback-store.ts";
 import { countTransfers } from "./transfers.ts";
 
 /** Ratings in between say nothing about the choice of the agent. */
@@ -72,7 +72,7 @@ export function learnRouting(app: Application, task: TaskRecord, finalAgent: str
   }
   const hasExamples = (tx.agent(finalAgent)?.manifest.examples.length ?? 0) > 0;
   if (hasExamples || findFirstWorkingStep(tx, task)?.agent === finalAgent)
-    addLesson(app, { task, agent: finalAgent, text }, "fits");
+    addFeedback(app, { task, agent: finalAgent, text }, "fits");
 }
 
 /** @param rated the step that the feedback is about */
@@ -107,8 +107,8 @@ export function correctRouting(
   if (whyUnreachable !== undefined) return refuseCommand("TRIAD_AGENT_UNKNOWN", whyUnreachable);
   const chosenAgent = findFirstWorkingStep(app.tx, task)?.agent ?? task.firstAgent;
   if (chosenAgent !== null && chosenAgent !== agent)
-    addLesson(app, { task, agent: chosenAgent, text: embedding }, "misfits");
-  addLesson(app, { task, agent, text: embedding }, "fits");
+    addFeedback(app, { task, agent: chosenAgent, text: embedding }, "misfits");
+  addFeedback(app, { task, agent, text: embedding }, "fits");
   return { ...ok, task: id };
 }
 

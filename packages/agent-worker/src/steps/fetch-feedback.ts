@@ -2,7 +2,7 @@ import { type Dispatch, type LessonQuery, limits, type NearLessons } from "@tria
 import type { TranscriptReader } from "../ports.ts";
 
 /** The router's lessons that are nearest to a text. Undefined if the cluster can't search them. */
-export async function fetchLessons(
+export async function fetchFeedback(
   reader: TranscriptReader,
   { task }: Dispatch,
   query: LessonQuery,
