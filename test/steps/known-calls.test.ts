@@ -28,7 +28,7 @@ const scenarios = fc.record({
 type Scenario = typeof scenarios extends fc.Arbitrary<infer Value> ? Value : never;
 
 function createTeam({ depth, tool }: Scenario, bank: Set<string>) {
-  const askStaff = (turn: Turn) => turn.ask("HIDDEN question", { answeredBy: "staff" });
+  const askOperator = (turn: Turn) => turn.ask("HIDDEN question", { answeredBy: "staff" });
   const pay = defineTool({
     description: "Pays.",
     inputSchema: z.object({}),
@@ -39,7 +39,7 @@ function createTeam({ depth, tool }: Scenario, bank: Set<string>) {
       else await turn.effect("transfer", "HIDDEN input", (own) => bank.add(own) && "HIDDEN result");
       if (tool === "timesOut") throw new DOMException("too slow", "TimeoutError");
       if (tool === "sleepsInside") await turn.sleep("1h");
-      if (tool.startsWith("asks")) await askStaff(turn);
+      if (tool.startsWith("asks")) await askOperator(turn);
       return "RECEIPT";
     },
   });

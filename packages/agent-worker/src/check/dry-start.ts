@@ -23,7 +23,7 @@ import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
 import type { TurnSurroundings } from "../steps/turn/turn-surroundings.ts";
 import { type StartSurroundings, startStep } from "../testing/step-start.ts";
-import { StaffTryJournal } from "../tools/staff-try-journal.ts";
+import { OperatorTrialJournal } from "../tools/operator-trial-journal.ts";
 import type { SampleAnswer } from "./sample-answers.ts";
 
 /** After a new call, parallel branches get this long to make theirs. */
@@ -145,7 +145,7 @@ export class DryStart {
   }
 
   private createJournal(ports: JournalPorts): EffectJournal {
-    const Journal = this.dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
+    const Journal = this.dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
     const onResult = (): void => {
       this.silence?.refresh();
       ports.onResult?.();

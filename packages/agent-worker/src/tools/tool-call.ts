@@ -79,12 +79,12 @@ async function checkAndCall(wanted: ToolUse, ports: ToolPorts): Promise<unknown>
   return makeCall(await approveIfNeeded(wanted, ports), facts, ports);
 }
 
-const asksStaff = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
+const asksOperator = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
   isStaffTry && tool.readOnly !== true;
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
   // The rule comes first, because it may forbid the call.
-  if (!(await needsApproval(wanted, ports)) && !asksStaff(wanted, ports)) return wanted;
+  if (!(await needsApproval(wanted, ports)) && !asksOperator(wanted, ports)) return wanted;
   const approved = await requestApproval(wanted, ports);
   if (approved === wanted) return { ...wanted, isApproved: true };
   const text = JSON.stringify(approved.known);
@@ -126,7 +126,7 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
         return call(use);
       return reuseOr("call", use, () => Promise.reject(error));
     });
-  if (!wanted.tool.needsApproval && !asksStaff(wanted, ports)) return call(wanted);
+  if (!wanted.tool.needsApproval && !asksOperator(wanted, ports)) return call(wanted);
   return reuseOr("approval", wanted, async () => call(await approveIfNeeded(wanted, ports)));
 }
 

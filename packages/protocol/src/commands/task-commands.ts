@@ -11,7 +11,7 @@ import { chatAnswer } from "../tasks/effects.ts";
 import { ALL_WHEN_BUSY } from "../tasks/enums.ts";
 import { eachLabel } from "../tasks/labels.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
-import { staffTrySchema } from "../tasks/staff-try.ts";
+import { operatorTrialSchema } from "../tasks/operator-trial.ts";
 import {
   costUsd,
   requirementsSchema,
@@ -74,7 +74,7 @@ export const openTask = z.object({
   /** Begins the new conversation with a copy of the history that this earlier step saw. */
   fromStep: optional(z.object({ task: id, step: whole })),
   /** Set if an operator reruns a step as a test, for example with other instructions. */
-  staffTry: optional(staffTrySchema),
+  staffTry: optional(operatorTrialSchema),
   /** The request's messages and body, if `to` is a chat agent. */
   chatRequest: optional(chatRequestSchema),
   /** The task belongs to a temporary chat. From feature level 9. */

@@ -24,7 +24,7 @@ import { eventSchema } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
 import { journalEntrySchema, openEffectSchema, outcomeSchema } from "../tasks/effects.ts";
 import { sealedContext } from "../tasks/runtime-context.ts";
-import { staffTrySchema } from "../tasks/staff-try.ts";
+import { operatorTrialSchema } from "../tasks/operator-trial.ts";
 import { aggregateSchema, costUsd, requirementsSchema } from "../tasks/task.ts";
 import { scoredSchema } from "../team/scores.ts";
 import { CONTEXT_DIM, termsSchema, trustSchema } from "../team/triple.ts";
@@ -155,7 +155,7 @@ export const dispatchBodySchema = z.object({
   sessions: optional(mcpSessionsSchema),
   /** See OpenTask. */
   hasPage: optional(z.literal(true)),
-  staffTry: optional(staffTrySchema),
+  staffTry: optional(operatorTrialSchema),
   /** The request for a chat agent. */
   chat: optional(chatDispatchSchema),
   /** Only for a worker that supports feature level 9. */

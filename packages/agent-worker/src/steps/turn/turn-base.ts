@@ -39,7 +39,7 @@ import { invalid } from "../../tools/arguments.ts";
 import { askPerson } from "../../tools/ask-person.ts";
 import { createCallLimiter, type LinePorts } from "../../tools/call-limits.ts";
 import { sleep } from "../../tools/sleep.ts";
-import { StaffTryJournal } from "../../tools/staff-try-journal.ts";
+import { OperatorTrialJournal } from "../../tools/operator-trial-journal.ts";
 import { waitForSignal } from "../../tools/wait-for-signal.ts";
 import { orderEventFields } from "../event-order.ts";
 import { hasAcceptedInput, StepInput } from "../step-input.ts";
@@ -298,7 +298,7 @@ export abstract class TurnBase {
 
   private newJournal(): EffectJournal {
     const { dispatch, surroundings, halt, begin } = this;
-    const Journal = dispatch.staffTry === undefined ? EffectJournal : StaffTryJournal;
+    const Journal = dispatch.staffTry === undefined ? EffectJournal : OperatorTrialJournal;
     const { journalOf = (ports: JournalPorts) => new Journal(dispatch, ports) } = surroundings;
     const defaults = getDefaults(this.definition);
     return journalOf({

@@ -10,8 +10,8 @@ import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { formatQuestion, waitsForStaff } from "../parts/questions.ts";
-import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
+import { formatQuestion, waitsForReviewer } from "../parts/questions.ts";
+import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import { followTaskParts } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";
 
@@ -205,9 +205,9 @@ export class ShownTask {
         timestamp,
       };
     }
-    if (waitsForStaff(this.session.ports.state, standing.task))
+    if (waitsForReviewer(this.session.ports.state, standing.task))
       return {
-        ...this.status("working", `${id}-staff`, [this.part("text", WAITS_FOR_STAFF)]),
+        ...this.status("working", `${id}-staff`, [this.part("text", WAITS_FOR_REVIEWER)]),
         timestamp,
       };
     const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;

@@ -7,7 +7,7 @@ import type { EffectRecord, TaskRecord } from "../../rules/state/records/records
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sha256 } from "../../sha256.ts";
 import { type Question, toQuestion } from "../parts/questions.ts";
-import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
+import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import type { Said } from "./chat-request.ts";
 
 export interface AskedBefore extends Question {
@@ -64,7 +64,7 @@ export function* listQuestions(
     const isOpen = effect.state === "asked" && state.task(asker.task)?.step?.n === asker.step;
     // A chat has only the notice of a question for the staff, and can't answer it.
     if (question.answeredBy === "staff")
-      yield [{ ...question, text: WAITS_FOR_STAFF, isOpen: false }, effect];
+      yield [{ ...question, text: WAITS_FOR_REVIEWER, isOpen: false }, effect];
     else yield [{ ...question, isOpen }, effect];
   }
 }

@@ -2,7 +2,7 @@
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { PageDetail } from "../parts/page-parts.ts";
-import { hideStaffQuestions } from "../parts/staff-questions.ts";
+import { hideReviewerQuestions } from "../parts/reviewer-questions.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
@@ -25,7 +25,7 @@ export async function* followChatParts(
 ): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
   yield* createNoticeParts(notice);
-  const parts = hideStaffQuestions(followTaskParts(task, ports, signal, page));
+  const parts = hideReviewerQuestions(followTaskParts(task, ports, signal, page));
   yield* answered === undefined
     ? parts
     : withoutRepetition(parts, answered, listSeenTexts(said, ports.state.input(task)?.input));

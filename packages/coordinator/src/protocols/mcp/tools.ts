@@ -1,8 +1,8 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
 import { endingOf } from "../../api/views/tasks/task-summary.ts";
-import { formatQuestion, isApproval, type Question, waitsForStaff } from "../parts/questions.ts";
-import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
+import { formatQuestion, isApproval, type Question, waitsForReviewer } from "../parts/questions.ts";
+import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import type { Session, ShownAgent, Standing } from "../session/session.ts";
 
 const task = z.string().describe("`task` of an earlier result.");
@@ -125,8 +125,8 @@ function textOf(
     return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined)
     return `${formatQuestion(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
-  if (waitsForStaff(session.ports.state, task))
-    return `${WAITS_FOR_STAFF} Tell the user so, and call the tool \`get\` when they ask again.`;
+  if (waitsForReviewer(session.ports.state, task))
+    return `${WAITS_FOR_REVIEWER} Tell the user so, and call the tool \`get\` when they ask again.`;
   const { error } = task;
   if (endingOf(task).steeredBy !== undefined)
     return "A newer message has taken over. Call the tool `get` with the task in `steeredBy` for the answer.";

@@ -11,7 +11,7 @@ import type {
   WaitsPart,
 } from "@triad/protocol";
 import { NO_USAGE, sumUsage } from "../../rules/state/store/usage.ts";
-import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
+import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import { TaskFailed } from "./errors.ts";
 
 export type AnswerEnd =
@@ -40,7 +40,7 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
       return { ...part, usage: without(part.usage, before) };
     }
     if (part.type === "waits") {
-      const questions = [...(part.forStaff ? [{ text: WAITS_FOR_STAFF }] : []), ...open.values()];
+      const questions = [...(part.forStaff ? [{ text: WAITS_FOR_REVIEWER }] : []), ...open.values()];
       // The answer may not have fitted the question.
       if (isOurs || open.has(answered ?? ""))
         return { ...part, usage: without(part.usage, before), questions };

@@ -6,7 +6,7 @@ import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protoco
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
-import { hideStaffQuestions } from "./staff-questions.ts";
+import { hideReviewerQuestions } from "./reviewer-questions.ts";
 import { followTaskParts } from "./task-parts.ts";
 
 export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
@@ -15,7 +15,7 @@ export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
     const { id } = await new Session(ports, caller).find((params as { readonly id: string }).id);
     const { all } = query as { readonly all?: unknown };
     const parts = followTaskParts(id, ports, call.signal);
-    const visible = caller.user === undefined ? parts : hideStaffQuestions(parts);
+    const visible = caller.user === undefined ? parts : hideReviewerQuestions(parts);
     await sendEvents(call, toStreamEvents(visible, all === "true"));
   };
   return { operations: { streamTaskParts }, sendError };

@@ -62,7 +62,7 @@ export function listOpenQuestions(state: StateReader, task: TaskRecord): readonl
   return listAllOpenQuestions(state, task).filter(({ answeredBy }) => answeredBy !== "staff");
 }
 
-export function waitsForStaff(state: StateReader, task: TaskRecord): boolean {
+export function waitsForReviewer(state: StateReader, task: TaskRecord): boolean {
   return listAllOpenQuestions(state, task).some(({ answeredBy }) => answeredBy === "staff");
 }
 

@@ -4,7 +4,7 @@ import { isSameJson } from "@triad/protocol/internal";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { removeNotices } from "../../chats/regenerated.ts";
-import { hideStaffQuestions } from "../../parts/staff-questions.ts";
+import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
 import { removeMark } from "../chunks/page-ids.ts";
 import { streamMessageChunks } from "../chunks/page-message.ts";
@@ -46,7 +46,7 @@ export async function readRecordedAnswer(
   ports: AdapterPorts,
   task: string,
 ): Promise<RecordedAnswer> {
-  const parts = hideStaffQuestions(readTaskParts(task, ports, "sdk"));
+  const parts = hideReviewerQuestions(readTaskParts(task, ports, "sdk"));
   const reader = { route: {}, mayAnswer: () => false };
   const calls = new Map<string, Part>();
   const thoughts: string[] = [];

@@ -24,7 +24,7 @@ import type { ChatRecord } from "../../../rules/state/records/chat-records.ts";
 import { keys } from "../../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { readChatHeaders } from "../../chats/chat-request.ts";
-import { waitsForStaff } from "../../parts/questions.ts";
+import { waitsForReviewer } from "../../parts/questions.ts";
 import { Session } from "../../session/session.ts";
 import { addressFiles, verifyGrant } from "./file-address.ts";
 import { readMessagePage } from "./opened-chat.ts";
@@ -221,7 +221,7 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
   const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
   const listUndoing = () =>
     cancelled.flatMap((id) => state.task(id) ?? []).filter(({ phase }) => phase !== "ended");
-  await waitUntil(ports, () => listUndoing().every((task) => waitsForStaff(state, task)), signal);
+  await waitUntil(ports, () => listUndoing().every((task) => waitsForReviewer(state, task)), signal);
   const [undoing] = listUndoing();
   // Without its records, nobody could finish the undo.
   if (undoing !== undefined)

@@ -12,7 +12,7 @@ import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { createNoticeParts } from "../../chats/chat-parts.ts";
-import { hideStaffQuestions } from "../../parts/staff-questions.ts";
+import { hideReviewerQuestions } from "../../parts/reviewer-questions.ts";
 import { readTaskParts } from "../../parts/task-parts.ts";
 import { createAnswerId } from "../chunks/page-ids.ts";
 import {
@@ -136,7 +136,7 @@ async function readExchange(
     ...createNoticeParts(notice),
     ...(
       await collectItems(
-        hideStaffQuestions(readTaskParts(id, ports, choosePageDetail(ports.state, id))),
+        hideReviewerQuestions(readTaskParts(id, ports, choosePageDetail(ports.state, id))),
       )
     ).map(asAsked),
   ];

@@ -7,7 +7,7 @@ import type { SubmitRequest } from "./api.ts";
  * Returns the command's fields for such a try. For anybody else, an internal agent stays unknown.
  * @param operator the sender, if it has the right `operate` without a space
  */
-export function readStaffTry(
+export function readOperatorTrial(
   state: StateReader,
   { fromStep, to }: SubmitRequest,
   operator: string | undefined,

@@ -2,9 +2,9 @@
 import type { AnyPart } from "@triad/protocol";
 
 /** For protocols that have only text. */
-export const WAITS_FOR_STAFF = "This request waits for a decision of the staff.";
+export const WAITS_FOR_REVIEWER = "This request waits for a decision of the staff.";
 
-export async function* hideStaffQuestions(
+export async function* hideReviewerQuestions(
   parts: AsyncIterable<AnyPart>,
 ): AsyncGenerator<AnyPart, void> {
   /** Each with the call that it approves. */

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { TEMPLATE_BYTES_MAX } from "../limits.ts";
 import { optional, text } from "../wire/schema-parts.ts";
 
-export const staffTrySchema = z.object({
+export const operatorTrialSchema = z.object({
   /** They replace those of the agent in the task's `to`. */
   instructions: optional(text(TEMPLATE_BYTES_MAX)),
   /** The original was a subagent's task, so this one runs like that. */

@@ -10,17 +10,17 @@ import { enclosingTool } from "../effects/journal/enclosing-tool.ts";
 import { serializeInput } from "../effects/replay/input-digest.ts";
 import { askPerson, fitQuestion } from "./ask-person.ts";
 
-export class StaffTryJournal extends EffectJournal {
+export class OperatorTrialJournal extends EffectJournal {
   override async run(...given: Parameters<EffectJournal["run"]>): Promise<unknown> {
     const [call, , undoing] = given;
     // An undo takes back what the staff has allowed. A tool that writes has asked for its effects.
     const isAllowed = undoing === null || enclosingTool.getStore()?.isReadOnly === false;
     const question = isAllowed ? undefined : writeQuestion(call);
-    if (question !== undefined) await this.askStaff(call, question);
+    if (question !== undefined) await this.askOperator(call, question);
     return super.run(...given);
   }
 
-  private async askStaff(call: EffectCall, question: string): Promise<void> {
+  private async askOperator(call: EffectCall, question: string): Promise<void> {
     checkCall(this, call);
     const options = { choices: ["yes", "no"], answeredBy: "staff" } as const;
     const answer = await askPerson(
