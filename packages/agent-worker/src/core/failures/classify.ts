@@ -111,13 +111,13 @@ export function classifyFailure(
   // From an address that has worked, a web page is a notice of maintenance.
   if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
 
-  const waitsInDoubt = mayWait && hasProbes && body !== undefined;
+  const waitsIfCauseUnknown = mayWait && hasProbes && body !== undefined;
   const retryAfterMs =
     typeof details["retryAfterMs"] === "number" ? details["retryAfterMs"] : undefined;
   if (retryable === false) {
     if (DENIED.has(status)) return { kind: "denied", mayBeContent: Number(status) >= 403 };
     if (Number(retryAfterMs) > limits.RETRY_AFTER_MS_MAX) return { kind: "denied" };
-    if (!waitsInDoubt || Number(status) < 400) return { kind: "lasting" };
+    if (!waitsIfCauseUnknown || Number(status) < 400) return { kind: "lasting" };
   }
 
   const isOfAccount = status === 429 || retryAfterMs !== undefined;
@@ -125,7 +125,7 @@ export function classifyFailure(
   // The status null stands for a connection that failed.
   const isAway = isOfAccount || status === null || Number(status) >= 500;
   if (isAway && isPartial !== true) return { kind: "away", retryAfterMs, isOfAccount, isOverload };
-  const isInterrupted = waitsInDoubt || status !== undefined || BROKEN_STREAM.test(words);
+  const isInterrupted = waitsIfCauseUnknown || status !== undefined || BROKEN_STREAM.test(words);
   return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };
 }
 

@@ -173,7 +173,7 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
   if (failure === undefined && form === "whole") return { action: "accept", model, form };
   if (failure?.kind === "tooLong" && model.canShorten) return { action: "shorten", model }; // F2
   let move: Decision<M> | undefined;
-  if (isInDoubt(model)) move = findMoveInDoubt(model, call);
+  if (isInDoubt(model)) move = findMoveIfCauseUnknown(model, call);
   else if (failure === undefined || isRefusal(last)) move = findMoveAfterRefusal(model);
   const isDue =
     failure?.kind === "away" &&
@@ -183,7 +183,7 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
 }
 
 /** Follows F7. */
-function findMoveInDoubt<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+function findMoveIfCauseUnknown<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
   const last = model.tries.at(-1) as Try & { readonly failure: Failure };
   const { control, failure } = last;
   // Most other failures are over after the first wait.
@@ -282,7 +282,7 @@ function decideAfterShownText<M extends ModelState>(
   models: readonly M[],
   call: CallState,
 ): Decision<M> {
-  const control = isInDoubt(model) ? findMoveInDoubt(model, call) : undefined;
+  const control = isInDoubt(model) ? findMoveIfCauseUnknown(model, call) : undefined;
   if (control !== undefined) return control;
   if (isAwaited(model)) return { action: "suspend", model, awaited: models };
   const hasSpare = models.some(({ tries }) => tries.length === 0);

@@ -17,7 +17,7 @@ import { readJournalChanges, readKnownEffects } from "../../rules/state/store/jo
 import { readRuntimeContext } from "../../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isResumed } from "../../rules/state/tasks/waits/kept-steps.ts";
-import { describeChoice } from "../router/doubt.ts";
+import { describeChoice } from "../router/low-confidence.ts";
 import { buildAgentInputFields } from "./agent-input.ts";
 import {
   buildBudgetFields,

@@ -47,7 +47,7 @@ import {
   NO_PICKS,
   type SelectorPorts,
 } from "./candidate-selector.ts";
-import { chooseFallbackAgent } from "./doubt.ts";
+import { chooseFallbackAgent } from "./low-confidence.ts";
 import { chooseByMatrix, chooseWithinJob, type JobPorts, type ModelStates } from "./job-choice.ts";
 import { addContext, classifyText } from "./short-messages.ts";
 

@@ -140,12 +140,12 @@ interface TextAnswerProps extends Pick<AnswerControlsProps, "name" | "isOpen" | 
 function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
   const [draft, type] = useDraft(name);
   const text = draft.get("answer") ?? "";
-  const isDoubt = kind === "doubt";
+  const isUnknownOutcome = kind === "doubt";
   const submit = (event: Event): void => {
     event.preventDefault();
     if (isOpen && text.trim() !== "") send({ answer: text }, text);
   };
-  const label = isDoubt ? "Result of the call" : "Your answer";
+  const label = isUnknownOutcome ? "Result of the call" : "Your answer";
   return (
     <form class="field-line" onSubmit={submit}>
       <input
@@ -159,9 +159,9 @@ function TextAnswer({ name, kind, isOpen, send }: TextAnswerProps) {
         onInput={(event) => type("answer", event.currentTarget.value)}
       />
       <button type="submit" disabled={text.trim() === ""}>
-        {isDoubt ? "Use this result" : "Answer"}
+        {isUnknownOutcome ? "Use this result" : "Answer"}
       </button>
-      {isDoubt ? (
+      {isUnknownOutcome ? (
         <>
           <button type="button" onClick={() => send({ repeat: true }, "call it again")}>
             Call it again

@@ -124,7 +124,7 @@ function handleEarlierRecord(
       // An equal call had come first, so this one was not made.
       if (before.isSuperseded) return beginEffect(app, owner, command, before);
       return {
-        ...handleDoubt(app, owner, before, command),
+        ...handleUnknownOutcome(app, owner, before, command),
         ...(hasTimedOut(app, command, before) && { hasTimedOut: true }),
       };
   }
@@ -157,7 +157,7 @@ function callWithNewKey(
  * An earlier start recorded the intent but no outcome. Its worker may have died before, during or
  * after the call (J3).
  */
-function handleDoubt(
+function handleUnknownOutcome(
   app: Application,
   owner: OwnedStep,
   before: EffectRecord,
