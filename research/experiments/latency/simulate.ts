@@ -171,7 +171,7 @@ class Simulation {
     const step = steps[running.step]!;
     const { outcome, backoffJitter } = step.attempt(running.attempt);
     this.#inFlight[agent]! -= 1;
-    this.#waiting.placeFreed();
+    this.#waiting.slotFreed();
     if (outcome >= this.#world.agents[agent]!.success[step.skill]!) {
       this.#policy.learnFailed(agent, step);
       if (running.attempt >= ATTEMPTS_MAX) this.#close(running, arrivalMs, false);

@@ -4,7 +4,7 @@
  */
 import { type ModelLimits, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
-import type { CallEnd, PlaceWish } from "../ports.ts";
+import type { CallEnd, SlotRequest } from "../ports.ts";
 
 export interface LinePorts {
   signal(): AbortSignal;
@@ -12,7 +12,7 @@ export interface LinePorts {
   pause(): () => void;
   /** Undefined without a cluster. Then no call waits. */
   readonly turn:
-    | ((line: string, signal: AbortSignal, wish: PlaceWish) => Promise<(end: CallEnd) => void>)
+    | ((line: string, signal: AbortSignal, wish: SlotRequest) => Promise<(end: CallEnd) => void>)
     | undefined;
 }
 

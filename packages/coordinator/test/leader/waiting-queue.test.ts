@@ -37,7 +37,7 @@ describe("the queue of waiting tasks", () => {
     expect(tries).toBe(20_000);
     for (let i = 0; i < 100; i++) {
       places = 1;
-      queue.placeFreed();
+      queue.slotFreed();
       expect(settle(queue, tryOne)).toEqual([`t${i}`]);
     }
     expect(tries).toBe(20_200);
@@ -55,7 +55,7 @@ describe("the queue of waiting tasks", () => {
     expect(tries).toBeLessThanOrEqual(256);
     settle(queue, tryOne);
     tries = 0;
-    queue.placeFreed();
+    queue.slotFreed();
     queue.tryTasks(tryOne, never);
     expect(tries).toBeLessThanOrEqual(64);
   });
@@ -89,7 +89,7 @@ describe("the queue of waiting tasks", () => {
             queue.remove(task);
           } else {
             places.set(one.agent, (places.get(one.agent) ?? 0) + 1);
-            queue.placeFreed();
+            queue.slotFreed();
           }
           for (const placed of settle(queue, tryOne)) wants.delete(placed);
           // No task may wait for an agent that has a free place.

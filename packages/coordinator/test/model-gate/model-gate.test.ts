@@ -5,7 +5,7 @@
 import type { GateRequest, ModelLimits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ModelGate } from "../../src/leader/model-limits/model-gate.ts";
-import { ModelPlaces } from "../../src/leader/model-limits/model-places.ts";
+import { ModelSlots } from "../../src/leader/model-limits/model-slots.ts";
 import { MovedClock } from "../support/moved-clock.ts";
 
 const MINUTE_MS = 60_000;
@@ -178,7 +178,7 @@ describe("an endpoint that refuses calls", () => {
 });
 
 it("spaces take turns at a model, and so do the users of a space", () => {
-  const places = new ModelPlaces(0);
+  const places = new ModelSlots(0);
   const request = {
     kind: "gate",
     model: "m",
@@ -222,14 +222,14 @@ describe("a burst of calls", () => {
   const limits = { tokensPerMinute: 30_000 };
 
   it("is back at full speed half a minute after a single refusal", () => {
-    const places = new ModelPlaces(0);
+    const places = new ModelSlots(0);
     places.hear({ ...request, pauseMs: 1_000 }, 0);
     const counts = [1_000, 6_000, 11_000, 31_000].map((ms) => places.begin("w1", ms).length);
     expect(counts).toEqual([1, 2, 6, 1_000]);
   });
 
   it("reserves its estimated tokens, and gets back what it has not used", () => {
-    const places = new ModelPlaces(0);
+    const places = new ModelSlots(0);
     const burst = { ...request, limits, estimates: waiting.map(() => 3_000) };
     places.hear(burst, 0);
     const calls = places.begin("w1", 0);
@@ -242,7 +242,7 @@ describe("a burst of calls", () => {
   });
 
   it("goes on with calls that are larger than the limit", () => {
-    const places = new ModelPlaces(0);
+    const places = new ModelSlots(0);
     places.hear({ ...request, limits, estimates: waiting.map(() => 60_000) }, 0);
     expect([0, 119_000, 120_000].map((ms) => places.begin("w1", ms).length)).toEqual([1, 1, 2]);
   });

@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from "node:http";
 import { TriadError } from "@triad/protocol";
-import { SharedPlaces } from "./shared-places.ts";
+import { SharedSlots } from "./shared-slots.ts";
 
 export interface HeldRequest {
   /**
@@ -23,12 +23,12 @@ export class HeldRequests {
     ServerResponse,
     { readonly space: string; readonly check: () => Promise<void> }
   >();
-  readonly #places: SharedPlaces;
+  readonly #places: SharedSlots;
   readonly #recheckMs: number;
   #closing = false;
 
   constructor(max: number, recheckMs: number) {
-    this.#places = new SharedPlaces(max);
+    this.#places = new SharedSlots(max);
     this.#recheckMs = recheckMs;
   }
 

@@ -8,7 +8,7 @@ import { setImmediate as nextIteration } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
 import type { FastifyReply } from "fastify";
 import { isLarge, jsonPieces } from "./json-pieces.ts";
-import { SharedPlaces } from "./shared-places.ts";
+import { SharedSlots } from "./shared-slots.ts";
 
 /** Large answers sent at the same time. Each holds up to VIEW_BODIES_BYTES_MAX of text. */
 const LARGE_ANSWERS_MAX = 8;
@@ -19,7 +19,7 @@ const LARGE_ANSWERS_MAX = 8;
 const LARGE_ANSWER_MS = 120_000;
 
 export class LargeAnswers {
-  private readonly places = new SharedPlaces(LARGE_ANSWERS_MAX);
+  private readonly places = new SharedSlots(LARGE_ANSWERS_MAX);
 
   /** Throws TRIAD_OVERLOADED if too many large answers are being sent. */
   send(reply: FastifyReply, view: object): FastifyReply {

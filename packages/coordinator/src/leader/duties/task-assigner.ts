@@ -52,7 +52,7 @@ export class TaskAssigner {
    * @param isPlaceFreed whether an agent may have free capacity again
    */
   applied(isPlaceFreed: boolean): void {
-    if (isPlaceFreed) this.ports.waiting.placeFreed();
+    if (isPlaceFreed) this.ports.waiting.slotFreed();
     if (this.ports.waiting.hasUntried) this.schedule();
   }
 

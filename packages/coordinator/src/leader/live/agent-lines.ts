@@ -7,8 +7,8 @@
  * whatever its group. The order of each map is the order of the turns, and decides a tie.
  */
 
-import { FairQueue, moveToEnd, NOBODY, type QueueKey, type PlaceCounts } from "./fair-queue.ts";
-import { comparePlaceCounts, estimateTasksAhead } from "./fair-shares.ts";
+import { FairQueue, moveToEnd, NOBODY, type QueueKey, type SlotCounts } from "./fair-queue.ts";
+import { compareSlotCounts, estimateTasksAhead } from "./fair-shares.ts";
 import { QueueKeyCounts } from "./queue-key-counts.ts";
 
 /** Stands for the name of the full agent if the task waits for no particular one. */
@@ -83,7 +83,7 @@ export class AgentLines {
   /** The task whose turn it is at this agent. It stays in its group. */
   findNextTask(
     agent: string,
-    places: PlaceCounts,
+    places: SlotCounts,
     except?: ReadonlySet<TaskGroup>,
   ): NextTask | undefined {
     let best: NextTask | undefined;
@@ -92,7 +92,7 @@ export class AgentLines {
       if (except?.has(group)) continue;
       const candidate = group.tasks.next(places);
       if (candidate === undefined) continue;
-      if (best === undefined || comparePlaceCounts(best.queueKey, candidate.queueKey, places) > 0)
+      if (best === undefined || compareSlotCounts(best.queueKey, candidate.queueKey, places) > 0)
         best = { group, ...candidate };
       if (++compared >= GROUPS_COMPARED_MAX) break;
     }

@@ -30,13 +30,13 @@ export function getQueueKey({
  * How many places (concurrency slots) each party occupies now. Whoever has the fewest comes first,
  * so slow steps earn no larger share than quick ones.
  */
-export interface PlaceCounts {
+export interface SlotCounts {
   /** Infinity: the space may not have another place. */
   ofSpace(space: string): number;
   ofUser(queueKey: QueueKey): number;
 }
 
-const EQUAL: PlaceCounts = { ofSpace: () => 0, ofUser: () => 0 };
+const EQUAL: SlotCounts = { ofSpace: () => 0, ofUser: () => 0 };
 
 /**
  * Only so many parties are compared, to bound the time of a choice. The others move up in the
@@ -47,13 +47,13 @@ const COMPARED_MAX = 16;
 /** Returns the name with the fewest places among the first few. Those with Infinity are skipped. */
 function findLeastServed(
   names: Iterable<string>,
-  countPlaces: (name: string) => number,
+  countSlots: (name: string) => number,
 ): string | undefined {
   let best: string | undefined;
   let fewest = Number.POSITIVE_INFINITY;
   let compared = 0;
   for (const name of names) {
-    const places = countPlaces(name);
+    const places = countSlots(name);
     if (places < fewest) [best, fewest] = [name, places];
     if (places === 0 || (Number.isFinite(places) && ++compared >= COMPARED_MAX)) break;
   }
@@ -111,7 +111,7 @@ export class FairQueue {
 
   /** The item whose turn it is. It stays in the queue. */
   next(
-    holdings: PlaceCounts = EQUAL,
+    holdings: SlotCounts = EQUAL,
   ): { readonly item: string; readonly queueKey: QueueKey } | undefined {
     const space = findLeastServed(this.spaces.keys(), (name) => holdings.ofSpace(name));
     const users = space === undefined ? undefined : this.spaces.get(space);

@@ -4,7 +4,7 @@
  * so spaces take turns, and so do the users within a space.
  */
 
-import type { QueueKey, PlaceCounts } from "./fair-queue.ts";
+import type { QueueKey, SlotCounts } from "./fair-queue.ts";
 import { QueueKeyCounts } from "./queue-key-counts.ts";
 
 /** The steps that run. */
@@ -19,11 +19,11 @@ export const NOTHING_RUNS: RunningSteps = { steps: new QueueKeyCounts(), isFull:
 /**
  * The places that each party occupies at the agent. `more` are steps that are not in `steps` yet.
  */
-export function countPlaces(
+export function countSlots(
   agent: string,
   { steps, isFull }: RunningSteps,
   more: QueueKeyCounts = NOTHING_RUNS.steps,
-): PlaceCounts {
+): SlotCounts {
   return {
     ofSpace: (space) =>
       isFull(space)
@@ -37,7 +37,7 @@ export function countPlaces(
 /**
  * How many places `a` has more than `b`. Users are compared within a space, and spaces otherwise.
  */
-export function comparePlaceCounts(a: QueueKey, b: QueueKey, places: PlaceCounts): number {
+export function compareSlotCounts(a: QueueKey, b: QueueKey, places: SlotCounts): number {
   return a.space === b.space
     ? places.ofUser(a) - places.ofUser(b)
     : places.ofSpace(a.space) - places.ofSpace(b.space);

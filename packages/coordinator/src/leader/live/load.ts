@@ -15,7 +15,7 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { isSuspect } from "../../rules/state/tasks/failures/suspects.ts";
 import { getQueueKey, NOBODY } from "./fair-queue.ts";
-import { comparePlaceCounts, countPlaces, type RunningSteps } from "./fair-shares.ts";
+import { compareSlotCounts, countSlots, type RunningSteps } from "./fair-shares.ts";
 import type { LiveIndex } from "./live-index.ts";
 import { addTo, StepCounts } from "./step-counts.ts";
 import type { WaitingQueue } from "./waiting-queue.ts";
@@ -131,7 +131,7 @@ export class Load {
   }
 
   /** How many more steps the space may run. */
-  countFreePlaces(tx: StateReader, space: string, entryPicks: readonly Assignment[]): number {
+  countFreeSlots(tx: StateReader, space: string, entryPicks: readonly Assignment[]): number {
     const stepsMax = space === "" ? undefined : tx.space(space)?.limits.steps;
     if (stepsMax === undefined) return Number.POSITIVE_INFINITY;
     return (
@@ -145,7 +145,7 @@ export class Load {
   running(tx: StateReader, entryPicks: readonly Assignment[]): RunningSteps {
     return {
       steps: this.index.parties,
-      isFull: (space) => this.countFreePlaces(tx, space, entryPicks) <= 0,
+      isFull: (space) => this.countFreeSlots(tx, space, entryPicks) <= 0,
     };
   }
 
@@ -158,10 +158,10 @@ export class Load {
     const next = this.waiting.findNextQueueKey(agent, this.running(tx, []));
     if (next === undefined || !hasPlace) return next !== undefined;
     return (
-      comparePlaceCounts(
+      compareSlotCounts(
         getQueueKey(task),
         next,
-        countPlaces(agent, { steps: this.index.parties, isFull: () => false }),
+        countSlots(agent, { steps: this.index.parties, isFull: () => false }),
       ) > 1
     );
   }

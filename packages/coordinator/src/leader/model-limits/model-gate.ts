@@ -1,14 +1,14 @@
 /**
  * Enforces rate limits across all workers. If a model allows 10 calls at once, no worker can keep
  * that limit alone. So each reports its calls to the leader, and this replies which of them may
- * begin. It works for anything else that has limits by a key, too. `ModelPlaces` does the counting.
+ * begin. It works for anything else that has limits by a key, too. `ModelSlots` does the counting.
  *
  * Requests are long polls: the reply is held until one of the worker's calls may begin, at most
  * HOLD_MS. All is in memory. A new leader knows it again once every worker has reported.
  */
 import { type GateReply, type GateRequest, limits, type ModelLineView } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
-import { type ModelLoad, ModelPlaces } from "./model-places.ts";
+import { type ModelLoad, ModelSlots } from "./model-slots.ts";
 
 /** Shorter than a worker's timeout for the reply. */
 const HOLD_MS = 1_500;
@@ -19,7 +19,7 @@ interface PendingRequest {
 }
 
 interface Gate {
-  readonly places: ModelPlaces;
+  readonly places: ModelSlots;
   /** Worker → its last request, while none of its calls may begin. */
   readonly held: Map<string, PendingRequest>;
   cancelTimer: (() => void) | undefined;
@@ -65,7 +65,7 @@ export class ModelGate {
     const nowMs = this.clock.monotonicMs();
     this.dropUnusedGates(nowMs);
     const gate = this.gates.get(model) ?? {
-      places: new ModelPlaces(nowMs),
+      places: new ModelSlots(nowMs),
       held: new Map(),
       cancelTimer: undefined,
     };

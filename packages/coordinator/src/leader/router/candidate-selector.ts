@@ -74,11 +74,11 @@ export class CandidateSelector {
         matched,
       };
     const capable = listCapableAgents(tx, skills, asker);
-    const countPlaces = directory.countPlaces(tx);
+    const countSlots = directory.countSlots(tx);
     const last = text.incumbent === null ? undefined : tx.agent(text.incumbent)?.manifest;
     const incumbent = last?.internal || last?.isChat || last?.hasInput ? null : text.incumbent;
     const hasRoom = (name: string): boolean =>
-      load.countAgentSteps(name, NO_PICKS) < countPlaces(tx.agent(name));
+      load.countAgentSteps(name, NO_PICKS) < countSlots(tx.agent(name));
     const shortlisted = this.shortlist.selectAgents(capable, incumbent, hasRoom);
     return {
       candidates: this.buildCandidates(tx, shortlisted.names, entryPicks, task),
@@ -105,13 +105,13 @@ export class CandidateSelector {
     fits?: ReadonlyMap<string, TextAffinity>,
   ): readonly RoutingCandidate[] {
     const { load, directory } = this.ports;
-    const countPlaces = directory.countPlaces(tx);
+    const countSlots = directory.countSlots(tx);
     const found: RoutingCandidate[] = [];
     const record = task === "" ? undefined : tx.task(task);
     for (const name of names) {
       const agent = tx.agent(name);
       if (agent === undefined) continue;
-      const capacity = countPlaces(agent);
+      const capacity = countSlots(agent);
       const steps = load.countAgentSteps(name, entryPicks);
       const fit = fits?.get(name);
       found.push({

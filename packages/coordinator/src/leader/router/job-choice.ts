@@ -20,7 +20,7 @@ import { listRequiredSkills } from "../../rules/state/learning/candidates.ts";
 import { listSameJob } from "../../rules/state/learning/jobs.ts";
 import { getRouterSettings, getTeamRoutingRules } from "../../rules/state/learning/team-routing.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import type { ModelLoad } from "../model-limits/model-places.ts";
+import type { ModelLoad } from "../model-limits/model-slots.ts";
 import { LOOKED_AT_MAX } from "./shortlist.ts";
 
 export interface ModelStates {

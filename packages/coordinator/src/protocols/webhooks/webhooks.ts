@@ -6,7 +6,7 @@
  */
 import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
-import { SharedPlaces } from "../../api/http/shared-places.ts";
+import { SharedSlots } from "../../api/http/shared-slots.ts";
 import type { Metrics } from "../../api/metrics/metrics.ts";
 import type { Commands } from "../../api/requests/commands.ts";
 import type { Replica } from "../../leader/replica.ts";
@@ -60,7 +60,7 @@ export class Webhooks {
    * The spaces that may have messages → address → queue. Undefined while another coordinator leads.
    */
   private spaces: Map<string, Map<string, AddressQueue>> | undefined;
-  private readonly requests = new SharedPlaces(REQUESTS_MAX);
+  private readonly requests = new SharedSlots(REQUESTS_MAX);
   private readonly stopping = new AbortController();
   private readonly stopListening: () => void;
   private cancel: (() => void) | undefined;

@@ -68,7 +68,7 @@ export interface ModelLoad {
   readonly places: number;
 }
 
-export class ModelPlaces {
+export class ModelSlots {
   private readonly workers = new Map<string, WorkerCalls>();
   /** The waiting calls. An item is a worker's id and its number for the call, such as "w1 17". */
   private readonly order = new FairQueue();
@@ -171,7 +171,7 @@ export class ModelPlaces {
     this.refill(nowMs);
     this.adaptConcurrency(nowMs);
     let reserved = this.reservedTokens;
-    for (let free = this.countFreePlaces(nowMs); free > 0; free--) {
+    for (let free = this.countFreeSlots(nowMs); free > 0; free--) {
       const next = this.order.next();
       if (next === undefined) break;
       const { item, party } = next;
@@ -228,7 +228,7 @@ export class ModelPlaces {
     return { owner, call, tokens: owner?.waiting.get(call) ?? 0 };
   }
 
-  private countFreePlaces(nowMs: number): number {
+  private countFreeSlots(nowMs: number): number {
     if (nowMs < this.pausedUntilMs) return 0;
     const { concurrency = Number.POSITIVE_INFINITY } = this.limits;
     return Math.min(

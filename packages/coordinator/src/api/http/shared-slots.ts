@@ -2,7 +2,7 @@
 import { hasShare } from "@triad/protocol";
 import { addTo } from "../../leader/live/step-counts.ts";
 
-export class SharedPlaces {
+export class SharedSlots {
   private readonly limit: number;
   private readonly bySpace = new Map<string, number>();
   private all = 0;
