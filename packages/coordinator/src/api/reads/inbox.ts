@@ -10,7 +10,7 @@ import { buildWaitingView } from "../../leader/questions/waiting-view.ts";
 import type { ListedQuestion } from "../../rules/state/records/rest-records.ts";
 import { readOpenCalls } from "../../rules/state/store/journal-index.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { listInboxQuestions } from "../../rules/state/tasks/lifecycle/resting.ts";
+import { listInboxQuestions } from "../../rules/state/tasks/lifecycle/idle-tasks.ts";
 import { Pace } from "../views/pace.ts";
 import { beginning } from "../views/tasks/task-row.ts";
 import { inputOf } from "../views/tasks/task-summary.ts";

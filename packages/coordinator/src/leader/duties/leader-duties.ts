@@ -262,7 +262,7 @@ export class LeaderDuties {
     if (task.phase === "ended") return;
     // A resting task only waits for a person, a signal or a time.
     if (task.rests !== undefined) {
-      this.stops.noteResting(task.id);
+      this.stops.noteIdle(task.id);
       if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });
       return;
     }

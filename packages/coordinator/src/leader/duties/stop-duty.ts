@@ -32,7 +32,7 @@ export class StopDuty {
     this.unchecked = new Set(this.ports.index.open.stops.keys());
   }
 
-  noteResting(task: string): void {
+  noteIdle(task: string): void {
     if (this.ports.index.open.stops.has(task)) this.unchecked.add(task);
   }
 

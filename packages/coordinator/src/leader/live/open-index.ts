@@ -17,7 +17,7 @@ export interface OpenTask {
   readonly questions: readonly ListedQuestion[] | undefined;
 }
 
-export function toRestingTask(
+export function toIdleTask(
   id: string,
   openedAt: number,
   { dueAt, questions, isForSignal, isForUser }: Rest,

@@ -10,7 +10,7 @@ import { keys } from "./records/keys.ts";
 import type { TaskRecord } from "./records/records.ts";
 import type { Transaction } from "./store/transaction.ts";
 import { sumStepUsage } from "./store/usage.ts";
-import { updateRestingState } from "./tasks/lifecycle/resting.ts";
+import { updateIdleState } from "./tasks/lifecycle/idle-tasks.ts";
 
 export function raiseToLevel3(tx: Transaction): void {
   const { at } = tx.meta();
@@ -24,7 +24,7 @@ export function raiseToLevel3(tx: Transaction): void {
     // Level 2 would have charged this at the task's end.
     chargeSpace({ tx, at }, spaceOf(task.id), sumSpentUsd(tx, task));
   }
-  for (const { id } of open) updateRestingState(tx, id);
+  for (const { id } of open) updateIdleState(tx, id);
 }
 
 function sumSpentUsd(tx: Transaction, { id, usage, step }: TaskRecord): number {

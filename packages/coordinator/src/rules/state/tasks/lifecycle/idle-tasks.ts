@@ -23,7 +23,7 @@ import type { Transaction } from "../../store/transaction.ts";
  * Moves the task between the open and the resting ones, and updates the counts. Call this for each
  * task that a command has written.
  */
-export function updateRestingState(tx: Transaction, id: string): void {
+export function updateIdleState(tx: Transaction, id: string): void {
   const task = tx.task(id);
   if (task === undefined || task.scores !== undefined) return;
   const rests = computeRest(tx, task);
@@ -40,19 +40,19 @@ export function updateRestingState(tx: Transaction, id: string): void {
     tx.put(keys.rest(id), { ...rests, openedAt });
   }
   // Each change is 1, 0 or -1. The input of a resting task does not count among the open bytes.
-  const restingChange = Number(rests !== undefined) - Number(before !== undefined);
+  const idleChange = Number(rests !== undefined) - Number(before !== undefined);
   const forPeopleChange =
     Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
-  if (restingChange === 0 && forPeopleChange === 0) return;
+  if (idleChange === 0 && forPeopleChange === 0) return;
   const openBytesChange = -restingChange * (tx.input(id)?.bytes ?? 0);
   const meta = tx.meta();
   tx.put(keys.meta, {
     ...meta,
-    resting: (meta.resting ?? 0) + restingChange,
+    resting: (meta.resting ?? 0) + idleChange,
     openBytes: meta.openBytes + openBytesChange,
   });
   addToShare(tx, spaceOf(id), {
-    resting: restingChange,
+    resting: idleChange,
     bytes: openBytesChange,
     forPeople: parent === undefined ? forPeopleChange : 0,
   });
@@ -60,7 +60,7 @@ export function updateRestingState(tx: Transaction, id: string): void {
   // Its caller may now rest or wake too (R2). A task that wakes changes nothing for a caller that
   // is awake.
   const hasWoken = rests === undefined && task.phase !== "ended";
-  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateRestingState(tx, parent.task);
+  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateIdleState(tx, parent.task);
 }
 
 /** What the task waits for, and when it must be woken (`dueAt`). Undefined if it does not rest. */
