@@ -7,7 +7,7 @@ import { classifyFailure, type Failure } from "../core/failures/classify.ts";
 import { needsSummary } from "../core/failures/fault.ts";
 import {
   type CallState,
-  computeSharedPauseMs,
+  computeSharedBackoffMs,
   isRefusal,
   type ModelState,
   type RequestForm,
@@ -109,7 +109,7 @@ export class ModelTries<T, Cut> implements ModelState {
     const { price, key, limits } = model;
     // Other calls would wait in this model's line, although its spare is free.
     const getSharedBackoffMs = (error: unknown): number =>
-      model === call.models.at(-1) && sharesPauses(key) ? computePauseAfter(error, 0) : 0;
+      model === call.models.at(-1) && sharesPauses(key) ? computeBackoffAfter(error, 0) : 0;
     this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs };
     this.ports = {
       ...ports,
@@ -213,7 +213,7 @@ export class ModelTries<T, Cut> implements ModelState {
       if (!sharesPauses(model.key)) return 0;
       // A request that fails again may be at fault. It pauses the others only if controls fail too.
       const isSuspect = !isFirstTry && this.hasProbes && this.waiting !== "declined";
-      return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computePauseAfter(error, pauses);
+      return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computeBackoffAfter(error, pauses);
     };
     const beganAtMs = ports.nowMs();
     let isShown = false;
@@ -330,7 +330,7 @@ export class ModelTries<T, Cut> implements ModelState {
   }
 }
 
-function computePauseAfter(error: unknown, pauses: number): number {
+function computeBackoffAfter(error: unknown, pauses: number): number {
   const failure = classifyFailure(error);
-  return failure === undefined ? 0 : computeSharedPauseMs(failure, pauses);
+  return failure === undefined ? 0 : computeSharedBackoffMs(failure, pauses);
 }

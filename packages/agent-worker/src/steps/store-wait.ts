@@ -3,7 +3,7 @@
  * paid and now stores the receipt must not begin again.
  */
 import { isStoreOutage } from "@triad/protocol";
-import { computePauseMs } from "../core/failures/backoff.ts";
+import { computeBackoffMs } from "../core/failures/backoff.ts";
 import { type PausePorts, pauseStep } from "../effects/timeouts/pause-step.ts";
 
 /** @throws what `access` throws, unless the store is away and `waitMs` is not over */
@@ -26,7 +26,7 @@ export async function waitForStore<T>(
     } finally {
       resumeClock?.();
     }
-    pausedMs += computePauseMs(pauses);
-    await pauseStep(computePauseMs(pauses), ports);
+    pausedMs += computeBackoffMs(pauses);
+    await pauseStep(computeBackoffMs(pauses), ports);
   }
 }

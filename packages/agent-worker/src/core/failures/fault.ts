@@ -10,7 +10,7 @@ export type ProbeResult = "answered" | "failed";
 /** With the cluster's pauses, about three minutes. So several windows of a rate limit have passed. */
 const OVERLOAD_STRIKES_TO_BLAME = 2 * STRIKES_TO_BLAME;
 /** After so long a pause that the service has asked for, fewer strikes are needed. */
-const LONG_PAUSE_MS = 20_000;
+const LONG_BACKOFF_MS = 20_000;
 
 /** A failed control shows that others fail too, so the count begins anew. */
 export function addProbe(
@@ -31,12 +31,12 @@ export function isRequestsFault(
   isLarge = false,
 ): boolean {
   if (isOverload !== true) return strikes >= STRIKES_TO_BLAME;
-  const needed = retryAfterMs >= LONG_PAUSE_MS ? STRIKES_TO_BLAME : OVERLOAD_STRIKES_TO_BLAME;
+  const needed = retryAfterMs >= LONG_BACKOFF_MS ? STRIKES_TO_BLAME : OVERLOAD_STRIKES_TO_BLAME;
   return !isLarge && strikes >= needed;
 }
 
 /** Whether a request seems too large for a rate limit. It then gets a summary, and no other cut. */
 export function needsSummary(strikes: number, { isOverload, retryAfterMs = 0 }: Failure): boolean {
-  const hasPausedLong = strikes >= 2 && strikes * retryAfterMs >= LONG_PAUSE_MS;
+  const hasPausedLong = strikes >= 2 && strikes * retryAfterMs >= LONG_BACKOFF_MS;
   return isOverload === true && (strikes >= STRIKES_TO_BLAME || hasPausedLong);
 }

@@ -11,7 +11,7 @@
  * - F7: A call that can wait neither loses nor fails until controls have shown the fault to be the
  *   request's (fault.ts). From then on, its failures count as refusals.
  */
-import { computePauseMs } from "./backoff.ts";
+import { computeBackoffMs } from "./backoff.ts";
 import type { Failure } from "./classify.ts";
 import { type ProbeResult, isRequestsFault, needsSummary } from "./fault.ts";
 
@@ -79,15 +79,15 @@ export type Decision<M> =
 /** Before the second, third and fourth request, so that a moment of refusals passes. */
 const REFUSAL_PAUSES_MS = [250, 750, 2_000];
 /** Before a refused request is repeated whose control was answered. */
-const STRIKE_PAUSE_MS = 250;
+const STRIKE_BACKOFF_MS = 250;
 /** A step that may be suspended keeps its worker only for so many pauses, within this time. */
 const QUICK_PAUSES_MAX = 2;
 const QUICK_MS_MAX = 3_000;
 /** Any other step pauses for this long, depending on whether the service says when to come back. */
-const TOLD_WAIT_MS_MAX = 3_600_000;
+const RETRY_AFTER_WAIT_MS_MAX = 3_600_000;
 const UNTOLD_WAIT_MS_MAX = 25_000;
 /** Gateways round down, and then send a time that says nothing. */
-const TOLD_MS_MIN = 1_000;
+const RETRY_AFTER_MS_MIN = 1_000;
 /** No step keeps its worker through a longer pause. */
 const RETRY_AFTER_MS_MAX = 300_000;
 
@@ -112,12 +112,12 @@ export function decideNext<M extends ModelState>(
 }
 
 /** The pause that all calls of the cluster make after this failure, or 0. */
-export function computeSharedPauseMs(
+export function computeSharedBackoffMs(
   { isOfAccount, retryAfterMs = 0 }: Failure,
   pauses: number,
 ): number {
   if (isOfAccount !== true || retryAfterMs > RETRY_AFTER_MS_MAX) return 0;
-  return Math.max(retryAfterMs, computePauseMs(pauses));
+  return Math.max(retryAfterMs, computeBackoffMs(pauses));
 }
 
 export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
@@ -178,7 +178,7 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
   const isDue =
     failure?.kind === "away" &&
     call.waitedMs > last.waitedMs &&
-    computeRestOfPause(model, call) === 0;
+    computeRestOfBackoff(model, call) === 0;
   return move ?? (isDue ? ask(model, "whole") : undefined);
 }
 
@@ -193,7 +193,7 @@ function findMoveIfCauseUnknown<M extends ModelState>(model: M, call: CallState)
   if (needsSummary(model.strikes, failure) && model.canShorten) return { action: "shorten", model };
   if (isRequestsFault(model.strikes, failure, model.isLarge)) return { action: "blame", model };
   return isRejection(last) && failure.isOverload !== true
-    ? ask(model, "whole", STRIKE_PAUSE_MS)
+    ? ask(model, "whole", STRIKE_BACKOFF_MS)
     : undefined;
 }
 
@@ -237,10 +237,10 @@ function decideToWait<M extends ModelState>(
   if (late !== undefined && !hasSpare) return ask(late, "whole");
 
   const [soonest] = returning
-    .filter((model) => isWorthPause(model, call))
-    .sort((a, b) => computeRestOfPause(a, call) - computeRestOfPause(b, call));
+    .filter((model) => isWorthBackoff(model, call))
+    .sort((a, b) => computeRestOfBackoff(a, call) - computeRestOfBackoff(b, call));
   if (soonest !== undefined) {
-    const ms = Math.max(computeRestOfPause(soonest, call), computePauseMs(call.pauses));
+    const ms = Math.max(computeRestOfBackoff(soonest, call), computeBackoffMs(call.pauses));
     return { action: "pause", model: soonest, ms };
   }
   const awaited = returning.filter(isAwaited);
@@ -248,16 +248,16 @@ function decideToWait<M extends ModelState>(
 }
 
 /** What is left of the pause that the model has asked for. */
-function computeRestOfPause({ tries }: ModelState, call: CallState): number {
+function computeRestOfBackoff({ tries }: ModelState, call: CallState): number {
   const { waitedMs = 0, failure } = tries.at(-1) ?? {};
   return Math.max(0, waitedMs + (failure?.retryAfterMs ?? 0) - call.waitedMs);
 }
 
-function isWorthPause(model: ModelState, call: CallState): boolean {
+function isWorthBackoff(model: ModelState, call: CallState): boolean {
   const { kind, retryAfterMs = 0 } = getLastFailure(model) ?? {};
   if (kind !== "away" || retryAfterMs > RETRY_AFTER_MS_MAX) return false;
   if (model.waiting === "declined")
-    return call.waitedMs < (retryAfterMs >= TOLD_MS_MIN ? TOLD_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX);
+    return call.waitedMs < (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX);
   const isQuick = call.pauses < QUICK_PAUSES_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
   return model.waiting === "allowed" && !call.isProbe && isQuick;
 }

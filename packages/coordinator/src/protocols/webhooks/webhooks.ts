@@ -244,7 +244,7 @@ export class Webhooks {
       if (answer.ok) return true;
       warn({ to, id, status: answer.status }, "a webhook was refused; it is repeated");
       return BUSY.has(answer.status)
-        ? askedPauseMs(answer.headers.get("retry-after") ?? "", clock.wallMs())
+        ? retryAfterMs(answer.headers.get("retry-after") ?? "", clock.wallMs())
         : 0;
     } catch (error) {
       metrics.webhooks.inc({ outcome: "failed" });
@@ -255,7 +255,7 @@ export class Webhooks {
 }
 
 /** @param retryAfter seconds, or a date */
-function askedPauseMs(retryAfter: string, nowMs: number): number {
+function retryAfterMs(retryAfter: string, nowMs: number): number {
   const ms = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - nowMs;
   return ms > 0 ? Math.min(ms, limits.RETRY_AFTER_MS_MAX) : 0;
 }

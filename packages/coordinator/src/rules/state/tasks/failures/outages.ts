@@ -33,7 +33,7 @@ const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
  * A strike is a failure of this request while the service answers a test request. After enough
  * strikes the request itself is blamed, so a longer pause would only delay that.
  */
-const STRIKE_PAUSE_MS = 2_000;
+const STRIKE_BACKOFF_MS = 2_000;
 
 export function waitForService(
   app: Application,
@@ -79,7 +79,7 @@ export function waitForService(
     );
     if (suspicion !== undefined) app.emit({ kind: "reached", service: suspicion.service });
     const backoffMs = PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0;
-    const pauseMs = Math.max(retryAfterMs, suspicion === undefined ? backoffMs : STRIKE_PAUSE_MS);
+    const pauseMs = Math.max(retryAfterMs, suspicion === undefined ? backoffMs : STRIKE_BACKOFF_MS);
     const wait: OutageWait = {
       kind,
       services: awaitedServices,
