@@ -4,7 +4,7 @@
  */
 import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import { IDLE_MS_DEFAULT, LastingSessions } from "./lasting-sessions.ts";
+import { IDLE_MS_DEFAULT, PersistentSessions } from "./persistent-sessions.ts";
 import { McpConnection } from "./mcp-connection.ts";
 import { identifyServer } from "./server-identity.ts";
 
@@ -23,7 +23,7 @@ export function holdForStep(
 ): HeldConnection {
   const fresh = new McpConnection(server, label);
   if (user === undefined) return { connection: fresh, end: () => fresh.close() };
-  const sessions = LastingSessions.of(user.cluster);
+  const sessions = PersistentSessions.of(user.cluster);
   const key = JSON.stringify([identifyStep(user), identifyServer(server, user)]);
   const connection = sessions.reclaim(key) ?? fresh;
   const end = async (idleMs = IDLE_MS_DEFAULT): Promise<void> => {

@@ -16,7 +16,7 @@ import { hash } from "node:crypto";
 import { MCP_SESSION_LENGTH_MAX, type McpSession } from "@triad/protocol";
 import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import { IDLE_MS_DEFAULT, LastingSessions, type PooledConnection } from "./lasting-sessions.ts";
+import { IDLE_MS_DEFAULT, PersistentSessions, type PooledConnection } from "./persistent-sessions.ts";
 import { McpConnection } from "./mcp-connection.ts";
 import { identifyServer } from "./server-identity.ts";
 
@@ -54,7 +54,7 @@ export class StepSession {
       withSameCredentials ?? sessions.find((session) => session.server === this.digests.server);
 
     const connect = (): McpConnection => new McpConnection(server, label, true);
-    this.pooled = LastingSessions.of(step.cluster).take(this.digests.key, this.kind, connect);
+    this.pooled = PersistentSessions.of(step.cluster).take(this.digests.key, this.kind, connect);
     this.connection = this.pooled.connection;
     if (withSameCredentials !== undefined) this.connection.goOnWith(withSameCredentials.id);
   }
@@ -103,7 +103,7 @@ export class StepSession {
   end(idleMs: number = IDLE_MS_DEFAULT): void {
     const keepMs = this.isUnusedProcess ? 0 : idleMs;
     const { cluster, warn } = this.step;
-    LastingSessions.of(cluster).giveBack(this.digests.key, keepMs, this.label, warn);
+    PersistentSessions.of(cluster).giveBack(this.digests.key, keepMs, this.label, warn);
   }
 }
 

@@ -11,7 +11,7 @@ export interface Problem {
 }
 
 /** Client errors that may be gone in the next attempt. */
-const PASSING: ReadonlySet<number> = new Set([408, 409, 429]);
+const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 429]);
 
 /** Errors without a number, by their code or type. */
 const STATUS_OF: readonly (readonly [RegExp, number])[] = [
@@ -43,10 +43,10 @@ export function findProblem(error: unknown): Problem | undefined {
   const words = readErrorText(error);
   if (words === undefined) return undefined;
   const status = readStatus(toFields(error));
-  const isPassing = status === undefined || status >= 500 || PASSING.has(status);
+  const isTransient = status === undefined || status >= 500 || TRANSIENT_STATUSES.has(status);
   return {
     message: `the endpoint returned an error: ${words}`,
-    retryable: isPassing && !isOutOfMoney(JSON.stringify(error)),
+    retryable: isTransient && !isOutOfMoney(JSON.stringify(error)),
     status,
   };
 }

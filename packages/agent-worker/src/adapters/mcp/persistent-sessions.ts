@@ -25,17 +25,17 @@ interface Kept extends PooledConnection {
   end?: () => void;
 }
 
-const ofCluster = new WeakMap<object, LastingSessions>();
+const ofCluster = new WeakMap<object, PersistentSessions>();
 
-export class LastingSessions {
+export class PersistentSessions {
   /** The one that was used last comes last. */
   private readonly kept = new Map<string, Kept>();
 
   /**
    * Tests and replays run several clusters in one thread, whose conversations may have equal ids.
    */
-  static of(cluster: object): LastingSessions {
-    const found = ofCluster.get(cluster) ?? new LastingSessions();
+  static of(cluster: object): PersistentSessions {
+    const found = ofCluster.get(cluster) ?? new PersistentSessions();
     ofCluster.set(cluster, found);
     return found;
   }
