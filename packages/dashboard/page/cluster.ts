@@ -51,7 +51,7 @@ async function refusal(answer: Response): Promise<RequestError> {
 }
 
 /** Another coordinator may answer better, because this one is stopping or lags behind. */
-const isElsewhere = (status: number): boolean => status >= 500 && status !== 501;
+const shouldTryNextCoordinator = (status: number): boolean => status >= 500 && status !== 501;
 
 export interface Ask {
   readonly method?: "GET" | "POST" | "DELETE";
@@ -114,7 +114,7 @@ async function firstAnswer<T>(
               : "The cluster rejected this token.",
         );
       }
-      if (!isElsewhere(last.status)) throw last;
+      if (!shouldTryNextCoordinator(last.status)) throw last;
     }
     coordinators.moveOn(url);
   }

@@ -12,7 +12,7 @@ import {
 import type { EffectRecorder, StepOutcome } from "../ports.ts";
 import type { MemoryCluster } from "./memory-cluster.ts";
 
-const MEND =
+const HOW_TO_FIX =
   "Build the input only from the step's input and facts, results of effects, turn.now(), turn.random() and turn.uuid(). Or give the effect an `id`. " +
   "`secondRun: false` turns this check off.";
 
@@ -38,7 +38,7 @@ export async function replayed(
       else {
         const input = command.input ?? JSON.stringify(command.question ?? null);
         problem.resolve(
-          `when the step runs again from its records, it calls "${command.name}" with ${input}, which the first run did not. ${MEND}`,
+          `when the step runs again from its records, it calls "${command.name}" with ${input}, which the first run did not. ${HOW_TO_FIX}`,
         );
       }
       return { outcome: "ok", effect: { round: 0, parked: true } };

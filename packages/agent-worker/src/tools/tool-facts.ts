@@ -7,7 +7,7 @@
  */
 
 import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
-import { isMergedElsewhere } from "@triad/protocol/internal";
+import { isWorkspaceFact } from "@triad/protocol/internal";
 import { validateFacts } from "../authoring/results/step-result.ts";
 import type { RecordedFacts } from "../effects/effect-call.ts";
 import { markPrivate, runUnmarked } from "../effects/journal/call-marks.ts";
@@ -91,7 +91,7 @@ export class ToolFacts {
     const findCollisions = (): readonly string[] => {
       const newest = readNewest();
       return Object.keys(readChanges()).filter(
-        (name) => !isMergedElsewhere(name) && latest.copy?.differsFromBase(name, newest),
+        (name) => !isWorkspaceFact(name) && latest.copy?.differsFromBase(name, newest),
       );
     };
     return {

@@ -37,13 +37,13 @@ export async function checkTeamWithDefaults(
   team: string,
   workerVariables?: readonly string[],
 ): Promise<{ readonly kept: KeptVersion; readonly defaults: DefaultsVersion | undefined }> {
-  const { version, code, warnings, defaults } = await loadTeamApart(team, [], workerVariables);
+  const { version, code, warnings, defaults } = await loadTeamInChildProcess(team, [], workerVariables);
   for (const line of warnings) note(line);
   return { kept: { team, version, code }, defaults };
 }
 
 /** @throws TriadError with what is wrong with the team. */
-export async function loadTeamApart(
+export async function loadTeamInChildProcess(
   team: string,
   nodeFlags: readonly string[] = [],
   workerVariables?: readonly string[],

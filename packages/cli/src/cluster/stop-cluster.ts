@@ -54,11 +54,11 @@ export function runningProcesses(files: ClusterFiles): RunningProcess[] {
         });
     }
   }
-  return [...found.values()].filter(({ pid }) => !runsElsewhere(pid, files.dataDir));
+  return [...found.values()].filter(({ pid }) => !belongsToOtherFolder(pid, files.dataDir));
 }
 
 /** Whether the process belongs to another folder. If that folder is gone, it was moved here. */
-function runsElsewhere(pid: number, dataDir: string): boolean {
+function belongsToOtherFolder(pid: number, dataDir: string): boolean {
   const folder = variableOf(pid, FOLDER_MARK);
   if (folder === undefined || folder === dataDir || !existsSync(folder) || !existsSync(dataDir))
     return false;

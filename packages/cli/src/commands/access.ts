@@ -19,7 +19,7 @@ function taken<T>(flag: string, parsed: Parsed<T>): T {
   throw new TriadError("TRIAD_USAGE", `${flag} ${parsed.problem}`);
 }
 
-function rightsOf(words: string): KeyRequest["can"] {
+function permissionsOf(words: string): KeyRequest["can"] {
   const wanted = words.split(",").map((word) => word.trim());
   const unknown = wanted.find((word) => !(KEY_RIGHTS as readonly string[]).includes(word));
   if (unknown !== undefined)
@@ -32,7 +32,7 @@ export async function runKeysCreate(name: string, flags: CreateFlags): Promise<n
   const { space, expires } = flags;
   const request = {
     name,
-    can: rightsOf(flags.can),
+    can: permissionsOf(flags.can),
     ...(space === undefined ? {} : { space }),
     ...(expires === undefined ? {} : { lifetimeMs: taken("--expires", parseAgeMs(expires)) }),
   };

@@ -24,7 +24,7 @@ export const getField = (fields: Fields, name: string): Json =>
   Object.hasOwn(fields, name) ? (fields[name] ?? null) : null;
 
 /** The workspace merges its own facts. */
-export const isMergedElsewhere = (name: string): boolean => name.startsWith("triad:workspace:");
+export const isWorkspaceFact = (name: string): boolean => name.startsWith("triad:workspace:");
 
 export function isSameJson(a: Json, b: Json): boolean {
   if (isList(a) && isList(b)) return a.length === b.length && onlyAdds(a, b);

@@ -9,9 +9,9 @@ export interface Fields {
 }
 
 /** @param answer an answer, or one piece of a stream. It is changed in place. */
-export function mendAnswer(answer: unknown): void {
+export function repairAnswer(answer: unknown): void {
   if (!isFields(answer)) return;
-  mendScalars(answer);
+  repairScalars(answer);
   // The last piece of a stream may hold only the usage.
   if (answer["choices"] === null || (answer["choices"] === undefined && isFields(answer["usage"])))
     answer["choices"] = [];
@@ -26,7 +26,7 @@ export function mendAnswer(answer: unknown): void {
       // Nobody reads it, but some servers use other names than the API allows.
       delete said["role"];
       if (isFields(said["tool_calls"])) said["tool_calls"] = [said["tool_calls"]];
-      for (const call of listObjects(said["tool_calls"])) mendCall(call);
+      for (const call of listObjects(said["tool_calls"])) repairCall(call);
     }
   }
 }
@@ -42,13 +42,13 @@ function readFinishReason(given: unknown): string | null {
   return said === null ? null : (OTHER_REASONS.find(([name]) => name.test(said))?.[1] ?? said);
 }
 
-function mendScalars(answer: Fields): void {
+function repairScalars(answer: Fields): void {
   for (const name of ["id", "model"])
     if (answer[name] !== undefined) answer[name] = asText(answer[name]);
   if (typeof answer["created"] !== "number") delete answer["created"];
 }
 
-function mendCall(call: Fields): void {
+function repairCall(call: Fields): void {
   if (call["id"] !== undefined) call["id"] = asText(call["id"]);
   if (typeof call["index"] === "string") call["index"] = Number(call["index"]);
   const { function: called } = call;

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { FactsDelta, Json } from "@triad/protocol";
-import { getField, isMergedElsewhere, mergeFact } from "@triad/protocol/internal";
+import { getField, isWorkspaceFact, mergeFact } from "@triad/protocol/internal";
 
 interface KeptChanges {
   readonly call: { readonly name: string; readonly input: unknown };
@@ -50,7 +50,7 @@ export class MergedFacts {
       const isRepeat =
         previous?.name === call.name && isDeepStrictEqual(previous.input, call.input);
       const merged: Json | undefined =
-        previous === undefined || isMergedElsewhere(name)
+        previous === undefined || isWorkspaceFact(name)
           ? later
           : mergeFact({ base: getField(base, name), earlier: value, later }, isRepeat);
       value = merged !== undefined && this.mergesFacts ? merged : later;

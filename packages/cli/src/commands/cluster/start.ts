@@ -5,7 +5,7 @@
 import { getDefaults, withUniqueKeys } from "@triad/protocol";
 import { untilStopped } from "@triad/protocol/words";
 import { type Logger, pino } from "pino";
-import { loadTeamApart } from "../../cluster/check-team.ts";
+import { loadTeamInChildProcess } from "../../cluster/check-team.ts";
 import { PORT_DEFAULT, startOneProcess } from "../../cluster/one-process.ts";
 import {
   findTeamFile,
@@ -70,7 +70,7 @@ async function loadVariables(team: string, log: Logger): Promise<void> {
   const names = Object.keys(tokens).join(", ");
   if (names === "") return;
 
-  if (getDefaults(await loadTeamApart(team, process.execArgv)).takesEnvFileToken) {
+  if (getDefaults(await loadTeamInChildProcess(team, process.execArgv)).takesEnvFileToken) {
     Object.assign(process.env, tokens);
     log.info(`read .env: ${names}`);
   } else {

@@ -22,7 +22,7 @@ import { data, json, styled, table, windowColumns } from "../../terminal/output.
 import { fileWords } from "./files.ts";
 
 /** Details are fetched for the latest steps only, because each needs its own request. */
-const STEPS_TOLD = 50;
+const STEPS_WITH_DETAILS = 50;
 
 export async function runTasksShow(
   id: string,
@@ -42,7 +42,7 @@ async function workOf(
   { task, steps, status }: TaskView,
 ): Promise<readonly ShownStep[]> {
   const last = steps.at(-1)?.n ?? 0;
-  const count = Math.min(last, STEPS_TOLD);
+  const count = Math.min(last, STEPS_WITH_DETAILS);
   const numbers = Array.from({ length: count }, (_, i) => last - count + i + 1);
   if (status !== "completed") numbers.push(last + 1);
   const told: ShownStep[] = [];

@@ -23,7 +23,7 @@ import { tooEarly } from "../../rules/released/older-levels.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
-import { rules as newestRules, type Rehearsal, type Rules } from "../../rules/state/rules.ts";
+import { rules as newestRules, type DryRunResult, type Rules } from "../../rules/state/rules.ts";
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";
@@ -149,7 +149,7 @@ export class Planner {
   private rehearse(
     command: Command,
     nowMs: number,
-  ): Omit<Rehearsal, "after"> & { tx: StateReader } {
+  ): Omit<DryRunResult, "after"> & { tx: StateReader } {
     const unrouted = attachPicks(command, []);
     const { result, events, after } = this.rules().rehearse(
       this.state,
@@ -187,7 +187,7 @@ export class Planner {
   private routeSteps(
     tx: StateReader,
     command: Command,
-    events: Rehearsal["events"],
+    events: DryRunResult["events"],
   ): readonly Assignment[] {
     if (!("assign" in command)) return [];
     // planWaiting made these picks. They count as load from here on.

@@ -12,7 +12,7 @@ import type { StateSource } from "./store/state-reader.ts";
 import { Transaction } from "./store/transaction.ts";
 
 /** The result of a rehearsed command, and the state after it. */
-export interface Rehearsal {
+export interface DryRunResult {
   readonly result: CommandResult;
   readonly events: readonly StateEvent[];
   readonly after: StateSource;
@@ -34,7 +34,7 @@ export interface Rules {
     command: Command,
     at: number,
     sha256: Sha256,
-  ) => Rehearsal;
+  ) => DryRunResult;
   readonly isCheckpointDue: (since: SinceCheckpoint) => boolean;
 }
 

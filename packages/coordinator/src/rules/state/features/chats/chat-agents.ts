@@ -36,7 +36,7 @@ export function checkChatAgent(tx: StateReader, agent: string): string | undefin
   }
   // A version with a chat agent has guardrails only on other agents. But two versions may run
   // together, and in the other one this name may belong to an agent that must not be reached unchecked.
-  const isGuardedElsewhere = tx.workers().some((worker) => {
+  const isGuardedInOtherVersion = tx.workers().some((worker) => {
     const version = getWorkerVersion(tx, worker);
     return (
       worker.state === "up" &&
@@ -45,7 +45,7 @@ export function checkChatAgent(tx: StateReader, agent: string): string | undefin
       readAgentManifest(tx, version, agent)?.isChat !== true
     );
   });
-  return isGuardedElsewhere
+  return isGuardedInOtherVersion
     ? `another running version of the team has guardrails, and there "${agent}" is an agent of \`defineAgent\``
     : undefined;
 }

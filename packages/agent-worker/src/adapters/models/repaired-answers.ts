@@ -29,7 +29,7 @@ class Ids {
   }
 }
 
-export const mendedAnswers: LanguageModelMiddleware = {
+export const repairedAnswers: LanguageModelMiddleware = {
   specificationVersion: "v4",
   wrapGenerate: async ({ doGenerate, params }) => {
     const answer = await doGenerate();

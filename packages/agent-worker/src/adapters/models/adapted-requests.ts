@@ -19,7 +19,7 @@ import { toObjectSchema } from "./tool-schema.ts";
 
 type ToolOfRequest = NonNullable<LanguageModelV4CallOptions["tools"]>[number];
 
-export const mendedRequests: LanguageModelMiddleware = {
+export const adaptedRequests: LanguageModelMiddleware = {
   specificationVersion: "v4",
   transformParams: async ({ params, model }) => {
     const { responseFormat, tools = [], providerOptions = {} } = params;
