@@ -114,7 +114,7 @@ export {
   WRITES_KEPT,
   type WritingRequest,
 } from "./tasks/key-rule.ts";
-export { getField, isWorkspaceFact, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
+export { getField, isSameJson, isWorkspaceFact, mergeFact } from "./tasks/merge-fact.ts";
 export { INPUT_COLUMN_PREFIX } from "./tasks/object-input.ts";
 export { isQuestionOutcome } from "./tasks/question-outcome.ts";
 export { splitContextKeys } from "./tasks/runtime-context.ts";

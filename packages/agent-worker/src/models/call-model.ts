@@ -15,7 +15,6 @@ import { asJson } from "../tools/json-value.ts";
 import { validateToolCall } from "../tools/tool-input.ts";
 import { type Billable, type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { createTextRoute } from "./probe-route.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
 import {
   addFileReader,
@@ -28,6 +27,7 @@ import { toToolSpecs } from "./generate-options.ts";
 import { askModels } from "./model-list.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
 import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-tries.ts";
+import { createTextRoute } from "./probe-route.ts";
 import type { ShownFiles } from "./shown-files.ts";
 
 export interface GenerationPorts extends ModelPorts {

@@ -16,10 +16,10 @@ import {
 import { markReached } from "../effects/retry/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget } from "./ask-model.ts";
-import type { ProbeRoute } from "./probe-route.ts";
-import { noteRouteWorks } from "./probes.ts";
 import { type ModelKey, sharesPauses } from "./model-keys.ts";
 import type { ModelPorts, Spent } from "./model-ports.ts";
+import type { ProbeRoute } from "./probe-route.ts";
+import { noteRouteWorks } from "./probes.ts";
 import { type AdapterTry, adapterTry } from "./reductions.ts";
 import { type HistoryCutter, RequestForms } from "./request-forms.ts";
 import { SilenceWatch } from "./silence-watch.ts";

@@ -16,8 +16,8 @@ import type { ProbeResult } from "../core/failures/fault.ts";
 import type { Model } from "../model.ts";
 import { createCallLimiter } from "../tools/call-limits.ts";
 import { type MeteredRequest, sendMeteredRequest } from "./ask-model.ts";
-import type { ProbeRoute } from "./probe-route.ts";
 import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
+import type { ProbeRoute } from "./probe-route.ts";
 import { SilenceWatch } from "./silence-watch.ts";
 
 const PROBES_PER_MINUTE = 120;
@@ -97,11 +97,7 @@ export class Probes {
     }
   }
 
-  private async send(
-    route: ProbeRoute,
-    queue: string,
-    ports: ModelPorts,
-  ): Promise<ProbeResult> {
+  private async send(route: ProbeRoute, queue: string, ports: ModelPorts): Promise<ProbeResult> {
     const limits = {
       key: `probes of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: PROBES_PER_MINUTE,

@@ -3,9 +3,9 @@
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
 import { addProbe, type ProbeResult } from "../core/failures/fault.ts";
+import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ProbeRoute } from "./probe-route.ts";
 import { Probes } from "./probes.ts";
-import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 
 /** The least time between two starts. So no request is the control of both. */
 const BETWEEN_STARTS_MS = 1_000;

@@ -125,11 +125,7 @@ export class StandIns {
     });
   }
 
-  private mayMean(
-    mock: string,
-    name: string,
-    is: "tool" | "unrecorded tool" | "effect",
-  ): boolean {
+  private mayMean(mock: string, name: string, is: "tool" | "unrecorded tool" | "effect"): boolean {
     if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(mock, UNDO);
     if (is === "effect") return this.refusesTypos && isTypo(mock, name);
     // A tool that is not recorded may call `turn.effect` under its own name.
@@ -137,9 +133,7 @@ export class StandIns {
   }
 
   private isUnknownTool(mock: string, prefix: string): boolean {
-    return (
-      mock.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(mock.slice(prefix.length))
-    );
+    return mock.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(mock.slice(prefix.length));
   }
 
   private get unusedEffects(): readonly string[] {

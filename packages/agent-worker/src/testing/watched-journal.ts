@@ -111,9 +111,7 @@ export class WatchedJournal extends EffectJournal {
     const call = async (): Promise<unknown> => {
       if (earlier === undefined) this.watch.toolCalls.push(seen);
       if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(seen);
-      return mock === undefined
-        ? execute()
-        : mock(input, options.key, options as ToolContext);
+      return mock === undefined ? execute() : mock(input, options.key, options as ToolContext);
     };
     const run = (): Promise<unknown> => noted(call(), seen);
     return mock === undefined

@@ -3,9 +3,9 @@ import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
 import { FREE } from "../../src/authoring/models/price.ts";
 import type { Model } from "../../src/model.ts";
-import { Probes } from "../../src/models/probes.ts";
 import { ModelClock } from "../../src/models/model-clock.ts";
 import type { ModelPorts } from "../../src/models/model-ports.ts";
+import { Probes } from "../../src/models/probes.ts";
 
 function createControls() {
   const send = vi.fn(async () => ({ tokensIn: 5, tokensOut: 1 }));

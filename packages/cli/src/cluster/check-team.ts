@@ -37,7 +37,11 @@ export async function checkTeamWithDefaults(
   team: string,
   workerVariables?: readonly string[],
 ): Promise<{ readonly kept: KeptVersion; readonly defaults: DefaultsVersion | undefined }> {
-  const { version, code, warnings, defaults } = await loadTeamInChildProcess(team, [], workerVariables);
+  const { version, code, warnings, defaults } = await loadTeamInChildProcess(
+    team,
+    [],
+    workerVariables,
+  );
   for (const line of warnings) note(line);
   return { kept: { team, version, code }, defaults };
 }

@@ -10,8 +10,8 @@ import * as limits from "../limits.ts";
 import { chatAnswer } from "../tasks/effects.ts";
 import { ALL_WHEN_BUSY } from "../tasks/enums.ts";
 import { eachLabel } from "../tasks/labels.ts";
-import { sealedContext } from "../tasks/runtime-context.ts";
 import { operatorTrialSchema } from "../tasks/operator-trial.ts";
+import { sealedContext } from "../tasks/runtime-context.ts";
 import {
   costUsd,
   requirementsSchema,

@@ -261,8 +261,7 @@ async function callTool(
     await connection
       .request(call, { token, sleep: user?.sleep ?? sleepOnTimer })
       .catch(async (error) => {
-        if (isHarmless(definition))
-          await connection.probeAfter(error, token, options.abortSignal);
+        if (isHarmless(definition)) await connection.probeAfter(error, token, options.abortSignal);
         throw error;
       }),
   );

@@ -4,8 +4,8 @@
  */
 import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import { IDLE_MS_DEFAULT, PersistentSessions } from "./persistent-sessions.ts";
 import { McpConnection } from "./mcp-connection.ts";
+import { IDLE_MS_DEFAULT, PersistentSessions } from "./persistent-sessions.ts";
 import { identifyServer } from "./server-identity.ts";
 
 export interface HeldConnection {

@@ -16,8 +16,12 @@ import { hash } from "node:crypto";
 import { MCP_SESSION_LENGTH_MAX, type McpSession } from "@triad/protocol";
 import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import { IDLE_MS_DEFAULT, PersistentSessions, type PooledConnection } from "./persistent-sessions.ts";
 import { McpConnection } from "./mcp-connection.ts";
+import {
+  IDLE_MS_DEFAULT,
+  PersistentSessions,
+  type PooledConnection,
+} from "./persistent-sessions.ts";
 import { identifyServer } from "./server-identity.ts";
 
 export class StepSession {

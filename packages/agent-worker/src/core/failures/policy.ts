@@ -13,7 +13,7 @@
  */
 import { computeBackoffMs } from "./backoff.ts";
 import type { Failure } from "./classify.ts";
-import { type ProbeResult, isRequestsFault, needsSummary } from "./fault.ts";
+import { isRequestsFault, needsSummary, type ProbeResult } from "./fault.ts";
 
 /** The whole request, or the index of one of its reductions. */
 export type RequestForm = "whole" | number;
@@ -183,7 +183,10 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
 }
 
 /** Follows F7. */
-function findMoveIfCauseUnknown<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+function findMoveIfCauseUnknown<M extends ModelState>(
+  model: M,
+  call: CallState,
+): Decision<M> | undefined {
   const last = model.tries.at(-1) as Try & { readonly failure: Failure };
   const { control, failure } = last;
   // Most other failures are over after the first wait.
@@ -257,7 +260,10 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
   const { kind, retryAfterMs = 0 } = getLastFailure(model) ?? {};
   if (kind !== "away" || retryAfterMs > RETRY_AFTER_MS_MAX) return false;
   if (model.waiting === "declined")
-    return call.waitedMs < (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX);
+    return (
+      call.waitedMs <
+      (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX)
+    );
   const isQuick = call.pauses < QUICK_PAUSES_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
   return model.waiting === "allowed" && !call.isProbe && isQuick;
 }

@@ -23,7 +23,7 @@ import { tooEarly } from "../../rules/released/older-levels.ts";
 import { waitsForBudget } from "../../rules/state/accounts/spaces.ts";
 import { getAsker } from "../../rules/state/learning/candidates.ts";
 import type { Member, TaskRecord } from "../../rules/state/records/records.ts";
-import { rules as newestRules, type DryRunResult, type Rules } from "../../rules/state/rules.ts";
+import { type DryRunResult, rules as newestRules, type Rules } from "../../rules/state/rules.ts";
 import { isBeingCancelled } from "../../rules/state/store/cancel-marks.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Transaction } from "../../rules/state/store/transaction.ts";

@@ -48,7 +48,11 @@ export function compareSlotCounts(a: QueueKey, b: QueueKey, places: SlotCounts):
  * has 2 tasks ahead of it and Bob has 100, Bob gets 3 turns first, so the result is 5.
  * @param waiting the waiting tasks of all who take turns with `name`, and its own
  */
-export function estimateTasksAhead(waiting: QueueKeyCounts, name: string, ownAhead: number): number {
+export function estimateTasksAhead(
+  waiting: QueueKeyCounts,
+  name: string,
+  ownAhead: number,
+): number {
   const othersTasks = waiting.count - waiting.of(name).count;
   const othersTurns = waiting.countOthers(name) * (ownAhead + 1);
   return ownAhead + Math.min(othersTasks, othersTurns);

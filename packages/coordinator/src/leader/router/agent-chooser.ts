@@ -47,8 +47,8 @@ import {
   NO_PICKS,
   type SelectorPorts,
 } from "./candidate-selector.ts";
-import { chooseFallbackAgent } from "./low-confidence.ts";
 import { chooseByMatrix, chooseWithinJob, type JobPorts, type ModelStates } from "./job-choice.ts";
+import { chooseFallbackAgent } from "./low-confidence.ts";
 import { addContext, classifyText } from "./short-messages.ts";
 
 export interface ChooserPorts extends SelectorPorts {

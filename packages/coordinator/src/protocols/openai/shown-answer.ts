@@ -40,7 +40,10 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
       return { ...part, usage: without(part.usage, before) };
     }
     if (part.type === "waits") {
-      const questions = [...(part.forStaff ? [{ text: WAITS_FOR_REVIEWER }] : []), ...open.values()];
+      const questions = [
+        ...(part.forStaff ? [{ text: WAITS_FOR_REVIEWER }] : []),
+        ...open.values(),
+      ];
       // The answer may not have fitted the question.
       if (isOurs || open.has(answered ?? ""))
         return { ...part, usage: without(part.usage, before), questions };

@@ -25,16 +25,8 @@ export function follows(later: RecordedEffect | undefined, { seq }: RecordedEffe
 }
 
 /** A record that a replay can use without calling anything. */
-export function isUsable({
-  outcome,
-  isOpen,
-  again,
-  isVoid,
-  retryAt,
-}: RecordedEffect): boolean {
-  return (
-    !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true)
-  );
+export function isUsable({ outcome, isOpen, again, isVoid, retryAt }: RecordedEffect): boolean {
+  return !again && !isVoid && retryAt === undefined && (outcome !== undefined || isOpen === true);
 }
 
 export class RecordedHistory {

@@ -9,9 +9,9 @@ import { encodeRights } from "../../access/rights.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import {
   accessKeyView,
-  callerIdentity,
-  auditFilterSchema,
   auditEntryView,
+  auditFilterSchema,
+  callerIdentity,
   keyRequest,
   newKeyView,
   spaceView,

@@ -221,7 +221,11 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
   const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
   const listUndoing = () =>
     cancelled.flatMap((id) => state.task(id) ?? []).filter(({ phase }) => phase !== "ended");
-  await waitUntil(ports, () => listUndoing().every((task) => waitsForReviewer(state, task)), signal);
+  await waitUntil(
+    ports,
+    () => listUndoing().every((task) => waitsForReviewer(state, task)),
+    signal,
+  );
   const [undoing] = listUndoing();
   // Without its records, nobody could finish the undo.
   if (undoing !== undefined)

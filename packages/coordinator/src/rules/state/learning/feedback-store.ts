@@ -14,8 +14,8 @@ import {
   ROUTING_AGENT,
   type TextRating,
 } from "@triad/protocol";
-import { keys } from "../records/keys.ts";
 import type { LessonsRecord, LessonVectorRecord } from "../records/feedback-records.ts";
+import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
