@@ -99,7 +99,7 @@ export class Probes {
 
   private async send(route: ProbeRoute, queue: string, ports: ModelPorts): Promise<ProbeResult> {
     const limits = {
-      key: `probes of ${ports.key?.service ?? route.model.label.slice(-128)}`,
+      key: `controls of ${ports.key?.service ?? route.model.label.slice(-128)}`,
       perMinute: PROBES_PER_MINUTE,
     };
     const freePlace = await createCallLimiter("control", limits, ports)?.(ports.signal()); // C3

@@ -10,14 +10,14 @@
 import { type Json, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { isTypo } from "../core/index.ts";
-import type { EffectStandIn, StandIns as Given } from "./step-run.ts";
+import type { EffectStandIn, StandIns } from "./step-run.ts";
 
 export const ANY = "*";
 export const UNDO = "undo ";
 
 export const isAddress = (name: string): boolean => /^https?:/i.test(name);
 
-export class StandIns {
+export class Mocks {
   private readonly effects: ReadonlyMap<string, EffectStandIn>;
   private readonly calls: ReadonlyMap<string, string | ((input: string) => string)>;
   private readonly used = new Set<string>();
@@ -34,7 +34,7 @@ export class StandIns {
    */
   constructor(
     { agents }: TeamDefinition,
-    { effects = {}, calls = {} }: Given,
+    { effects = {}, calls = {} }: StandIns,
     refusesTypos: boolean,
   ) {
     this.effects = new Map(Object.entries(effects).filter(([, mock]) => mock !== undefined));
@@ -121,7 +121,7 @@ export class StandIns {
     const message = `"${name}" was about to run as written, but no call has matched the stand-in ${quoted(meant)}. ${advice}`;
     return new TriadError("TRIAD_STAND_IN_UNKNOWN", message, {
       call: name,
-      mocks: meant as Json,
+      standIns: meant as Json,
     });
   }
 

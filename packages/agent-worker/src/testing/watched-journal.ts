@@ -15,14 +15,14 @@ import {
 import { EffectJournal } from "../effects/journal/effect-journal.ts";
 import type { UndoWork } from "../effects/undo/undo-work.ts";
 import { findToolQuestion } from "../tools/tool-question.ts";
-import { type StandIns, UNDO } from "./mocks.ts";
+import { type Mocks, UNDO } from "./mocks.ts";
 import type { EffectRun, ToolRun } from "./step-run.ts";
 
 type Invoke = (key: string) => unknown;
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface JournalWatch {
-  readonly mocks: StandIns;
+  readonly mocks: Mocks;
   readonly effects: EffectRun[];
   readonly toolCalls: ToolRun[];
   /** The calls with `effect: false` that the starts of this attempt have made. */
@@ -142,7 +142,7 @@ export class WatchedJournal extends EffectJournal {
 
   private asWritten(
     name: string,
-    is: Parameters<StandIns["objection"]>[1],
+    is: Parameters<Mocks["objection"]>[1],
     call: () => unknown,
   ): unknown {
     const objection = this.watch.mocks.objection(name, is);

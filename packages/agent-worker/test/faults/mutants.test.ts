@@ -21,7 +21,7 @@ const RULES: readonly Mutant[] = [
   {
     name: "a refusal is compared with a control",
     file: `${SOURCE}/core/failures/policy.ts`,
-    find: "if (isInDoubt(model))",
+    find: "if (isCauseUnknown(model))",
     replace: "if (false)",
   },
   {

@@ -85,7 +85,7 @@ const QUICK_PAUSES_MAX = 2;
 const QUICK_MS_MAX = 3_000;
 /** Any other step pauses for this long, depending on whether the service says when to come back. */
 const RETRY_AFTER_WAIT_MS_MAX = 3_600_000;
-const UNTOLD_WAIT_MS_MAX = 25_000;
+const DEFAULT_WAIT_MS_MAX = 25_000;
 /** Gateways round down, and then send a time that says nothing. */
 const RETRY_AFTER_MS_MIN = 1_000;
 /** No step keeps its worker through a longer pause. */
@@ -127,7 +127,7 @@ export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
 export const getLastFailure = ({ tries }: ModelState): Failure | undefined => tries.at(-1)?.failure;
 
 /** Whether only a control can tell whose fault the last failure is. */
-function isInDoubt({ tries, hasProbes, waiting }: ModelState): boolean {
+function isCauseUnknown({ tries, hasProbes, waiting }: ModelState): boolean {
   const { form, failure } = tries.at(-1) ?? {};
   if (!hasProbes || form !== "whole" || failure === undefined) return false;
   if (failure.isCertain === true || failure.isBadAnswer === true) return false;
@@ -173,7 +173,7 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
   if (failure === undefined && form === "whole") return { action: "accept", model, form };
   if (failure?.kind === "tooLong" && model.canShorten) return { action: "shorten", model }; // F2
   let move: Decision<M> | undefined;
-  if (isInDoubt(model)) move = findMoveIfCauseUnknown(model, call);
+  if (isCauseUnknown(model)) move = findMoveIfCauseUnknown(model, call);
   else if (failure === undefined || isRefusal(last)) move = findMoveAfterRefusal(model);
   const isDue =
     failure?.kind === "away" &&
@@ -262,7 +262,7 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
   if (model.waiting === "declined")
     return (
       call.waitedMs <
-      (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX)
+      (retryAfterMs >= RETRY_AFTER_MS_MIN ? RETRY_AFTER_WAIT_MS_MAX : DEFAULT_WAIT_MS_MAX)
     );
   const isQuick = call.pauses < QUICK_PAUSES_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
   return model.waiting === "allowed" && !call.isProbe && isQuick;
@@ -288,7 +288,7 @@ function decideAfterShownText<M extends ModelState>(
   models: readonly M[],
   call: CallState,
 ): Decision<M> {
-  const control = isInDoubt(model) ? findMoveIfCauseUnknown(model, call) : undefined;
+  const control = isCauseUnknown(model) ? findMoveIfCauseUnknown(model, call) : undefined;
   if (control !== undefined) return control;
   if (isAwaited(model)) return { action: "suspend", model, awaited: models };
   const hasSpare = models.some(({ tries }) => tries.length === 0);

@@ -217,7 +217,9 @@ export class ModelQueue implements ModelTurns {
     this.forgetOld(line);
     const waitingCalls = [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX);
     const getEstimate = (call: number): number => line.estimates.get(call) ?? 0;
-    const parties = [...waiting.values()].slice(0, limits.GATE_CALLS_MAX).map(({ party }) => party);
+    const queueKeys = [...waiting.values()]
+      .slice(0, limits.GATE_CALLS_MAX)
+      .map(({ party }) => party);
     return {
       kind: "gate",
       worker: this.options.worker,
@@ -231,10 +233,12 @@ export class ModelQueue implements ModelTurns {
         estimates: waitingCalls.map(getEstimate),
         runningTokens: [...calls].reduce((sum, call) => sum + getEstimate(call), 0),
       }),
-      ...(parties.some(([space]) => space !== 0)
-        ? { spaces: parties.map(([space]) => space) }
+      ...(queueKeys.some(([space]) => space !== 0)
+        ? { spaces: queueKeys.map(([space]) => space) }
         : {}),
-      ...(parties.some(([, user]) => user !== 0) ? { users: parties.map(([, user]) => user) } : {}),
+      ...(queueKeys.some(([, user]) => user !== 0)
+        ? { users: queueKeys.map(([, user]) => user) }
+        : {}),
       lately: { calls: lately.length, tokens: lately.reduce((sum, one) => sum + one.tokens, 0) },
     };
   }

@@ -70,20 +70,20 @@ export function moveToEnd<V>(map: Map<string, V>, key: string): void {
 export class FairQueue {
   /** Space → user → items. The order of each map is the order of the turns. */
   private readonly spaces = new Map<string, Map<string, Set<string>>>();
-  private readonly parties = new Map<string, QueueKey>();
+  private readonly queueKeys = new Map<string, QueueKey>();
 
   get size(): number {
-    return this.parties.size;
+    return this.queueKeys.size;
   }
 
   findQueueKey(item: string): QueueKey | undefined {
-    return this.parties.get(item);
+    return this.queueKeys.get(item);
   }
 
   /** An item that is there already keeps its position. */
   add(item: string, queueKey: QueueKey): void {
-    if (this.parties.has(item)) return;
-    this.parties.set(item, queueKey);
+    if (this.queueKeys.has(item)) return;
+    this.queueKeys.set(item, queueKey);
     const users = this.spaces.get(queueKey.space) ?? new Map<string, Set<string>>();
     this.spaces.set(
       queueKey.space,
@@ -92,10 +92,10 @@ export class FairQueue {
   }
 
   delete(item: string): void {
-    const queueKey = this.parties.get(item);
+    const queueKey = this.queueKeys.get(item);
     const users = queueKey && this.spaces.get(queueKey.space);
     if (queueKey === undefined || users === undefined) return;
-    this.parties.delete(item);
+    this.queueKeys.delete(item);
     const items = users.get(queueKey.user);
     items?.delete(item);
     if (items?.size === 0) users.delete(queueKey.user);

@@ -144,7 +144,7 @@ export class Load {
 
   running(tx: StateReader, entryPicks: readonly Assignment[]): RunningSteps {
     return {
-      steps: this.index.parties,
+      steps: this.index.byQueueKey,
       isFull: (space) => this.countFreeSlots(tx, space, entryPicks) <= 0,
     };
   }
@@ -161,7 +161,7 @@ export class Load {
       compareSlotCounts(
         getQueueKey(task),
         next,
-        countSlots(agent, { steps: this.index.parties, isFull: () => false }),
+        countSlots(agent, { steps: this.index.byQueueKey, isFull: () => false }),
       ) > 1
     );
   }

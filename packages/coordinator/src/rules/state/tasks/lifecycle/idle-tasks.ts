@@ -44,7 +44,7 @@ export function updateIdleState(tx: Transaction, id: string): void {
   const forPeopleChange =
     Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
   if (idleChange === 0 && forPeopleChange === 0) return;
-  const openBytesChange = -restingChange * (tx.input(id)?.bytes ?? 0);
+  const openBytesChange = -idleChange * (tx.input(id)?.bytes ?? 0);
   const meta = tx.meta();
   tx.put(keys.meta, {
     ...meta,
