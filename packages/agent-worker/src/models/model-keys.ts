@@ -28,18 +28,18 @@ const objectUsers = new WeakMap<object, { readonly first: string; isShared: bool
 export function identifyKey(
   { model, keyOwner }: PickedModel,
   limits: ModelLimits | undefined,
-  party: readonly [space: string, user: string],
+  queueKey: readonly [space: string, user: string],
 ): ModelKey | undefined {
   const label = getModelLabel(model);
   const nameKey = (owner: string): string =>
-    nameKeyService(hash("sha256", JSON.stringify([party[0], owner])).slice(0, 12), label);
+    nameKeyService(hash("sha256", JSON.stringify([queueKey[0], owner])).slice(0, 12), label);
   if (typeof keyOwner === "string") {
     const service = nameKey(keyOwner);
     return { service, line: service, owner: "customer" };
   }
   if (keyOwner === null || typeof model === "string") return undefined;
 
-  const own = nameKey(party[1]);
+  const own = nameKey(queueKey[1]);
   const users = objectUsers.get(model) ?? { first: own, isShared: false };
   users.isShared ||= users.first !== own;
   objectUsers.set(model, users);

@@ -35,7 +35,7 @@ interface Line {
   limits: ModelLimits;
   readonly calls: Set<number>;
   /** In order. `begin` lets the call begin. */
-  readonly waiting: Map<number, { readonly begin: () => void; readonly party: CallQueueKey }>;
+  readonly waiting: Map<number, { readonly begin: () => void; readonly queueKey: CallQueueKey }>;
   /** The estimated tokens of the calls that wait or run, if the model has a limit for them. */
   readonly estimates: Map<number, number>;
   tokens: number;
@@ -69,14 +69,14 @@ export class ModelQueue implements ModelTurns {
   enter(
     model: string,
     modelLimits: ModelLimits,
-    party: CallQueueKey = [0, 0],
+    queueKey: CallQueueKey = [0, 0],
     estimatedTokens?: number,
   ): { readonly call: number; readonly begun: Promise<void> } {
     const line = this.lineOf(model);
     line.limits = modelLimits;
     const call = ++this.last;
     if (estimatedTokens !== undefined) line.estimates.set(call, Math.ceil(estimatedTokens));
-    const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, party }));
+    const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, queueKey }));
     if (this.isOpen(line)) this.begin(line, [call]);
     else this.tellSoon(line);
     return { call, begun };
@@ -219,7 +219,7 @@ export class ModelQueue implements ModelTurns {
     const getEstimate = (call: number): number => line.estimates.get(call) ?? 0;
     const queueKeys = [...waiting.values()]
       .slice(0, limits.GATE_CALLS_MAX)
-      .map(({ party }) => party);
+      .map(({ queueKey }) => queueKey);
     return {
       kind: "gate",
       worker: this.options.worker,

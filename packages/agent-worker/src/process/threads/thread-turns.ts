@@ -34,7 +34,7 @@ export class PortTurns {
       model,
       limits,
       estimatedTokens: limits.tokensPerMinute && about?.estimateTokens?.(),
-      party: about?.party,
+      queueKey: about?.queueKey,
     });
     const aborted = Promise.withResolvers<void>();
     const onAbort = (): void => aborted.resolve();
@@ -68,10 +68,10 @@ export class ThreadTurns {
     request,
     model,
     limits,
-    party,
+    queueKey,
     estimatedTokens,
   }: Extract<FromThread, { kind: "enterModel" }>): void {
-    const { call, begun } = this.turns.enter(model, limits, party, estimatedTokens);
+    const { call, begun } = this.turns.enter(model, limits, queueKey, estimatedTokens);
     this.open.set(request, { model, call });
     void begun.then(() => this.send({ kind: "mayCall", request }));
   }

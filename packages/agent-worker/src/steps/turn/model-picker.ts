@@ -69,14 +69,14 @@ export class ModelPicker {
     const listsNone = definition.model === undefined || definition.pickModel !== undefined;
     const sources = [...(listed ? [listed] : []), ...namesakes, ...(listsNone ? [definition] : [])];
     const limits = picked.limits ?? sources.find((one) => one.limits !== undefined)?.limits;
-    const party = [spaceOf(dispatch.task), stepTurn.user ?? dispatch.conversation] as const;
+    const queueKey = [spaceOf(dispatch.task), stepTurn.user ?? dispatch.conversation] as const;
     const isOperators = listed !== undefined && picked.keyOwner === undefined;
     return {
       declared: label,
       price: picked.price ?? this.findPrice(label, sources),
       isPicked: true,
       limits,
-      key: isOperators ? undefined : identifyKey(picked, limits, party),
+      key: isOperators ? undefined : identifyKey(picked, limits, queueKey),
       withinMs: picked.withinMs ?? listed?.withinMs,
       load: () => load(definition, listed?.modelObject ?? picked.model),
     };

@@ -343,7 +343,7 @@ export class TurnModels {
       turn:
         turnAtModel &&
         ((line, signal, wish) =>
-          turnAtModel(line, signal, { ...wish, party: hashQueueKey(dispatch, ports.stepTurn) })),
+          turnAtModel(line, signal, { ...wish, queueKey: hashQueueKey(dispatch, ports.stepTurn) })),
       reportUnrecordedCost: (model, usage, kind) =>
         recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
       sleep: ports.sleep,

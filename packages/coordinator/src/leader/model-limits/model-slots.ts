@@ -174,12 +174,12 @@ export class ModelSlots {
     for (let free = this.countFreeSlots(nowMs); free > 0; free--) {
       const next = this.order.next();
       if (next === undefined) break;
-      const { item, party } = next;
+      const { item, queueKey } = next;
       const { owner, call, tokens } = this.findCall(item);
       if (this.tokens.left < reserved + this.countRequiredTokens(tokens)) break;
       reserved += tokens;
       this.order.delete(item);
-      this.order.markServed(party);
+      this.order.markServed(queueKey);
       // If the call is another worker's, that worker will ask soon.
       owner?.begun.add(call);
       this.perMinute.left--;

@@ -9,9 +9,9 @@ import { encodeRights } from "../../access/rights.ts";
 import { BODY_ERRORS, errorAnswers, jsonAnswer } from "../error-schema.ts";
 import {
   accessKeyView,
-  auditEntryView,
   auditFilterSchema,
   callerIdentity,
+  deedView,
   keyRequest,
   newKeyView,
   spaceView,
@@ -209,7 +209,7 @@ function registerSpaceRoutes(
       summary: "Who did what, without texts. The newest first.",
       querystring: auditFilterSchema,
       response: {
-        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(auditEntryView) })),
+        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })),
         ...errorAnswers(),
       },
     },

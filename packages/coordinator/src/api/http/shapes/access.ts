@@ -103,7 +103,7 @@ export const spaceView = z
   })
   .meta({ id: "Space" });
 
-export const auditEntryView = z
+export const deedView = z
   .object({
     n: whole.describe("From 1, without gaps."),
     at: time,
