@@ -6,7 +6,7 @@ import { openSync, writeSync } from "node:fs";
 import { createRequire, registerHooks } from "node:module";
 import { isDeepStrictEqual } from "node:util";
 import type { ApplyResult } from "../../packages/coordinator/src/rules/state/apply.ts";
-import type { Rehearsal, Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
+import type { DryRunResult, Rules } from "../../packages/coordinator/src/rules/state/rules.ts";
 import type { StateSource } from "../../packages/coordinator/src/rules/state/store/state-reader.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 
@@ -36,7 +36,7 @@ function compare(what: string, ours: ApplyResult, theirs: ApplyResult): void {
   writeSync(report, part === undefined ? "=\n" : `The ${part} of ${what} differ.\n`);
 }
 
-function toApplyResult({ result, events, after }: Rehearsal): ApplyResult {
+function toApplyResult({ result, events, after }: DryRunResult): ApplyResult {
   return { writes: (after as Transaction).writes(), results: [result], events };
 }
 
