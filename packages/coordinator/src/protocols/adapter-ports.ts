@@ -1,4 +1,4 @@
-/** What the protocol adapters use of their coordinator. */
+/** The services and settings that a coordinator gives to its protocol adapters. */
 import type { LoopLag } from "@triad/protocol";
 import type { Guard } from "../api/access/guard.ts";
 import type { SignInOptions } from "../api/access/sign-in.ts";
@@ -17,11 +17,16 @@ export interface AdapterPorts extends PartPorts {
   >;
   readonly loopLag: Pick<LoopLag, "recentMs">;
   readonly sha256: Sha256;
-  /** Signatures that all coordinators can check: one for each key of TRIAD_CONTEXT_KEY. */
+  /**
+   * Signs a text so that every coordinator can verify it. Returns one signature for each key in
+   * TRIAD_CONTEXT_KEY.
+   */
   readonly sign: (text: string) => readonly string[];
-  /** For routes that need no key, but show more with one. */
+  /**
+   * Identifies the caller on routes that need no API key, but show more to a caller who has one.
+   */
   readonly guard: Pick<Guard, "callerOf">;
-  /** Whether every request must show the token or a key. */
+  /** Whether every request must have the cluster's token or an API key. */
   readonly needsKey: boolean;
   /** Whether this is `triad dev`. */
   readonly isDev?: boolean;
@@ -29,7 +34,9 @@ export interface AdapterPorts extends PartPorts {
   readonly readLoadError?: (() => string | undefined) | undefined;
   /** Whether the model of an MCP client may approve a tool. */
   readonly mcpModelApproves: boolean;
-  /** Whether the MCP server refuses requests that lack what the specification demands. */
+  /**
+   * Whether the MCP server rejects requests that lack something that the specification requires.
+   */
   readonly mcpStrict: boolean;
   /** Absent if people can't sign in. */
   readonly signIn: Pick<SignInOptions, "issuer" | "scope" | "mcpUrl"> | undefined;

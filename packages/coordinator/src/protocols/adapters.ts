@@ -1,6 +1,6 @@
 /**
- * Loads the adapters of the protocols beside Triad's own. Each one is loaded with its first
- * request.
+ * Loads the protocol adapters, which serve other protocols than Triad's own. Each adapter is
+ * imported on its first request, so a coordinator does not load those that nobody uses.
  */
 import type { OpenAdapter } from "../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "./adapter-ports.ts";

@@ -1,6 +1,6 @@
 /**
- * The team as an agent of A2A, over JSON-RPC. The name of a method says whether the client speaks
- * 1.0 or 0.3.
+ * Serves the team as an agent of the A2A (Agent2Agent) protocol, over JSON-RPC. Versions 1.0 and
+ * 0.3 name their methods differently, so the method's name tells which version the client speaks.
  */
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -94,8 +94,9 @@ async function serve(
         }
       })();
     }
-    // A2A refuses this for a task that has ended. But a client that comes back can't know that, and
-    // wants the answer.
+    // The A2A specification rejects a subscription to a task that has ended. Triad allows it,
+    // because a client that reconnects can't know that the task has ended, and still wants the
+    // answer.
     case "SubscribeToTask":
       return shown(await found()).subscription(signal);
     case "GetTask": {

@@ -1,4 +1,7 @@
-/** The agent card: what the team can do, and where it is. */
+/**
+ * Builds the A2A agent card, from which a client learns what the team can do, where to reach it and
+ * how to authenticate.
+ */
 import { isToken, TriadError } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import { allows, type Caller } from "../../api/access/guard.ts";
@@ -17,8 +20,8 @@ const inPath = ({ params }: FastifyRequest): unknown =>
   (params as { readonly agent?: unknown }).agent;
 
 /**
- * `/agents/NAME` before the path, or `?agent=NAME` after it, makes one agent of the team the
- * partner.
+ * Returns the agent that the request addresses, or undefined for the whole team. A client names an
+ * agent with the path prefix `/agents/NAME` or the query `?agent=NAME`.
  */
 export function agentOf(request: FastifyRequest): string | undefined {
   const agent = inPath(request) ?? (request.query as { readonly agent?: unknown }).agent;
@@ -27,8 +30,8 @@ export function agentOf(request: FastifyRequest): string | undefined {
 }
 
 /**
- * Everybody may read the card. Where keys are needed, it names the agents only to whoever sends
- * one.
+ * Anybody may read the card. If the cluster requires API keys, the card lists the agents only for a
+ * caller with a valid key.
  */
 export async function sendCard(
   ports: AdapterPorts,
@@ -48,8 +51,8 @@ export async function sendCard(
 }
 
 /**
- * Some clients of 1.0 name no version and get the older card. So that one lists both interfaces
- * too.
+ * Builds the card, in the format of 0.3 if `isOlder` is set. Some 1.0 clients send no version and
+ * therefore get the 0.3 card, so that card also lists the interfaces of both versions.
  */
 export function cardOf(request: FastifyRequest, session: Session, isOlder: boolean): object {
   const { state } = session.ports;
@@ -104,7 +107,7 @@ export function cardOf(request: FastifyRequest, session: Session, isOlder: boole
   };
 }
 
-/** A key, or else signing in. */
+/** The card's security schemes: a bearer key, and OpenID Connect if sign-in is configured. */
 function securityOf({ needsKey, signIn }: AdapterPorts, isOlder: boolean): object {
   if (!needsKey) return {};
   const key = { scheme: "Bearer" };

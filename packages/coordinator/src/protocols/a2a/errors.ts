@@ -26,7 +26,9 @@ const REASONS: Readonly<Record<number, string>> = {
   [RPC.internal]: "INTERNAL_ERROR",
 };
 
-/** Undefined for an error that A2A has no name for, such as a wrong key. */
+/**
+ * The `data` of a JSON-RPC error. Undefined if A2A has no name for the error, as for a wrong key.
+ */
 export function errorInfo(code: number): readonly object[] | undefined {
   const reason = REASONS[code];
   return reason === undefined

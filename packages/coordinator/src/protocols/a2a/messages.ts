@@ -1,6 +1,7 @@
 /**
- * Takes a message of either version of A2A. It opens a task, or answers the question of the task
- * that it names. Its id makes a repetition harmless.
+ * Handles a message that an A2A client sends, in version 1.0 or 0.3. The message opens a task or,
+ * if it has a `taskId`, answers that task's open question. The message's id serves as an
+ * idempotency key, so a retry is harmless.
  */
 
 import { isId, limits, utf8Length } from "@triad/protocol";
@@ -43,7 +44,7 @@ const sent = z.object({
 });
 type Message = z.output<typeof sent>["message"];
 
-/** What the request says beside its body. */
+/** The agent and the user that the request names in its URL and headers. */
 export interface Sender {
   readonly agent: string | undefined;
   readonly user: string | undefined;
@@ -51,7 +52,7 @@ export interface Sender {
 
 export interface Taken {
   readonly task: string;
-  /** Whether the client waits until the task ends or asks. */
+  /** Whether the client waits until the task ends or asks a question. */
   readonly waits: boolean;
   readonly answered?: string;
   readonly complaint?: string | undefined;
@@ -80,22 +81,24 @@ export async function takeMessage(
     ...(agent === undefined ? {} : { to: agent }),
   };
   const order = { input: textOf(message), ...where };
-  // Two clients may both count their messages from 1. So without a context, only the same key can
-  // repeat a message. Its metadata may differ then.
+  // The digest by which a retry is recognized. Two clients may both number their messages from 1,
+  // so a message without a `contextId` counts as a retry only if it comes with the same API key.
+  // The metadata is left out, so it may differ in a retry.
   const digestOf = (...person: readonly string[]): string =>
     contextId
       ? session.sharedDigest("a2a", messageId, order, ...person)
       : session.digest("a2a", messageId, order, ...person);
   await session.ports.reads.current();
-  // The users of one key may count alike too. A message that came before feature level 4 is known
-  // without its user.
+  // Two users of one API key may also use the same message ids, so the digest includes the user. A
+  // message that was recorded before feature level 4 has a digest without its user.
   const { state } = session.ports;
   const isEarlier = (name: string): boolean =>
     state.request(digestOf(name)) === undefined &&
     findTasksByDigest(state, digestOf()).at(-1)?.user === name;
   const person = user === undefined || isEarlier(user) ? [] : [user];
   const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
-  // A person sets no facts, but may say who they are.
+  // Metadata becomes a fact of the conversation. An end user may not set facts, so their metadata
+  // does not count as one if it only names the `user`.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
   const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
   const observations = toObservations(
@@ -104,7 +107,8 @@ export async function takeMessage(
     [],
     getSizeLimits(getRequestDefaults(state, where.conversation)),
   );
-  // Only a message without anything else answers a question with `inChat`.
+  // A message can answer an open `inChat` question only if it has no facts and no observations, so
+  // both are left out while such a question is open.
   const more =
     contextId && isId(contextId) && agent === undefined && asksInChat(session, contextId)
       ? {}
@@ -113,7 +117,7 @@ export async function takeMessage(
           ...(observations.length === 0 ? {} : { observations }),
         };
   const whole = { ...order, ...more, ...(user === undefined ? {} : { user }), idempotencyKey: key };
-  // A repetition that leaves the user out finds the task too.
+  // `chat` is the digest without the user, so a retry that omits the user finds the task too.
   return { task: await session.open(whole, { digest, chat: digestOf(), repeats: true }), waits };
 }
 

@@ -1,4 +1,7 @@
-/** What an agent is told of the tasks in a message's `referenceTaskIds`. */
+/**
+ * An A2A message can refer to earlier tasks in `referenceTaskIds`. This file describes their
+ * status, input and output as text for the agent.
+ */
 import { type Body, isId, toBody } from "@triad/protocol";
 import { getSizeLimits } from "@triad/protocol/internal";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
@@ -9,7 +12,7 @@ import { getRequestDefaults } from "../../rules/state/store/task-defaults.ts";
 import type { Said } from "../chats/chat-request.ts";
 import type { Session } from "../session/session.ts";
 
-/** Leaves out the tasks of the message's own conversation, which the agent knows. */
+/** Skips the tasks of the message's own conversation, because the agent already knows them. */
 export async function describeReferences(
   session: Session,
   names: readonly string[],

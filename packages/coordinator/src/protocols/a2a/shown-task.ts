@@ -1,9 +1,9 @@
 /**
- * A task and its events in the words of A2A 1.0, or of 0.3.
+ * Converts a task and its events to the objects of A2A 1.0 or 0.3.
  *
- * A task has one artifact for its answer, and one for each file. In a stream, the first holds the
- * text of the current step, and at the end the task's output. So a client gets the same answer with
- * and without a stream.
+ * A task has one artifact for its answer, and one for each file. During a stream, the answer's
+ * artifact holds the text of the current step. At the end, it is replaced by the task's output, so
+ * a client gets the same answer with and without streaming.
  */
 import type { AnyPart, FileView, TaskStatus } from "@triad/protocol";
 import { nameOfConversation } from "../../api/access/owners.ts";
@@ -15,7 +15,10 @@ import { WAITS_FOR_REVIEWER } from "../parts/reviewer-questions.ts";
 import { followTaskParts } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";
 
-/** A task that waits without a question sleeps. */
+/**
+ * A2A's state for a task without an open question. If such a task is `waiting`, for example in a
+ * sleep, it needs no input from the client and counts as `working`.
+ */
 const STATES: Readonly<Record<TaskStatus, string>> = {
   queued: "submitted",
   running: "working",
@@ -34,13 +37,13 @@ export const stateOf = ({ task, question }: Standing): string =>
 export const stateName = (state: string): string =>
   `TASK_STATE_${state.toUpperCase().replace("-", "_")}`;
 
-/** When its status last changed. */
+/** When the task's status last changed. */
 export const updatedAt = (
   state: StateReader,
   { id, events, openedAt, endedAt }: TaskRecord,
 ): number => endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
 
-/** These parts come as they are, each in the message of a status. */
+/** Parts of these types are sent unchanged, each as the data of a status update. */
 const AS_DATA: readonly AnyPart["type"][] = [
   "call",
   "result",
@@ -72,11 +75,15 @@ export class ShownTask {
     const { conversation } = session.ports.reads.found(taskId);
     this.session = session;
     this.isOlder = isOlder;
-    // A client that has chosen the id expects it back without its space and its owner.
+    // A client that has chosen the context id expects the same id back, without the tenant and the
+    // owner that Triad adds to it.
     this.ids = { taskId, contextId: nameOfConversation(session.caller, conversation) };
   }
 
-  /** @param complaint why the last answer was refused */
+  /**
+   * Returns the complete A2A task, with its status and artifacts.
+   * @param complaint why the last answer to the task's question was rejected
+   */
   whole(standing: Standing, complaint?: string): object {
     const { output } = standing;
     return this.task(
@@ -90,9 +97,9 @@ export class ShownTask {
   }
 
   /**
-   * The answer to a message.
-   * @param answered the question that the message has answered. The client knows the tool calls
-   *   before it
+   * Streams the response to a message.
+   * @param answered the id of the question that the message has answered. The tool calls before
+   * that answer are skipped, because the client has already received them
    */
   async *answer(
     signal: AbortSignal,
@@ -110,8 +117,9 @@ export class ShownTask {
   }
 
   /**
-   * Begins with the current state. In 1.0, it goes on while the task waits for a person. A state
-   * that is over is never told, so that no question comes twice.
+   * Streams a subscription, which begins with the task's current state. In 1.0, the stream stays
+   * open while the task waits for a person. Past states are never sent, so that the client does not
+   * get a question twice.
    */
   async *subscription(signal: AbortSignal): AsyncGenerator<object, void> {
     const { taskId } = this.ids;
@@ -143,7 +151,7 @@ export class ShownTask {
       this.hasText = part.type === "text" || (part.type === "void" && part.kept !== "");
   }
 
-  /** The last chunk has the whole output, because some clients keep only that one. */
+  /** The final chunk has the whole output, because some clients keep only the last chunk. */
   private async *end(complaint?: string): AsyncGenerator<object, void> {
     const standing = await this.session.standing(this.ids.taskId);
     if (standing.output !== undefined) yield this.text(standing.output, false, true);

@@ -1,9 +1,9 @@
 /**
- * `ListTasks` of A2A 1.0, from the cluster's own list.
+ * Implements `ListTasks` of A2A 1.0 on top of the cluster's own task list.
  *
- * A2A wants the tasks in the order of their last change, and their number. Both need all tasks, so
- * they are read in parts of a limited size, and sorted within a part. A page's token names its
- * part, and the last task that was sent.
+ * A2A wants the tasks sorted by their last change, and their total number. Both would require
+ * reading all tasks. So the tasks are read in batches (`part`) of a limited size, and are sorted
+ * only within a batch. A page token names its batch and the last task that was sent.
  */
 import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
@@ -15,7 +15,7 @@ import { readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { ShownTask, stateName, stateOf, updatedAt } from "./shown-task.ts";
 
-/** A part has this many pages of the cluster's list. */
+/** How many pages of the cluster's task list make one batch. */
 const PAGES_READ = 10;
 const ROWS_READ = 200;
 /** A page ends after this much text of artifacts, in UTF-16 units. */
@@ -37,8 +37,9 @@ const STATUSES: Readonly<Record<string, readonly TaskStatus[]>> = {
 };
 
 /**
- * How many tasks the parts before have, the last task that was sent, and where the part begins. A
- * token of feature level 2 has only the last of these.
+ * A page token has the number of tasks in earlier batches, the time and id of the last task that
+ * was sent, and the cursor at which the batch begins. A token from feature level 2 has only the
+ * cursor.
  */
 const TOKEN = /^(\d{1,15}) (\d{1,16}) (\S*) (.*)$/;
 
@@ -138,6 +139,7 @@ async function partOf(
     for (const task of recordsOf(page.tasks)) found.set(task.id, task);
     next = page.next;
   }
-  // The place where a part ends names a task of anybody, so a person gets only the first part.
+  // The cursor of the next batch may contain the id of another user's task, so an end user gets
+  // only the first batch.
   return { found: [...found.values()], next: caller.user === undefined ? next : undefined };
 }

@@ -1,6 +1,7 @@
 /**
- * Tells an edited message of the user from one that is only sent again. A false edit would cancel
- * and repeat work. So only the text and the files count, as they first arrived.
+ * Tells whether a user has edited a message or the browser has only sent it again. Mistaking a
+ * resent message for an edit would cancel and repeat work. So only the text and the files are
+ * compared, with the version that first arrived.
  */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
@@ -11,7 +12,10 @@ import { readUiMessage, type SentMessage } from "./ui-messages.ts";
 const hash = (content: unknown): string =>
   createHash("sha256").update(JSON.stringify(content)).digest("hex").slice(0, 20);
 
-/** Has the text, the names of the files, and their bytes unless one has only an address. */
+/**
+ * Joins three hashes: of the text, of the files' names, and of the files' contents. The third is
+ * empty if any file is given only as a URL.
+ */
 export function digestMessage(message: SentMessage): string {
   const { text, files = [] } = readUiMessage(message);
   const contents = files.map((file) => file.hash);
@@ -20,8 +24,10 @@ export function digestMessage(message: SentMessage): string {
 }
 
 /**
- * An address says nothing of a file: it may be signed anew, or replace a data URL.
- * @param task that of the first message. A page may show what its guardrails have made of the text
+ * Compares a sent message with the digest of its first version. File URLs are ignored, because a
+ * URL may be signed again or replace a data URL.
+ * @param task the task that the first version opened. If its guardrails rewrote the text, the
+ * rewritten text matches too, because the chat UI may show and resend it
  */
 export function isSameMessage(
   state: StateReader,
@@ -37,7 +43,10 @@ export function isSameMessage(
   return input?.rewritten !== undefined && text === hash(getAgentInput(input).trim());
 }
 
-/** For a first message that is at hand. A route sends a whole chat again, so most need no digest. */
+/**
+ * Like `isSameMessage`, for callers that have the first version itself. A route resends the whole
+ * chat with each request, so equal messages are recognized without hashing.
+ */
 export function isSentAgain(
   state: StateReader,
   task: string,

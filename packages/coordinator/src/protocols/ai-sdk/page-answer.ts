@@ -1,6 +1,7 @@
 /**
- * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
- * questions count, so a page can neither make up a call nor change one.
+ * Finds the approvals and tool results in the messages that the browser (the `page`) has sent, and
+ * passes each to its question. They are matched only by the ids of open questions, so a browser can
+ * neither invent a call nor change one.
  */
 import { cutWithMark, type Json, limits, TriadError } from "@triad/protocol";
 import { isUniqueCallId } from "@triad/protocol/internal";
@@ -30,7 +31,7 @@ export class PageAnswers {
   private readonly tasks: readonly TaskRecord[];
   private readonly asked: UiRequest;
 
-  /** @param tasks the latest ones of the chat, the oldest first */
+  /** @param tasks the chat's latest tasks, the oldest first */
   constructor(
     session: Session,
     user: string | undefined,
@@ -43,7 +44,10 @@ export class PageAnswers {
     this.asked = asked;
   }
 
-  /** For a request without a new message. @throws TriadError if an answer in `continued` is refused */
+  /**
+   * Handles a request that has no new message, and only answers questions of `continued`.
+   * @throws TriadError if one of these answers is rejected
+   */
   async continueMessage(continued: SentMessage): Promise<PageMessage> {
     const { state } = this.session.ports;
     const own = this.match([continued], (task) => listOpenQuestions(state, task));
@@ -73,9 +77,9 @@ export class PageAnswers {
   }
 
   /**
-   * A page sends its earlier messages for ever. So an answer in them that is refused does not fail
-   * the request: its question stays open.
-   * @returns whether a question has got its answer
+   * Passes on the answers in all messages. The browser resends its earlier messages with every
+   * request, so a rejected answer in them does not fail the request. Its question stays open.
+   * @returns whether any question was answered
    */
   async passAll(): Promise<boolean> {
     const { session, user } = this;
@@ -94,8 +98,8 @@ export class PageAnswers {
   }
 
   /**
-   * As with the AI SDK, a route's new message takes the place of the open approvals and tools of the
-   * page. Only a click can approve.
+   * Declines the open approvals, and fails the open calls of browser tools. As in the AI SDK, a new
+   * message to a route replaces them. A typed message never approves a call.
    */
   async declineCalls(): Promise<void> {
     const { session, user } = this;
@@ -110,9 +114,10 @@ export class PageAnswers {
   }
 
   /**
-   * Ends each task that waits for a call of the page which the messages no longer have, as after New
-   * chat. No model is asked, and nothing is undone. A question for somebody else keeps its task.
-   * @returns whether a task has ended
+   * Cancels each task that waits for a browser tool whose call is no longer in the messages, as
+   * after "New chat". No model is asked, and nothing is undone. A task that also has a question for
+   * somebody else keeps waiting.
+   * @returns whether a task was cancelled
    */
   async endDroppedWaits(): Promise<boolean> {
     const { commands } = this.session.ports;
@@ -167,7 +172,7 @@ export class PageAnswers {
     );
   }
 
-  /** @returns a complaint, if the answer does not fit */
+  /** Passes one answer on. Returns the reason if the answer is rejected. */
   private pass({ question, given }: Match): Promise<string | undefined> {
     const { session, user } = this;
     const value = toAnswerValue(session.ports.state, question, given);
@@ -176,14 +181,14 @@ export class PageAnswers {
   }
 }
 
-/** Whether a page shows the question as a part of its call, and not as the tool `ask`. */
+/** Whether the chat UI shows the question as a part of its call, and not as the tool `ask`. */
 export function isAboutCall(state: StateReader, question: Question): boolean {
   const { task, asked, member, n } = question;
   const { toolCall } = state.effect(task, asked, member, n) ?? {};
   return toolCall !== undefined && (isApproval(state, question) || isPageCall(state, question));
 }
 
-/** The ids by which a page may know a question. */
+/** The ids by which the chat UI may know a question. */
 const listPageIds = (
   state: StateReader,
   task: TaskRecord,
@@ -194,7 +199,9 @@ const listPageIds = (
   findSharedId(state, task, question),
 ];
 
-/** A route's page knows the call of its own tool by the model's id. */
+/**
+ * With `client.streamChat`, the UI knows a browser tool's call by the id that the model gave it.
+ */
 function findSharedId(state: StateReader, task: TaskRecord, question: Question): string {
   const { kind, toolCall = "" } =
     state.effect(question.task, question.asked, question.member, question.n) ?? {};
@@ -207,7 +214,8 @@ const isPageCall = (state: StateReader, { task, asked, member, n }: Question): b
   state.effect(task, asked, member, n)?.kind === "browser";
 
 /**
- * The result of a tool is wrapped, because a message that a person types answers its call too.
+ * Converts what the browser has sent to the question's answer. A tool's result is wrapped in an
+ * object, to tell it from a typed message, which can answer the same call.
  * @throws TriadError TRIAD_BAD_REQUEST
  */
 function toAnswerValue(state: StateReader, question: Question, given: GivenAnswer): Json {
@@ -223,12 +231,16 @@ function toAnswerValue(state: StateReader, question: Question, given: GivenAnswe
       "TRIAD_BAD_REQUEST",
       "A question needs an answer. Only a tool of the page can end with an error.",
     );
-  // A route's page gets each approval with buttons. As a text, this can't change the arguments.
+  // With `client.streamChat`, approvals are answered with buttons. If a tool output arrives for one
+  // anyway, it is turned into a string, so that it can't change the call's arguments.
   const isText = removeMark(given.id) !== question.id && isApproval(state, question);
   return isText ? JSON.stringify(given.output) : given.output;
 }
 
-/** A model reads the reason, so it must not get around the team's guardrails. */
+/**
+ * Whether the reason for a denial may be passed on. A model reads the reason, so it must not bypass
+ * the team's input guardrails.
+ */
 function takesReason(state: StateReader, { task, asked, member, n }: Question): boolean {
   const effect = state.effect(task, asked, member, n);
   const { checksReasons } = getTaskDefaults(state, state.task(task));

@@ -1,6 +1,7 @@
 /**
- * One try of a chat's request. A client gives up on a frozen coordinator, and tries the next one.
- * When the first one wakes, it still has its try, although the chat may have gone on since.
+ * Handles retries of a chat request. A client gives up on a frozen coordinator and retries at the
+ * next one. When the first coordinator wakes, it still holds its copy of the request, although the
+ * chat may have moved on. That stale try must not open or cancel a task.
  *
  * The header `Triad-Try` has the request's id, and the milliseconds since its first try.
  */
@@ -14,9 +15,12 @@ import { Session } from "../session/session.ts";
 
 /** How long the next try of a request may take to arrive. */
 const NEXT_TRY_MS = 3_000;
-/** A process counts as frozen if its event loop has stood for so long. */
+/** A process counts as frozen if its event loop was blocked for this long. */
 const FREEZE_MS = 3_000;
-/** A process that wakes reads a request first, and the end of its connection a moment later. */
+/**
+ * A process that wakes reads the request first, and notices the closed connection a moment later.
+ * This is how long it waits for that.
+ */
 const CLOSE_MS = 50;
 
 export class RequestTry {
@@ -58,15 +62,15 @@ export class RequestTry {
     return this.afterMs > 0;
   }
 
-  /** Whether a later try has got the task, so that nobody waits for this one. */
+  /** Whether a later try has taken over the task, so that nobody waits for this try. */
   get isOvertaken(): boolean {
     const { tasks = [] } = this.ports.state.request(this.digest) ?? {};
     return tasks.some(({ shown }) => Number(shown) > this.afterMs);
   }
 
   /**
-   * Refuses a try that its client has given up while this process was frozen. The state alone can't
-   * tell that if the chat was deleted meanwhile, or had no task yet.
+   * Rejects a try that its client abandoned while this process was frozen. The state alone can't
+   * reveal that if the chat was deleted meanwhile, or had no task yet.
    * @throws TriadError TRIAD_NOT_READY
    */
   async refuseIfAbandoned({ hasLeft }: AdapterCall): Promise<void> {
@@ -79,7 +83,9 @@ export class RequestTry {
     }
   }
 
-  /** The tasks without those that came after the request's first try. Both have the oldest first. */
+  /**
+   * Removes the tasks that came after the request's first try. Both lists have the oldest first.
+   */
   omitLaterTasks(tasks: readonly TaskRecord[]): readonly TaskRecord[] {
     const [noted] = findTasksByDigest(this.ports.state, this.digest);
     if (noted !== undefined) {
@@ -88,7 +94,7 @@ export class RequestTry {
     return this.isRepeat ? tasks.filter(({ openedAt }) => openedAt <= this.firstAt) : tasks;
   }
 
-  /** Tells the other tries which task this one has got. */
+  /** Records this try's task in the log, where the other tries can see it. */
   async note(task: string): Promise<void> {
     const { ports, digest, afterMs } = this;
     await ports.commands.write({
@@ -102,9 +108,11 @@ export class RequestTry {
 }
 
 /**
- * Sends the answer. If its client leaves, the task is cancelled where the team wants that.
- * @param send returns whether the client got all of it
- * @returns whether the client has left its task. One that has moved to another coordinator has not
+ * Sends the answer. If the client disconnects and the team has set `cancelOnDisconnect`, the task
+ * is cancelled.
+ * @param send returns whether the client has received the whole answer
+ * @returns whether the client has abandoned its task. False if it has retried at another
+ * coordinator
  */
 export async function answerTry(
   ports: AdapterPorts,

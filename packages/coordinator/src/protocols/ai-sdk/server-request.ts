@@ -1,6 +1,10 @@
 /**
- * A page's request with what its server adds. It has a route of its own: a server that only passes
- * requests on does not open it to pages, and an older coordinator can't overlook the additions.
+ * Parses a browser's chat request (`page`) together with what the application's server adds to it,
+ * such as facts and old messages.
+ *
+ * These requests have their own HTTP route, for two reasons. A server that only proxies the
+ * ordinary route does not let browsers send the additions. And an older coordinator fails the
+ * request, instead of silently ignoring them.
  */
 import { limits } from "@triad/protocol";
 import { z } from "zod";
@@ -17,7 +21,7 @@ export interface ServerRequest extends Pick<UiRequest, "page" | "facts" | "oldMe
 const id = z.string().min(1).max(limits.CHAT_ID_LENGTH_MAX);
 const schema = z.strictObject({
   page: z.unknown(),
-  // Names and sizes are checked with the task.
+  // The facts' names and sizes are checked later, when the task is submitted.
   facts: z.record(z.string(), anyJson).optional(),
   oldMessages: z.array(messageSchema).optional(),
   route: z
@@ -30,7 +34,9 @@ const schema = z.strictObject({
     .optional(),
 });
 
-/** These stand in `page`, where a coordinator of 0.7.0 passes over them. */
+/**
+ * These fields are sent inside `page`, because a 0.7.0 coordinator ignores unknown fields there.
+ */
 const detailsSchema = z.object({
   routeDetails: z.object({ undefinedFacts: z.array(z.string()).default([]) }).optional(),
 });

@@ -1,5 +1,7 @@
 /**
- * Compares what a chat shows as an agent's last message with what a task has asked and answered.
+ * Finds out which question or output of a task a chat client is showing. Many clients send back
+ * only the text of the last assistant message, so that text is compared with what the task has
+ * asked and answered.
  */
 import { bodyHead, isSleep, TriadError } from "@triad/protocol";
 import { parseChatText } from "../../leader/questions/answer-check.ts";
@@ -14,10 +16,13 @@ export interface AskedBefore extends Question {
   readonly isOpen: boolean;
 }
 
-/** How much is compared of an output that is stored in chunks. */
+/** How many characters are compared of a long output or question that is stored in chunks. */
 const COMPARED_LENGTH = 1_000;
 
-/** Clients trim messages, and streams show more than the output. */
+/**
+ * Makes texts comparable, because clients trim messages. A stream also shows more than the output,
+ * so callers test for a substring.
+ */
 const normalizeText = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
 
 /** Whether the message ends with the task's output, or has the beginning of a long one. */
@@ -29,7 +34,7 @@ export function isAnsweredWith({ phase, output }: TaskRecord, message: string): 
   );
 }
 
-/** Whether the question was answered with what this text means. */
+/** Whether the question's recorded answer equals the answer that this text would give. */
 export function gotAnswer(
   state: StateReader,
   { task, asked, member, n }: Question,
@@ -47,7 +52,7 @@ export function gotAnswer(
   }
 }
 
-/** The questions of the task, and of those that it called. The latest comes first. */
+/** The questions of the task and of its subagents, the latest first. */
 export function* listQuestions(
   state: StateReader,
   { id, events }: TaskRecord,
@@ -57,12 +62,13 @@ export function* listQuestions(
     if (event?.event !== "waiting" || event.effect === undefined) continue;
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
-    // A sleep has such an event too. A message that was taken for its answer would be lost.
+    // A sleep has a `waiting` event too. It is skipped, because a message that was taken as its
+    // answer would be lost.
     if (effect === undefined || isSleep(effect)) continue;
     const question = toQuestion(asker, effect);
     // The record stays `asked` if its step ends without an answer.
     const isOpen = effect.state === "asked" && state.task(asker.task)?.step?.n === asker.step;
-    // A chat has only the notice of a question for the staff, and can't answer it.
+    // For a reviewer's question, a chat only sees the text WAITS_FOR_REVIEWER, and can't answer.
     if (question.answeredBy === "staff")
       yield [{ ...question, text: WAITS_FOR_REVIEWER, isOpen: false }, effect];
     else yield [{ ...question, isOpen }, effect];
@@ -70,8 +76,9 @@ export function* listQuestions(
 }
 
 /**
- * The latest question of the task, or of one that it called. An open one comes first.
- * @param message names the question by its id, or contains its text. If absent, any question counts
+ * The latest question of the task or of one of its subagents. An open question is preferred.
+ * @param message must name the question by its id, or contain its text. If absent, any question
+ * counts
  */
 export function findQuestion(
   state: StateReader,
@@ -103,7 +110,9 @@ export function findQuestion(
 export const listOpenAsked = (state: StateReader, task: TaskRecord): readonly AskedBefore[] =>
   [...listQuestions(state, task)].flatMap(([question]) => (question.isOpen ? question : []));
 
-/** Of the questions that were open before a message: the one that has taken it as its answer. */
+/**
+ * Of the questions that were open before a message, returns the one that the message has answered.
+ */
 export function findAnswered(
   state: StateReader,
   openBefore: readonly AskedBefore[],

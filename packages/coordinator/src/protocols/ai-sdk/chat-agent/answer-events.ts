@@ -1,6 +1,8 @@
 /**
- * Follows the task of a chat agent, and sends its lines without reading them: live while it runs,
- * and the rest from its record. The client joins several starts (client/src/chat/run-chat.ts).
+ * Streams the answer of a chat agent's task. The answer is a sequence of lines, which are passed on
+ * without being parsed: live from the worker while the task runs, and the rest from the task's
+ * record when it ends. If the step starts more than once, the client joins the output of these
+ * starts (client/src/chat/run-chat.ts).
  */
 import type { LiveEvent } from "@triad/protocol";
 import type { StreamEvent } from "../../../api/http/event-stream.ts";
@@ -12,14 +14,14 @@ import type { PartPorts } from "../../parts/task-parts.ts";
 import { sendEvents } from "../../session/send-events.ts";
 import { LiveLines } from "./live-lines.ts";
 
-/** A worker is asked again for missing lines after this time. */
+/** If lines are missing, the worker is asked to send them again after this time. */
 const ASK_AGAIN_MS = 200;
 
 type Event = StreamEvent | string;
 
 /**
- * @param continued see continued-message.ts
- * @returns whether the reader got all of it
+ * Streams the answer, and returns whether the client has received all of it.
+ * @param continued the chunks of the message that this answer continues (continued-message.ts)
  */
 export function sendAnswer(
   ports: PartPorts,
@@ -36,7 +38,7 @@ class AnswerFollower {
   private readonly id: string;
   private task: TaskRecord | undefined;
   private live = new LiveLines(0);
-  /** The start that the reader follows, and how many of its lines it has. */
+  /** The start of the step that the client follows, and how many of its lines have been sent. */
   private sent = { fence: 0, lines: 0 };
   private changed = Promise.withResolvers<void>();
   private cancelAsking: (() => void) | undefined;
@@ -77,7 +79,7 @@ class AnswerFollower {
     }
   }
 
-  /** A task that is gone was deleted with its chat. */
+  /** Sends the remaining lines and the `end` event. A missing task was deleted with its chat. */
   private async *end(task: TaskRecord | undefined): AsyncGenerator<Event, void> {
     const { status = "cancelled", error } = task ?? {};
     if (status !== "cancelled") {
@@ -111,7 +113,10 @@ class AnswerFollower {
     this.changed.resolve();
   }
 
-  /** Fences only grow. A worker may begin before this coordinator has applied its assignment. */
+  /**
+   * A higher fence means a later start of the step. Its events may arrive before this coordinator
+   * has applied the assignment.
+   */
   private onLive(event: LiveEvent): void {
     if (event.fence > this.live.fence) {
       this.live = new LiveLines(event.fence);

@@ -1,12 +1,14 @@
 /**
- * The lines that one start of a chat agent has sent, without gaps. An event after a gap is left out.
- * The worker then repeats all its events, and joins neighbours.
+ * Collects the lines that one start of a chat agent's step sends live, in order and without gaps.
+ * An event that arrives after a gap is dropped. The worker is then asked to send all its events
+ * again, and may merge neighbouring events when it does, so text that has already arrived is
+ * skipped.
  */
 import { type LiveEvent, limits } from "@triad/protocol";
 
 export class LiveLines {
   readonly fence: number;
-  /** The length of the text before each event, by its number. */
+  /** For each event's number, the length of the text before that event. */
   private readonly offsets = new Map<number, number>([[0, 0]]);
   private next = 0;
   private length = 0;
@@ -18,7 +20,8 @@ export class LiveLines {
 
   /** Returns false if an earlier event is missing. */
   add({ n, from = n, beside }: LiveEvent): boolean {
-    // A reader that is this far behind gets the rest from the record.
+    // Ignores duplicates. It also stops buffering for a reader that is too far behind, which gets
+    // the rest from the task's record.
     if (n < this.next || this.unread.length > limits.CHAT_BODY_BYTES_MAX) {
       return true;
     }
@@ -35,7 +38,7 @@ export class LiveLines {
     return true;
   }
 
-  /** The whole lines since the last call. */
+  /** Returns the complete lines that have arrived since the last call. */
   take(): readonly string[] {
     const lines = this.unread.split("\n");
     this.unread = lines.pop() as string;

@@ -1,4 +1,7 @@
-/** `chats.resume` for a chat agent: chooses the request whose answer the page gets again. */
+/**
+ * Implements `chats.resume` for a chat agent: chooses the request whose answer the browser gets
+ * again, and streams that answer.
+ */
 import type { AdapterCall } from "../../../api/http/routes/protocol-routes.ts";
 import { readMessagesBackwards } from "../../../api/views/request-messages.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -9,10 +12,11 @@ import { sendAnswer } from "./answer-events.ts";
 import { replayContinuedMessage } from "./continued-message.ts";
 
 /**
- * After a click or the result of a page's tool, the answer to a question goes on in a later request.
- * Returns the newest such request, or undefined if there is none.
- * @param asked the request that ended with the question. Triad may have got only a click, for
- * example in a chat that began before the application moved to Triad
+ * After an approval or a browser tool's result, the answer to a user's message continues in a later
+ * request. Returns the task of the newest such request, or undefined if there is none.
+ * @param question the id of the user's message
+ * @param asked the task whose request ended with that message. It is undefined if Triad has only
+ * seen the continuation, as in a chat that began before the application moved to Triad
  */
 export async function findContinuation(
   ports: PartPorts,
@@ -39,7 +43,7 @@ async function readQuestionId(ports: PartPorts, task: TaskRecord): Promise<strin
   return undefined;
 }
 
-/** @param isNamed whether the page has asked for this answer with `answerTo` */
+/** @param isNamed whether the browser has asked for this answer with `answerTo` */
 export async function resumeAnswer(
   ports: PartPorts,
   call: AdapterCall,
@@ -47,7 +51,8 @@ export async function resumeAnswer(
   isNamed: boolean,
 ): Promise<void> {
   const { resumesChatWork } = getTaskDefaults(ports.state, task);
-  // A page that names no question may already show a finished answer, or wait for a later one.
+  // Without `answerTo`, the browser may already show this finished answer, or be waiting for a
+  // later one.
   const isUnwanted = resumesChatWork && task.phase === "ended" && !isNamed;
   // A stopped answer has no record of its chunks.
   if (isUnwanted || task.status === "cancelled") {

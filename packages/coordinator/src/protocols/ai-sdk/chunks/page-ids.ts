@@ -1,8 +1,9 @@
 /**
- * The ids that a page gets for answers, calls and questions.
+ * Creates and parses the ids that the chat UI gets for answers, tool calls and questions.
  *
- * A page gives a click to the first message that has the id. So if a task has several messages, all
- * ids of a further one end with a mark.
+ * `useChat` applies an approval or a tool result to the first message that contains its id. One
+ * task can span several assistant messages, which may repeat a call. So all ids in each message
+ * after the first get a suffix, called a mark.
  */
 import { createHash } from "node:crypto";
 
@@ -26,12 +27,13 @@ export const parseAnswerId = (id: string): string | undefined =>
 const shortHash = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 12);
 
-/** Begins each portable id of this task. */
+/** The prefix of all portable ids of this task. */
 export const createPortablePrefix = (task: string): string => `call_${shortHash(task)}`;
 
 /**
- * A route may later send its saved calls to a provider. These want ids that are unique in the chat,
- * of at most 40 letters, digits and underscores.
+ * Creates a call id that model providers accept, because a route may later send its saved calls to
+ * one. Providers require ids that are unique in the chat and have at most 40 letters, digits and
+ * underscores.
  */
 export const createPortableId = (task: string, id: string, mark = ""): string =>
   `${createPortablePrefix(task)}${shortHash(id)}${mark.replace("~", "_")}`;

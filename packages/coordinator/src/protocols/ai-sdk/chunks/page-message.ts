@@ -1,11 +1,13 @@
 /**
- * One message of the agent in a page. A task has several if a person types the answer to a
- * question, because the page puts the person's message between them.
+ * Turns the parts of a task into the chunks of one assistant message in the chat UI (the `page`). A
+ * task spans several assistant messages if the user types the answer to a question, because the UI
+ * shows the typed message between them.
  *
- * - P1: After an answer, the page gets what has followed it. Of what came before, it gets only the
- *   calls, questions and results that its message lacks.
- * - P2: A page finds a tool call only in the message that it is writing, and sends only the answers
- *   of its last message. So a further message begins with all that is still open.
+ * - P1: After a question is answered, the UI gets everything that follows the answer. From before
+ *   the answer, it gets only the calls, questions and results that its message lacks.
+ * - P2: `useChat` looks for a tool call only in the message that it is writing, and sends only the
+ *   answers in its last message. So each further message begins by repeating all open calls and
+ *   questions.
  */
 
 import type { QuestionPart } from "@triad/protocol";
@@ -23,21 +25,21 @@ import { UiChunks } from "./ui-chunks.ts";
 export interface PageMessage {
   readonly task: string;
   readonly mark: string;
-  /** The question after whose answer the stream begins. */
+  /** The id of the question that was answered. The stream begins after that answer. */
   readonly answered?: string | undefined;
-  /** The answer does not fit, so the question is asked again. */
+  /** Why the answer was rejected. The question is then asked again. */
   readonly complaint?: string | undefined;
-  /** With a complaint: the stream begins at the first answer to any of these questions. */
+  /** If `complaint` is set, the stream begins at the first answer to any of these questions. */
   readonly laterAnswers?: readonly string[] | undefined;
-  /** Set if the page goes on with a message that it has. */
+  /** The assistant message that the UI already has, if the stream continues it. */
   readonly continued?: SentMessage | undefined;
 }
 
 export interface PageReader {
   mayAnswer(question: QuestionPart): boolean;
-  /** Set in a stored chat: where the page gets its files. */
+  /** Set in a stored chat: returns the URL from which the browser loads a file. */
   readonly files?: FileAddress | undefined;
-  /** Set for `client.streamChat`. Without an id, the route's own stream makes one. */
+  /** Set for `client.streamChat`. Without `answerId`, the route's own stream creates the id. */
   readonly route?: Pick<RouteRequest, "answerId" | "wantsDetails"> | undefined;
 }
 
@@ -51,7 +53,7 @@ export async function* streamMessageChunks(
 ): AsyncGenerator<UIMessageChunk> {
   const { answered, complaint, continued, laterAnswers = [answered] } = message;
   const writer = new MessageWriter(message, reader);
-  // Some pages send an approval until its call has a result, whatever step it is in.
+  // Some chat UIs keep resending an approval until its call has a result, whichever step it is in.
   const isRepeating = continued?.parts.at(-1)?.type === "step-start";
   let earlier: PagePart[] | undefined = answered === undefined ? undefined : [];
   if (earlier === undefined) yield* writer.begin([]);
@@ -62,7 +64,8 @@ export async function* streamMessageChunks(
         earlier.push(part);
         continue;
       }
-      // An error keeps the page from sending the same answer again and again.
+      // The stream has reached its end without that answer. An error keeps `useChat` from sending
+      // the same answer again and again.
       if (isLast && complaint === undefined)
         return yield { type: "error", errorText: "This question is over." };
       yield* writer.begin(earlier);
@@ -84,7 +87,7 @@ class MessageWriter {
   private readonly reader: PageReader;
   private readonly layout: StepLayout;
   private readonly chunks: UiChunks;
-  /** The calls that the page has, by their ids and by those of their approvals. */
+  /** The calls that the UI already has, by call id and by approval id. */
   private readonly shown = new Map<string | undefined, SentMessage["parts"][number]>();
   private readonly providerCalls = new Set<string>();
   private readonly sharedIds = new Map<string, string>();
@@ -109,7 +112,10 @@ class MessageWriter {
     return this.layout.isAsking;
   }
 
-  /** Follows P1 and P2. @param earlier the parts before the answer */
+  /**
+   * Starts the message, by rules P1 and P2 above.
+   * @param earlier the task's parts before the answer
+   */
   *begin(earlier: readonly PagePart[]): Generator<UIMessageChunk> {
     const { continued, complaint, answered, mark } = this.message;
     for (const part of earlier) this.noteId(part);
@@ -130,13 +136,13 @@ class MessageWriter {
 
   *write(part: PagePart): Generator<UIMessageChunk> {
     this.noteId(part);
-    // The calls of a further message have other ids.
+    // Skips the streamed input of calls in a further message, where the calls have other ids.
     if (part.type === "data" && part.name === INPUT_DATA && this.message.mark !== "") return;
     if (part.type === "call" && part.needsApproval !== true && this.isShown(part)) return;
     yield* this.translate(this.layout.next(part));
   }
 
-  /** Goes through what the page has, and sends only the ends that it lacks. */
+  /** Replays the parts that the UI already has, and sends only decisions and missing results. */
   private *catchUp(parts: readonly PagePart[]): Generator<UIMessageChunk> {
     const laidOut = [
       ...parts.flatMap((part) => [...this.layout.next(part)]),
@@ -162,7 +168,8 @@ class MessageWriter {
         const isKnown =
           chunk.type === "tool-approval-response" &&
           this.shown.get(chunk.approvalId)?.approval?.approved === chunk.approved;
-        // A route masks errors, and must leave alone those that its page has written.
+        // A route masks error messages. An error that its own UI has reported must not be masked,
+        // so it is not sent back.
         const isOwnError =
           chunk.type === "tool-output-error" &&
           this.reader.route !== undefined &&
@@ -192,7 +199,7 @@ class MessageWriter {
   }
 }
 
-/** Of the agent's last step in these parts. */
+/** Returns the text of the agent's last step in these parts. */
 function readStepText(parts: readonly PagePart[]): string {
   let text = "";
   for (const part of parts) {

@@ -1,20 +1,22 @@
 /**
- * Decides where the steps of a page's message begin, and when it gets a call or a question. Pure.
- * `useChat` sends by itself once each call of the last step has an answer or a result, and no chunk
- * can move a call to another step.
+ * Decides where the steps of an assistant message begin in the chat UI, and when the UI gets each
+ * call and question. The code is pure.
+ *
+ * The layout matters because `useChat` sends a request automatically once every call in the last
+ * step has an answer or a result, and no chunk can move a call to another step.
  *
  * - L1: When a stream ends, the open calls of its last step are exactly those that this user can
- *   answer. So questions are held back until the task waits, and follow all other open calls.
- * - L2: That step lasts until all its questions are over. Other open calls stay out of it.
- * - L3: A stream without a question never ends in a step that has an answer or a result. The page
- *   would send it again and again.
+ *   answer. So questions are held back until the task waits, and come after all other open calls.
+ * - L2: That step lasts until all its questions are closed. Other open calls stay out of it.
+ * - L3: A stream without a question never ends in a step that has an answer or a result, because
+ *   `useChat` would send that step again and again.
  */
 
 import type { AnyPart, QuestionPart } from "@triad/protocol";
 import type { PageCall, PagePart } from "../../parts/page-parts.ts";
 import { INPUT_DATA, USAGE_DATA } from "../../parts/page-parts.ts";
 
-/** `isLast`: nothing follows in this step. */
+/** `nextStep` begins a step. `isLast` means that the stream ends with this empty step. */
 export type LaidOutPart = PagePart | { readonly type: "nextStep"; readonly isLast: boolean };
 
 type Held = PageCall | (QuestionPart & Pick<PageCall, "place">);
@@ -22,13 +24,18 @@ type Held = PageCall | (QuestionPart & Pick<PageCall, "place">);
 export class StepLayout {
   private readonly mayAnswer: (question: QuestionPart) => boolean;
   private held: readonly Held[] = [];
-  /** What is open in the current step: the user's questions, and all else. */
+  /**
+   * The open ids in the current step: this user's questions (`asked`), and all others (`running`).
+   */
   private readonly asked = new Set<string>();
   private readonly running = new Set<string>();
-  /** What begins the next step. The calls of one round stay together. */
+  /**
+   * Which part will begin the next step: any part, or only model output such as text (`words`). The
+   * latter keeps the calls of one round in one step.
+   */
   private endsBefore: "words" | "anything" | undefined;
   private isEmpty = true;
-  /** It waits for the end of its round, because that round's step may not have begun yet. */
+  /** Usage parts are held until their round ends, because its step may not have begun yet. */
   private readonly usage: PagePart[] = [];
 
   constructor(mayAnswer: (question: QuestionPart) => boolean) {
@@ -44,14 +51,15 @@ export class StepLayout {
     switch (part.type) {
       case "call":
       case "question":
-        // The question of an undo is a part of its own step, and of the last one.
+        // Skips duplicates. A question about an undo appears twice: in its own step and in the last
+        // one.
         if (this.asked.has(part.id) || this.held.some(({ id }) => id === part.id)) return;
         this.held = [...this.held, part];
-        // Its approval is the next part.
+        // Keeps holding the call, because its approval request is the next part.
         if (part.type === "call" && part.needsApproval === true) return;
         return yield* this.showOthers();
       case "progress":
-        // Follows L2: a preliminary result counts as open.
+        // Rule L2: a call with a preliminary result counts as open.
         if (this.asked.size === 0) yield part;
         return;
       case "result":
@@ -89,7 +97,7 @@ export class StepLayout {
     }
   }
 
-  /** Follows L1. */
+  /** Sends the questions that were held back, after all other open calls (rule L1). */
   *showQuestions(): Generator<LaidOutPart> {
     yield* this.showOthers();
     const own = this.listOwn();
@@ -101,7 +109,10 @@ export class StepLayout {
     yield* this.usage.splice(0);
   }
 
-  /** A later reader gets the same steps as one that has seen the task wait. */
+  /**
+   * Shows a held question before its answer, so that a later reader gets the same steps as one who
+   * saw the task wait.
+   */
   private *takeAnswer(answer: Extract<AnyPart, { type: "answer" }>): Generator<LaidOutPart> {
     if (this.held.some(({ id }) => id === answer.id)) yield* this.showQuestions();
     this.held = this.held.filter(({ id }) => id !== answer.id);
@@ -127,7 +138,7 @@ export class StepLayout {
     const others = this.held.filter((part) => !own.has(part));
     yield* this.show(others);
     for (const { id } of others) this.running.add(id);
-    // Follows L3: the page takes a rule's approval for an answer of its own.
+    // Rule L3: `useChat` treats an automatic approval as if the user had given it.
     if (others.some((part) => part.type === "call" && part.verdict?.type === "approved"))
       this.endsBefore ??= "words";
   }

@@ -1,12 +1,14 @@
 /**
- * Translates the parts of a task to the stream that `useChat` of the AI SDK reads.
+ * Translates the parts of a task to the chunks that `useChat` of the AI SDK reads. Three behaviours
+ * of `useChat` shape the code:
  *
- * U1: `reset-step` removes everything since the last `start-step`. So all but the text is written
- * again after it.
- * U2: A page runs and answers only the calls that lack `providerExecuted`. So `chatHandler` marks
- * the tools of agents. A route saves its messages for the plain SDK, and gets no such mark.
- * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer,
- * or that Triad has refused, comes in other chunks, which make the same part.
+ * - U1: `reset-step` removes everything since the last `start-step`. So all chunks except the
+ *   discarded text are written again after it.
+ * - U2: The browser runs and answers only the calls that lack `providerExecuted`. So for
+ *   `chatHandler`, the calls of agents' tools get that flag. A route of `client.streamChat` saves
+ *   its messages for use with the plain SDK, so its calls don't get the flag.
+ * - U3: The browser runs its tool whenever it gets `tool-input-available`. So a call that is
+ *   already answered, or that Triad has rejected, is sent in other chunks that build the same part.
  */
 
 import {
@@ -26,13 +28,15 @@ import type { LaidOutPart } from "./step-layout.ts";
 const ASK = "ask";
 
 interface ChunkOptions {
-  /** A page that comes back gets the answer again with the same id. */
+  /** A browser that reconnects gets the answer again under the same id. */
   readonly messageId: string | undefined;
-  /** Follows U2. */
+  /** Whether the calls of agents' tools get `providerExecuted` (rule U2). */
   readonly marksCalls: boolean;
   /** Whether a reader gets the decision on an approval. `ai` 6 does not know that chunk. */
   readonly sendsDecisions: boolean;
-  /** The client of a route takes `thrown` out of the chunk again. */
+  /**
+   * Whether an error chunk gets the field `thrown`, which `client.streamChat` reads and removes.
+   */
   readonly describesErrors?: boolean;
 }
 
@@ -47,15 +51,15 @@ export class UiChunks {
   private before = "";
   private now = "";
   /**
-   * The id of the thought that is being written, the thoughts of the agent's step, and the other
-   * chunks that a `reset-step` would remove.
+   * The id of the open reasoning part, the reasoning text of the agent's step, and the other chunks
+   * that a `reset-step` would remove.
    */
   private thought: string | undefined;
   private thoughts = "";
   private kept: UIMessageChunk[] = [];
-  /** Those that lack an answer, by their ids. */
+  /** The unanswered questions, by id. */
   private readonly questions = new Map<string, QuestionPart>();
-  /** By call: why `toolApproval` asks a person. */
+  /** For each call id, the reason that `toolApproval` gave for asking a person. */
   private readonly reasons = new Map<string | undefined, string | undefined>();
 
   constructor(options: ChunkOptions) {
@@ -65,7 +69,7 @@ export class UiChunks {
     this.mark = marksCalls ? { providerExecuted: true } : {};
   }
 
-  /** The step's text so far is in an earlier message. */
+  /** Notes the step's text so far without sending it, because an earlier message shows it. */
   skipText(text: string): void {
     this.before = text;
   }
@@ -87,7 +91,7 @@ export class UiChunks {
       case "source":
         return yield* this.add(toSourceChunk(part));
       case "data": {
-        // A tool has given it to `turn.writer`.
+        // This is a raw chunk that a tool has passed to `turn.writer`.
         if (part.name === "triad-chunk") return yield* this.add(part.data as UIMessageChunk);
         const chunk = {
           type: `data-${part.name}`,
@@ -204,7 +208,8 @@ export class UiChunks {
             output: part.answer ?? null,
           } as const)
         : toPageResultChunk(part);
-    // Follows U2: the page overlooks a marked approval, and would send this answer for ever.
+    // Rule U2: `useChat` overlooks an open approval whose call has `providerExecuted`, and would
+    // keep resending this answer. So the answer gets the flag too while an approval is open.
     const isBesideApproval = [...this.questions.values()].some(({ call }) => call !== undefined);
     yield* this.add({ ...chunk, ...(isBesideApproval && this.mark) });
   }
@@ -215,7 +220,7 @@ export class UiChunks {
     yield chunk;
   }
 
-  /** Follows U1. */
+  /** Replaces the text of the current step, and writes its other chunks again (rule U1). */
   private *reset(text: string): Generator<UIMessageChunk> {
     this.text = undefined;
     this.thought = undefined;
@@ -253,7 +258,7 @@ export class UiChunks {
     yield { type: "text-delta", id: this.text, delta: text };
   }
 
-  /** Ends a thought too. */
+  /** Ends the open text part or reasoning part. */
   *endText(): Generator<UIMessageChunk> {
     if (this.thought !== undefined) yield { type: "reasoning-end", id: this.thought };
     this.thought = undefined;
@@ -296,7 +301,9 @@ export class UiChunks {
   }
 }
 
-/** Follows U3. */
+/**
+ * With `mustNotRun`, uses chunks that show the call but don't make the browser run it (rule U3).
+ */
 function toCallChunks(
   about: { readonly toolCallId: string; readonly toolName: string },
   input: unknown,

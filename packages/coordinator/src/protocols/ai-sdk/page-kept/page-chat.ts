@@ -1,12 +1,13 @@
 /**
- * Finds the tasks of a page's chat by its id. Many users may have the same id, and a list of the
- * log keeps only its newest tasks.
+ * Finds the tasks of a chat whose history the browser keeps, by the chat's id. The state stores
+ * lists of tasks under digests. Many users may have the same chat id, and a list keeps only its
+ * newest tasks, so each chat has several lists:
  *
- * - P1: Each user has a list of their own. So what others send never pushes a task out of it.
+ * - P1: Each user has their own list, so other users' messages never push a task out of it.
  * - P2: A request that names no user may reach the tasks of all users. It reads a second list,
- *   which they share.
- * - P3: Until feature level 3, that was the only list. It takes no tasks from level 4 on, so it
- *   keeps those that it has.
+ *   which all users share.
+ * - P3: Up to feature level 3, there was only a shared list, under another digest. From level 4 on,
+ *   nothing is added to that old list, so its tasks are never pushed out.
  */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../../api/access/guard.ts";
@@ -29,13 +30,14 @@ export class PageChat {
     this.id = id;
   }
 
-  /** The digests that must lead to a new task of this user. */
+  /** The digests of the lists to which a new task of this user must be added. */
   digestsFor(user: string | undefined): readonly string[] {
     return [this.own(user), this.shared()];
   }
 
   /**
-   * The oldest first. A user gets tasks without a user only as long as they have none of their own.
+   * The chat's tasks, the oldest first. A user gets the tasks that have no user only while they
+   * have none of their own.
    */
   tasks(user: string | undefined): readonly TaskRecord[] {
     const { who, space } = this.caller;
@@ -52,7 +54,9 @@ export class PageChat {
       : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
   }
 
-  /** Leads to the task of a user's message. Its note has the message's digest. */
+  /**
+   * The digest under which a user's message is recorded, with its task and a hash of its content.
+   */
   digestOfMessage(user: string | undefined, message: string): string {
     return this.digest([this.own(user), message.toWellFormed()]);
   }
@@ -75,8 +79,9 @@ export class PageChat {
 }
 
 /**
- * The second list decides the order. But a coordinator of feature level 3 may have added the latest
- * task, to the first one alone.
+ * Merges two lists in the order of the second. Tasks that only the first list has go to the front,
+ * unless they are newer than all tasks of the second: a coordinator of feature level 3 may have
+ * added the latest task to the first list alone.
  */
 function mergeTaskLists(
   first: readonly TaskRecord[],

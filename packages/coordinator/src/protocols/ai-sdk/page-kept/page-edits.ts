@@ -1,4 +1,8 @@
-/** Finds the edits in a chat that the page keeps, and the tasks that they replace. */
+/**
+ * Detects edited messages in a chat whose history the browser keeps, and finds the tasks that an
+ * edit replaces. A hash of each message is recorded, so that the next request can be compared with
+ * it.
+ */
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 import { parseAnswerId } from "../chunks/page-ids.ts";
@@ -7,7 +11,9 @@ import { chooseOtherVersions } from "../stored/other-versions.ts";
 import type { SentMessage, UiRequest } from "../ui-messages.ts";
 import type { PageChat } from "./page-chat.ts";
 
-/** So many of the user's newest messages are compared. A task has room for a note of each. */
+/**
+ * How many of the user's newest messages are compared. A task has room to record a hash of each.
+ */
 const COMPARED_MAX = 16;
 
 export class PageEdits {
@@ -23,7 +29,7 @@ export class PageEdits {
     this.asked = asked;
     this.toKey = ({ id }) => chat.digestOfMessage(user, id);
     const own = asked.messages.filter(({ role }) => role === "user").slice(-COMPARED_MAX);
-    // Some programs give all their messages one id.
+    // Some clients give all their messages the same id. Edits can't be detected then.
     const hasIds = new Set(own.map(({ id }) => id)).size === own.length;
     this.edited = new Map(
       (hasIds ? own : []).flatMap((message) => {
@@ -36,8 +42,10 @@ export class PageEdits {
   }
 
   /**
-   * An edit begins a conversation that has only the page's texts, so it is told of all calls.
-   * @param tasks those of the user in this chat, the oldest first
+   * Returns the tasks that an edit cancels or reports, or undefined if there is no edit. An edit
+   * begins a conversation that has only the browser's texts, so the calls of all earlier tasks are
+   * reported to it.
+   * @param tasks the user's tasks in this chat, the oldest first
    */
   async findOtherVersions(tasks: readonly TaskRecord[]): ReturnType<typeof chooseOtherVersions> {
     const from = this.findFirstReplaced(tasks);
@@ -48,7 +56,7 @@ export class PageEdits {
     });
   }
 
-  /** Remembers the new and the edited messages, as they have arrived for this task. */
+  /** Records a hash of the new message and of each edited one, together with this task. */
   async note(task: string): Promise<void> {
     const messages = new Set([...this.edited.keys(), ...this.asked.messages.slice(-1)]);
     await Promise.all(
@@ -68,7 +76,8 @@ export class PageEdits {
     const { again, messageId, message, messages } = this.asked;
     const [first] = this.edited.values();
     if (first !== undefined) return tasks.findIndex(({ id }) => id === first);
-    // The page may also say so itself. Messages from before 0.7.0 have no digest.
+    // The browser may also declare an edit with `messageId`. That is needed for messages from
+    // before 0.7.0, which have no recorded hash.
     if (again || messageId !== message) return undefined;
     const kept = new Set(messages.map(({ id }) => parseAnswerId(id)));
     return tasks.findLastIndex(({ id }) => kept.has(id)) + 1;

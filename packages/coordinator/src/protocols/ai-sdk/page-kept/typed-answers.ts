@@ -1,6 +1,7 @@
 /**
- * When a person types the answer to a question, the page begins a further message of the agent. In a
- * chat that the page keeps, this notes that message, so that a reload resumes it and no earlier one.
+ * When a user types the answer to a question, the chat UI begins another assistant message for the
+ * same task. For a chat whose history the browser keeps, this file records which assistant message
+ * is the latest, so that a reload resumes that one and not an earlier one.
  */
 import { encodeCanonical } from "@triad/protocol";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -10,7 +11,7 @@ import type { ChatTask } from "../../chats/chats.ts";
 import { createMark } from "../chunks/page-ids.ts";
 import type { PageMessage } from "../chunks/page-message.ts";
 
-/** With these, a note stays within its limit, even if JSON escapes every character. */
+/** These two limits keep the record within its size limit, even if JSON escapes every character. */
 const COMPLAINT_LENGTH_MAX = 800;
 const OPEN_QUESTIONS_MAX = 16;
 
@@ -21,8 +22,9 @@ const hashLatestMessage = ({ sha256 }: AdapterPorts, task: string): string =>
   sha256(encodeCanonical(["useChat latest", task]));
 
 /**
- * Returns the mark of the message that answers this request.
- * @param place tells apart several answers to one question that don't fit
+ * Records the assistant message that answers this request, and returns its mark (page-ids.ts).
+ * @param place the typed message's position in the chat, which tells apart several rejected answers
+ * to one question
  */
 export async function noteTypedAnswer(
   ports: AdapterPorts,

@@ -1,4 +1,7 @@
-/** The events of a chat's conversation, sorted by what they stand for. */
+/**
+ * Reads the events of a chat's conversation, and groups them so that they can be compared with the
+ * messages that a route has passed: by task, by import key, summaries, and Triad's own notes.
+ */
 import { CLUSTER_VOICE, type ConversationMessage, decodeEvent, REFUSED } from "@triad/protocol";
 import { HiddenEvents, readMarker } from "@triad/protocol/internal";
 import { Pace } from "../../../api/views/pace.ts";
@@ -7,18 +10,21 @@ import type { EventRecord } from "../../../rules/state/records/event-record.ts";
 import type { AdapterPorts } from "../../adapter-ports.ts";
 
 export interface TaskEvents {
-  /** The user's message, and what the guardrails of an agent have made of it. */
+  /** The user's message, and the events in which a guardrail has rewritten or rejected it. */
   readonly message: EventRecord[];
   readonly answer: EventRecord[];
 }
 
-/** All lists begin with the oldest. Only `shown` has copies. */
+/**
+ * All lists have the oldest event first. Events that are copies (`copyOf`) are left out of `notes`,
+ * `byTask` and `byKey`.
+ */
 export class ChatEvents {
   readonly all: readonly EventRecord[];
   /** What a model would read now, without the summaries. */
   readonly shown: readonly EventRecord[];
   readonly summaries: readonly EventRecord[];
-  /** What Triad has said about the states of calls. */
+  /** The notes in which Triad tells the model about the states of calls. */
   readonly notes: EventRecord[] = [];
   readonly byTask: Map<string, TaskEvents> = new Map();
   readonly byKey: Map<string, EventRecord> = new Map();
@@ -54,7 +60,9 @@ export class ChatEvents {
         this.add(event);
   }
 
-  /** The same for an event and its copies, and for equal imports. */
+  /**
+   * Returns an id that is the same for an event and its copies, and for imports of equal content.
+   */
   identify({ seq, copyOf = seq }: EventRecord): string | number {
     return this.all[copyOf - 1]?.importKey ?? copyOf;
   }
@@ -64,7 +72,8 @@ export class ChatEvents {
     if (importKey !== undefined) this.byKey.set(importKey, event);
     else if (by === CLUSTER_VOICE && !messages.startsWith('[{"role":"assistant"'))
       this.notes.push(event);
-    // What an older team has imported has no key, so it is imported once more.
+    // Skips the history that was imported under older `defaults`. It has no import key, so it is
+    // imported once more.
     else if (type !== "observed" || step > 0) {
       const own = this.byTask.get(task) ?? { message: [], answer: [] };
       const isVerdict =

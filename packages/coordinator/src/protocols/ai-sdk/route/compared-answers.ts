@@ -1,7 +1,7 @@
 /**
- * Remembers which answers a route has passed unchanged. Each message brings all earlier answers of
- * its chat again, and a comparison must build the answer from its records. An entry has no text of
- * the chat, and goes when its task changes or is removed.
+ * Caches which answers a route has passed back unchanged. Every request contains all earlier
+ * answers of its chat, and comparing one means rebuilding it from its records, which is expensive.
+ * A cache entry holds no text of the chat, and is dropped when its task changes or is removed.
  */
 
 import { hash } from "node:crypto";
@@ -12,7 +12,7 @@ import type { AdapterPorts } from "../../adapter-ports.ts";
 
 export interface UnchangedAnswer {
   readonly calls: readonly string[];
-  /** The places of those among its events that the page has not shown. */
+  /** The positions, among the answer's events, of those that the chat UI has not shown. */
   readonly unsaid: readonly number[];
 }
 
@@ -33,7 +33,7 @@ function getCompared(ports: Ports): Compared {
   const compared: Compared = new ExpiringMap(BYTES_MAX);
   byCoordinator.set(ports, compared);
   ports.onApplied(({ writes, events, restored }) => {
-    // The team decides what a page is shown.
+    // The team's settings decide what the chat UI is shown, so a new team invalidates the cache.
     if (restored === true || events.some(({ kind }) => kind === "team")) {
       compared.clear();
     }
@@ -45,7 +45,8 @@ function getCompared(ports: Ports): Compared {
 }
 
 /**
- * @param sent all that the comparison depends on, beside the task
+ * Runs the comparison, or returns its cached result.
+ * @param sent everything except the task that the comparison depends on
  * @param compare returns undefined if the answer was changed
  */
 export async function compareOnce(

@@ -1,4 +1,7 @@
-/** A click or a page's result continues its task, so the facts that come with it are not set. */
+/**
+ * A request with an approval or a browser tool's result continues an existing task, so the facts
+ * that come with it are not set. This file warns the route if any of those facts has changed.
+ */
 import type { FactsDelta } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
 import { readFacts } from "../../../rules/state/conversations/facts.ts";

@@ -1,7 +1,8 @@
 /**
- * Finds the tasks of the user's messages that a route has passed, and the task that a new one
- * follows. Only a changed or repeated last message is an edit. Any other goes on in the chat's
- * conversation, with its facts, whatever the route has done to the history.
+ * Matches the user messages that a route has passed to the tasks that they have opened, and finds
+ * the task that a new one follows. Only a changed or repeated last message starts another branch.
+ * Any other message continues the chat's conversation and keeps its facts, however the route has
+ * changed the history.
  */
 
 import { Pace } from "../../../api/views/pace.ts";
@@ -16,22 +17,25 @@ import type { SentMessage } from "../ui-messages.ts";
 export interface KnownMessage {
   readonly task: TaskRecord;
   readonly isSame: boolean;
-  /** It was typed as the answer to a question of the task. */
+  /** Whether the message was typed as the answer to a question of the task. */
   readonly isReply: boolean;
 }
 
 export interface RoutePlace {
-  /** By the place of the message. */
+  /** For each of the route's messages, by position: its task, if it has one. */
   readonly known: readonly (KnownMessage | undefined)[];
-  /** The task that the last message has opened before. */
+  /** The task that the last message has already opened in an earlier request. */
   readonly repeated: TaskRecord | undefined;
   readonly after: TaskRecord | undefined;
   readonly isEdit: boolean;
-  /** The last message follows the exchange of `after`. Only then can it answer or steer that task. */
+  /**
+   * Whether the last message directly follows the message and answer of the task `after`. Only then
+   * can it answer or steer that task.
+   */
   readonly isNext: boolean;
 }
 
-/** @param messages end with one of the user */
+/** @param messages the route's messages, of which the last is the user's */
 export async function findRoutePlace(
   { state }: AdapterPorts,
   chat: StoredChat,
@@ -64,20 +68,22 @@ export async function findRoutePlace(
     const repeated = last.isSame ? last.task : undefined;
     return { known, repeated, after: chat.parentOf(last.task), isEdit, isNext: false };
   }
-  // The page may have gone back to another version of the chat.
+  // The user may have gone back to another version of the chat.
   const newest = known.findLast((one) => one !== undefined)?.task;
   const after = newest === undefined || shownBranch.has(newest.id) ? chat.head() : newest;
   const previous = messages.slice(0, -1).findLastIndex(({ role }) => role === "user");
   const isNext = previous === -1 ? messages.length > 1 : known[previous]?.task.id === after?.id;
-  // Only ids decide what a message may answer or cancel. Equal texts decide only what is read.
+  // Only matching ids decide what a message may answer or cancel. Matching texts only decide what
+  // the model reads.
   const shown = [...shownBranch.values()].filter((task) => chat.shows(task));
   const read = newest === undefined ? await matchByContent(state, shown, messages) : known;
   return { known: read, repeated: undefined, after, isEdit, isNext };
 }
 
 /**
- * For a route that gives all messages new ids with each request. Without their tasks, the model would
- * read each call twice: in its message, and in the note of calls that were left out.
+ * Matches messages to tasks by their content, for a route that gives all messages new ids in each
+ * request. Without this match, the model would read each call twice: in its message, and in the
+ * note about calls that were left out.
  * @param tasks the newest first
  */
 async function matchByContent(

@@ -1,4 +1,9 @@
-/** A piece is one text or call of a route's history that no task has recorded in this form. */
+/**
+ * Imports the pieces of a route's history into the conversation. A piece is one text or tool call
+ * that no task has recorded in this form, such as a message that the route has added or rewritten.
+ * A piece is identified by its content, so it is imported only once, although the route sends it
+ * with every request.
+ */
 import { hash } from "node:crypto";
 import { CLUSTER_VOICE, type ImportedMessage, limits } from "@triad/protocol";
 import { CURRENT_SIZE_LIMITS } from "@triad/protocol/internal";
@@ -25,7 +30,7 @@ export function createPiece(
   parts: readonly Part[],
   { needsCheck = false, files = [] }: Partial<Piece> = {},
 ): Piece {
-  // The address of a file may be signed anew for each request.
+  // A file's URL may be signed again for each request, so its query is left out of the key.
   const content = parts.map((part) =>
     isCall(part) ? part : [part.text, part.filename, String(part.url).split("?")[0]],
   );
@@ -33,14 +38,14 @@ export function createPiece(
 }
 
 const LEFT_OUT = "Earlier messages are left out, because the chat is too long.";
-/** The key of the note that stands for this piece and the new ones before it. */
+/** The key of the note (`LEFT_OUT`) that replaces this piece and the new pieces before it. */
 const getCutKey = ({ key, message }: Piece): string => digest(["cut", key, message.id]);
 
 interface Importing {
   /** The pieces that the conversation has, by their keys. */
   readonly stored: ReadonlyMap<string, EventRecord>;
   readonly hasGuardrails: boolean;
-  /** Only the history of a chat's first task is shown when the chat is opened. */
+  /** Whether an opened chat shows these pieces. It shows only the history of its first task. */
   readonly isShown: boolean;
   readonly warnings: string[];
 }
@@ -107,7 +112,10 @@ export function importPieces(
   });
 }
 
-/** Also leaves out what an earlier request has left out: a cut beginning, and refused exchanges. */
+/**
+ * Replaces each piece that is already stored by its event. Also drops what an earlier request has
+ * dropped: the beginning of a history that was too long, and exchanges that a guardrail rejected.
+ */
 function findStoredPieces(
   wanted: readonly Wanted[],
   { stored, warnings }: Importing,
@@ -148,7 +156,10 @@ function describeLosses(
   ];
 }
 
-/** No guardrail reads an imported call. So it has what a user typed only in a team without any. */
+/**
+ * Turns a denied call into its final form. No guardrail checks an imported call, so the reason that
+ * a user typed is included only if the team has no guardrails.
+ */
 export function explainDenial(part: Part, hasGuardrails: boolean): Part {
   const { approval } = part;
   if (approval?.approved !== false) return part;

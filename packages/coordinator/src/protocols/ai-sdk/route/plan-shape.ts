@@ -1,7 +1,8 @@
 /**
- * Plans how a conversation becomes the history that a route has passed (shaped-history.ts carries
- * it out). Events stay in place as long as their order fits. So a chat that only grows keeps its
- * summary and the provider's cache.
+ * Plans how to reshape a conversation so that the model reads the history that a route has passed:
+ * which events to hide, and which to append or import. shaped-history.ts carries the plan out.
+ * Events stay in place as long as their order matches, so a chat that only grows keeps its summary
+ * and the provider's prompt cache.
  */
 import { findParts, type ImportedMessage, limits, TriadError } from "@triad/protocol";
 import type { EventRange, HistoryShape } from "@triad/protocol/internal";
@@ -20,7 +21,7 @@ import { WantedHistory } from "./wanted-history.ts";
 export interface ShapePlan {
   readonly shape: HistoryShape;
   readonly imported: readonly ImportedMessage[];
-  /** What the model does not get as the route has passed it. */
+  /** Describes whatever the model does not get in the form in which the route has passed it. */
   readonly warnings: readonly string[];
 }
 
@@ -78,7 +79,7 @@ export async function planShape(
   };
 }
 
-/** Returns the numbers of the events that stay in place, and what must follow them. */
+/** Returns the `seq` of each event that stays in place, and the items to append after them. */
 function alignItems(
   items: readonly Item[],
   events: ChatEvents,
@@ -98,14 +99,16 @@ function alignItems(
   }
   const rest = items.slice(kept.size);
 
-  // A note corrects the calls before it, or tells the message after it what an edit has replaced.
+  // Keeps Triad's notes from just before the first wanted event on. A note either corrects the
+  // calls before it, or tells the model what the edited message after it has replaced.
   const first = items.reduce(
     (least, item) => Math.min(least, "seq" in item ? item.seq : least),
     Number.POSITIVE_INFINITY,
   );
   const notes = events.notes.filter(({ seq }) => seq >= first - 1);
 
-  // A note may also correct an older one. So if that moves to the end, all newer ones follow it.
+  // A note may also correct an older note. So if one note moves to the end, all newer notes move
+  // too.
   let notesKept = 0;
   for (const { seq, copyOf = seq } of shown) {
     const mayStay = rest.length === 0 || seq < lastKept;
@@ -117,7 +120,10 @@ function alignItems(
   return { kept, rest: [...rest, ...notes.slice(notesKept)] };
 }
 
-/** A summary stays if all that it covers does. It also holds the message of its task. */
+/**
+ * Keeps a summary if all events that it covers stay. A summary also contains its task's message, so
+ * that message must stay too.
+ */
 async function keepSummaries(
   ports: AdapterPorts,
   events: ChatEvents,
@@ -136,7 +142,10 @@ async function keepSummaries(
   }
 }
 
-/** Each range reaches from one event that stays to the next, so that there are few. */
+/**
+ * Returns the ranges of events to hide. Each range spans the whole gap between two events that
+ * stay, so that there are few ranges.
+ */
 function listHiddenRanges(
   { shown, summaries, all }: ChatEvents,
   kept: ReadonlySet<number>,

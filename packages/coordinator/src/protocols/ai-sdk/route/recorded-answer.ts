@@ -1,4 +1,7 @@
-/** Compares an answer that a route has passed with what Triad has sent for its task. */
+/**
+ * Compares an assistant message that a route has passed back with the answer that Triad streamed
+ * for its task, to find out whether the route or the browser has changed it.
+ */
 import type { Json } from "@triad/protocol";
 import { isSameJson } from "@triad/protocol/internal";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -13,11 +16,11 @@ import type { SentMessage } from "../ui-messages.ts";
 export type Part = SentMessage["parts"][number];
 
 export interface RecordedAnswer {
-  /** Without white space. */
+  /** The answer's text, without white space. */
   readonly text: string;
-  /** Those that the page has got, also without white space. */
+  /** The reasoning texts that the chat UI has received, also without white space. */
   readonly thoughts: readonly string[];
-  /** By their ids in the page, with their true errors. */
+  /** The tool calls, by their ids in the chat UI, with their unmasked errors. */
   readonly calls: ReadonlyMap<string, Part>;
 }
 
@@ -36,7 +39,7 @@ export const readText = (parts: readonly Part[]): string =>
 export const readThoughts = (parts: readonly Part[]): string =>
   condense(parts.map(({ type, text = "" }) => (type === "reasoning" ? text : "")).join(""));
 
-/** A page also has the thoughts of a broken stream. */
+/** The UI may have more reasoning than was recorded, because it keeps that of a broken stream. */
 export function hasAllThoughts(parts: readonly Part[], thoughts: readonly string[]): boolean {
   const sent = readThoughts(parts);
   return thoughts.every((thought) => sent.includes(thought));
@@ -70,12 +73,18 @@ export async function readRecordedAnswer(
   return { text: condense(text), thoughts, calls };
 }
 
-/** The model's stream has ended within its input, so Triad has no record of it. */
+/**
+ * Whether the call was never made, because the model's stream ended in the middle of its input.
+ * Triad has no record of such a call.
+ */
 export const isUnmade = ({ state, input }: Part): boolean =>
   state === "input-streaming" ||
   (state === "output-error" && Object.keys(input ?? {}).length === 0);
 
-/** A page may lack the end of a call, and it has the route's words for an error. */
+/**
+ * The UI may lack a call's result, and it has the route's masked message for an error. Neither
+ * counts as a change.
+ */
 export function isSameCall(sent: Part, recorded: Part | undefined): boolean {
   if (recorded === undefined) return false;
   if (!hasEnded(sent) || !hasEnded(recorded)) return true;
@@ -85,7 +94,10 @@ export function isSameCall(sent: Part, recorded: Part | undefined): boolean {
   return recorded.state === sent.state && isSame("input") && isSame("output");
 }
 
-/** An answer that was saved before its task ended is unchanged if it is a beginning. */
+/**
+ * An answer that was saved before its task ended counts as unchanged if it is a prefix of the
+ * recorded answer.
+ */
 export function isSameAnswer(
   parts: readonly Part[],
   { text, thoughts, calls }: RecordedAnswer,
@@ -97,11 +109,11 @@ export function isSameAnswer(
   if (!sent.every((call) => isSameCall(call, calls.get(getCallId(call))))) return false;
   const said = readText(parts);
   const isAtWork = status === "running" || status === "queued";
-  // The user writes again before the route has saved the answer.
+  // The user has written again before the route saved the answer.
   if (isAtWork && parts.length === 0) return true;
   const ids = new Set(sent.map(getCallId));
   const recorded = [...calls.keys()];
-  // A page with an open call can't have those that came later.
+  // If the saved answer has an open call, it can't have the calls that came later.
   const isEarly = !sent.every(hasEnded);
   const known = isEarly ? recorded.slice(0, ids.size) : recorded;
   if (!known.every((id) => ids.has(id))) return false;
@@ -112,7 +124,11 @@ export function isSameAnswer(
   return said === text || (status !== "completed" && parts.length > 0 && text.startsWith(said));
 }
 
-/** After a click, the task goes on with its own rounds, whatever the route has made of them. */
+/**
+ * After an approval or a browser tool's result, the task continues with its own recorded rounds.
+ * Returns a warning for each call that the route has changed, because the model won't see the
+ * change.
+ */
 export async function warnOfChangedCalls(
   ports: AdapterPorts,
   task: string,

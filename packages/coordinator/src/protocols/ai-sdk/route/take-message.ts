@@ -15,7 +15,8 @@ export async function takeWithRouteHistory(message: RouteMessage): Promise<Route
   const earlierResult = await message.findEarlierResult(match);
   if (earlierResult !== undefined) return earlierResult;
 
-  // An edit cancels the task that it replaces anyway. A task that has used tools is shown again.
+  // An edit cancels the task that it replaces anyway. A repeated message whose task has used tools
+  // gets that task's answer again. In both cases, waiting tasks are left alone here.
   const mayDropWaits = !match.isEdit && !message.repeatsHeadWithWork(match);
   if (mayDropWaits && (await message.endDroppedWaits())) return "startOver";
 

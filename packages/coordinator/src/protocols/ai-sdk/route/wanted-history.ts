@@ -1,11 +1,16 @@
 /**
- * Finds what a model is to read for the messages that a route has passed. They come from a page in
- * the end, so Triad's record decides about calls.
+ * Works out what the model should read for the messages that a route has passed: a list of recorded
+ * events and of pieces to import (pieces.ts). The messages originally come from a browser and can't
+ * be fully trusted, so Triad's record has the last word on tool calls.
  *
- * - H1: An unchanged message or answer stands for its events, with signed thoughts and true errors.
- * - H2: Of a changed answer, the unchanged rounds stay. Other texts and calls are imported one by one.
- * - H3: A recorded call can be dropped, but not changed. An answer of Triad gets no further calls.
- * - H4: A text that Triad has not recorded passes the guardrails. A refused message stays out.
+ * - H1: An unchanged message or answer is replaced by its recorded events, which have the signed
+ *   reasoning and the unmasked errors.
+ * - H2: In a changed answer, the unchanged rounds stay. Other texts and calls are imported one by
+ *   one.
+ * - H3: A recorded call can be dropped, but not changed. No call can be added to an answer that
+ *   Triad has given.
+ * - H4: A text that Triad has not recorded is checked by the guardrails. A message that they have
+ *   rejected stays out.
  */
 import { findParts, joinTextParts, type MessagePart, nameIn, textOf } from "@triad/protocol";
 import type { HistoryShape } from "@triad/protocol/internal";
@@ -38,7 +43,9 @@ import {
   readThoughts,
 } from "./recorded-answer.ts";
 
-/** A message of the user and what follows it. The first one may lack that message. */
+/**
+ * A user's message and the messages that follow it. The first exchange may have no user message.
+ */
 interface Exchange {
   readonly message?: SentMessage;
   readonly known?: KnownMessage | undefined;
@@ -57,7 +64,10 @@ interface Round {
 export class WantedHistory {
   readonly warnings: string[] = [];
   private readonly items: Wanted[] = [];
-  /** The events of unchanged exchanges. Those of a task that has waited lie between later ones. */
+  /**
+   * The events of consecutive unchanged exchanges. They are sorted by `seq` before they are added,
+   * because the events of a task that has waited lie between those of later tasks.
+   */
   private run: EventRecord[] = [];
   private runPlace = 0;
   private readonly passed = { message: new Set<string>(), answer: new Set<string>() };
@@ -75,7 +85,7 @@ export class WantedHistory {
     this.events = events;
   }
 
-  /** @param messages those before the new one */
+  /** @param messages the route's messages, without the new one */
   async collect(
     messages: readonly SentMessage[],
     { known, after }: RoutePlace,
@@ -96,7 +106,10 @@ export class WantedHistory {
     return (["message", "answer"] as const).filter((what) => !this.passed[what].has(task));
   }
 
-  /** @param previous the task before the next exchange. The route may have cut only its message */
+  /**
+   * @param previous the task before the next exchange. The route may have dropped that task's user
+   * message and kept its answer
+   */
   private async addExchange(
     { message, known, rest, replies }: Exchange,
     previous: TaskRecord | undefined,
@@ -132,7 +145,10 @@ export class WantedHistory {
     }
   }
 
-  /** H3: the reason is a part of the result. A guardrail's verdict on it stands, whatever is sent. */
+  /**
+   * Drops the denied calls whose reason was changed, because the reason is part of the result (rule
+   * H3). With guardrails, nothing is dropped: their verdict on the reason stands, whatever is sent.
+   */
   private async dropChangedDenials(
     task: TaskRecord,
     answer: readonly SentMessage[],
@@ -155,7 +171,10 @@ export class WantedHistory {
     }));
   }
 
-  /** H1. Returns false, and adds nothing, if the answer was changed. */
+  /**
+   * Adds the recorded events of an unchanged answer (rule H1). Returns false, and adds nothing, if
+   * the answer was changed.
+   */
   private async addUnchanged(task: TaskRecord, answer: readonly SentMessage[]): Promise<boolean> {
     const events = this.events.byTask.get(task.id)?.answer;
     if (events === undefined) return false;
@@ -164,7 +183,8 @@ export class WantedHistory {
     const same = await compareOnce(this.ports, task, sent, async () => {
       const recorded = await this.readAnswer(task.id);
       if (!isSameAnswer(parts, recorded, task)) return undefined;
-      // After a stop at a tool, the output only repeats the result.
+      // If the agent stopped at a tool call, the task's output only repeats that call's result, and
+      // the chat UI has not shown it as text.
       const isUnsaid = (event: EventRecord): boolean =>
         event.type === "step" &&
         event.step === task.steps &&
@@ -183,7 +203,7 @@ export class WantedHistory {
     return true;
   }
 
-  /** H2 and H3 */
+  /** Adds the unchanged rounds of a changed answer, and imports the rest (rules H2 and H3). */
   private async addChangedAnswer(task: TaskRecord, answer: readonly SentMessage[]): Promise<void> {
     if (answer.length === 0) return;
     const recorded = await this.readAnswer(task.id);
@@ -196,7 +216,7 @@ export class WantedHistory {
     );
     const rounds = kept.size === 0 ? [] : await this.readRounds(events);
     const texts = new Set(parts.map((part) => readText([part])));
-    // The recorded events would bring back the thoughts that the route has removed.
+    // The recorded events would bring back the reasoning that the route has removed.
     const keepsEvents = hasAllThoughts(parts, recorded.thoughts);
     if (!keepsEvents && readThoughts(parts) !== "")
       this.warnings.push(
@@ -242,7 +262,7 @@ export class WantedHistory {
     whole: readonly Round[] = [],
   ): void {
     const id = getCallId(call);
-    // The conversation is told of a call that is still open.
+    // Skips a call that is still open, because the conversation gets a separate note about it.
     if (this.takenCalls.has(id) || !hasEnded(call)) return;
     this.takenCalls.add(id);
     if (round !== undefined && whole.includes(round)) {
@@ -250,7 +270,8 @@ export class WantedHistory {
       this.add(round.event);
       return;
     }
-    // The model reads what it has read before: an error's words, or what `toModelOutput` has made.
+    // The model gets the result that it has read before: the error's message, or the output of
+    // `toModelOutput`.
     const { type, value = null } =
       round?.results.find(({ toolCallId }) => toolCallId === id)?.output ?? {};
     const end = type?.startsWith("error")
@@ -259,7 +280,10 @@ export class WantedHistory {
     this.add(createPiece(message, [type === undefined ? call : { ...call, ...end }]));
   }
 
-  /** An answer from before Triad, one that the route has written, or one without its message. */
+  /**
+   * Adds an assistant message that belongs to no known task. It may be from before the application
+   * used Triad, the route may have written it, or its user message may be missing.
+   */
   private async addOtherAnswer(message: SentMessage): Promise<void> {
     for (const part of this.splitAnswer(message)) {
       const piece = createPiece(message, [part], { needsCheck: !isCall(part) });
@@ -284,7 +308,7 @@ export class WantedHistory {
       this.add(createPiece(message, parts, { needsCheck: true, files }));
   }
 
-  /** Returns its calls, its files, and its texts. Neighbouring texts become one. */
+  /** Splits an answer into its calls, files and texts. Neighbouring texts are joined. */
   private splitAnswer({ parts }: SentMessage): readonly Part[] {
     const split: Part[] = [];
     for (const part of parts) {
@@ -296,7 +320,7 @@ export class WantedHistory {
     return split;
   }
 
-  /** H3 */
+  /** Whether a call is as Triad has recorded it. If it was changed, adds a warning (rule H3). */
   private checkCall(sent: Part, recorded: Part | undefined): boolean {
     if (isSameCall(sent, recorded)) return true;
     if (isUnmade(sent)) return false;
@@ -339,7 +363,7 @@ export class WantedHistory {
     return this.allCalls;
   }
 
-  /** Those in which tools of the agent have run. */
+  /** Returns the rounds in which the agent's tools have run. */
   private async readRounds(events: readonly EventRecord[]): Promise<readonly Round[]> {
     const rounds: Round[] = [];
     for (const event of events.filter(({ type }) => type === "round")) {

@@ -1,6 +1,7 @@
 /**
- * Finds what a conversation was before the messages that follow a task. That may be far back, so it
- * is not left to the log.
+ * Finds the point at which a new branch of a chat begins: how many events the conversation had
+ * before the messages that follow a task, and which agent spoke last. The search may go far back,
+ * so it runs here, in slices, and not while a log entry is applied.
  */
 import type { ChatPlace } from "@triad/protocol";
 import { Pace } from "../../../api/views/pace.ts";
@@ -15,8 +16,8 @@ export async function findBranchPoint(
   let events = state.conversation(conversation)?.events ?? 0;
   let lastAgent: string | undefined;
   /**
-   * Tasks begin in the order of their places. So no later one comes before the beginning of an
-   * earlier one.
+   * Tasks begin in the order of their positions (`place`). So once the search has passed the
+   * `opened` event of this or an earlier task, no event of a later task can come before it.
    */
   let isBefore = false;
   for (let seq = events; seq > 0 && !(isBefore && lastAgent !== undefined); seq--) {

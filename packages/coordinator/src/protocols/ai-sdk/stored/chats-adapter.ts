@@ -35,7 +35,7 @@ export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
     (operation: (ports: AdapterPorts, call: AdapterCall) => Promise<unknown>) =>
     async (call: AdapterCall) => {
       await ports.reads.current();
-      // A browser must not keep one person's chats for the next.
+      // A shared browser must not cache one user's chats and show them to the next user.
       void call.reply.header("cache-control", "private, no-store");
       return operation(ports, call);
     };
@@ -49,7 +49,9 @@ export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
 }
 
 const PAGE_MAX = 100;
-/** Proxies close a connection that is silent for a minute. */
+/**
+ * How long a request waits for a change. Proxies close a connection that is silent for a minute.
+ */
 const FOLLOW_MS = 25_000;
 
 const whose = z.strictObject({ user: z.string().min(1).max(limits.NAME_LENGTH_MAX).optional() });
@@ -92,7 +94,7 @@ function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
   );
 }
 
-/** A server sets the header, and a page may have written the query. */
+/** The header wins, because the server sets it, while the browser may have written the query. */
 const readUser = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
   readChatHeaders(headers).user ?? inQuery;
 
@@ -227,7 +229,7 @@ async function removeChat(ports: AdapterPorts, { request, signal }: AdapterCall)
     signal,
   );
   const [undoing] = listUndoing();
-  // Without its records, nobody could finish the undo.
+  // The chat must not be deleted yet, because an undo can't finish without its records.
   if (undoing !== undefined)
     throw new TriadError(
       "TRIAD_CONVERSATION_BUSY",

@@ -1,6 +1,7 @@
 /**
- * Where a page gets the files of a stored chat. An <img> sends no token. So for a page without a
- * server, the address has a grant: a signature that opens this file of this chat for an hour.
+ * Builds and verifies the URLs from which a browser loads the files of a stored chat. An <img>
+ * sends no token. So if the browser calls the coordinator directly, the URL has a grant: a
+ * signature that gives access to this file of this chat for an hour.
  */
 import { timingSafeEqual } from "node:crypto";
 import { FILE_URL_PREFIX, nameIn, TriadError } from "@triad/protocol";
@@ -15,7 +16,7 @@ export type FileAddress = (file: string) => string;
 
 const GRANT_MS = 3_600_000;
 
-/** A server that passes requests on names its own path. */
+/** A server that proxies the requests sends its own path in the header `triad-chat-path`. */
 export function addressFiles(
   { sign, clock }: Ports,
   request: FastifyRequest,
@@ -46,7 +47,7 @@ export function verifyGrant({ sign, clock }: Ports, grant: string, file: string)
   );
 }
 
-/** A part or a chunk that names a stored file gets the file's address. */
+/** Puts the file's URL into a part or chunk that refers to a stored file. */
 export function withAddress<T extends { readonly type: string }>(
   part: T,
   address: FileAddress | undefined,
@@ -56,6 +57,7 @@ export function withAddress<T extends { readonly type: string }>(
     return { ...part, url: address(part.url.slice(FILE_URL_PREFIX.length)) };
   const data = part.type === "data-file" && "data" in part ? Object(part.data) : {};
   const url = typeof data.id === "string" ? address(data.id) : "";
-  // A page builds the address of an answer's file from its id, unless that needs a grant.
+  // The chat UI builds the URL of an answer's file from its id, so `url` is added only if it has a
+  // grant.
   return url.includes("?grant=") ? { ...part, data: { ...data, url } } : part;
 }

@@ -1,7 +1,8 @@
 /**
- * Turns the messages of a chat from before Triad into events of a transcript. A call with its
- * result becomes an event in the cluster's voice, which each agent's model gets as a real call.
- * What is too large is left out, and a note takes its place.
+ * Imports chat messages that Triad has not recorded, such as those from before the application used
+ * Triad, as events of a transcript. A tool call with its result becomes an event by
+ * `CLUSTER_VOICE`, which every agent's model reads as a real call. Content that is too large is
+ * left out, and replaced by a note.
  */
 import {
   CLUSTER_VOICE,
@@ -32,13 +33,16 @@ const REPLACED =
 
 const countBytes = (value: unknown): number => utf8Length(JSON.stringify(value));
 
-/** In bytes, for each text and value: in what the page shows, and in what the model gets. */
+/**
+ * The most bytes for each text and value: in what the chat UI shows (`shown`), and in what the
+ * model gets (`heard`).
+ */
 interface Sizes {
   readonly shown: number;
   readonly heard: number;
 }
 
-/** Large values are cut further and further, before any message is left out. */
+/** These sizes are tried in order, so large values are cut before any message is left out. */
 const SIZES: readonly Sizes[] = [
   { shown: Number.POSITIVE_INFINITY, heard: VALUE_BYTES_MAX },
   { shown: VALUE_BYTES_MAX, heard: VALUE_BYTES_MAX },
@@ -51,9 +55,9 @@ const WHOLE: Sizes = { shown: Number.POSITIVE_INFINITY, heard: limits.VALUE_BYTE
 
 interface ImportOptions {
   readonly sizeLimits: SizeLimits;
-  /** A route sends the messages again with each request, and a page may have written them. */
+  /** A route sends the messages again with each request, and a browser may have written them. */
   readonly isFromRoute?: boolean;
-  /** How many messages of the user are taken. */
+  /** The most user messages to import. */
   readonly userMessagesMax?: number | undefined;
 }
 
@@ -106,7 +110,8 @@ function createNote(id: string, text: string): ImportedMessage {
 }
 
 /**
- * An edit or a regenerate drops these messages. A model that forgot their calls would pay again.
+ * Returns a note that lists the tool calls of messages that an edit or a regenerate drops. A model
+ * that did not know of these calls might repeat them, and for example pay twice.
  */
 export function noteReplacedCalls(
   replaced: readonly ImportedMessage[],
@@ -173,7 +178,10 @@ function convertInvocation(part: Part): Part {
   return state === "result" ? { ...call, state: "output-available", output: result } : call;
 }
 
-/** No task waits for an open call of the old chat, so a page must not offer to answer it. */
+/**
+ * Replaces an inline file by its name, and ends an open call with an error. No task waits for an
+ * imported call, so the chat UI must not offer to answer it.
+ */
 function settlePart(part: Part): Part {
   if (part.type === "file" && toText(part.url).startsWith("data:"))
     return { type: "text", text: describeFile(part) };

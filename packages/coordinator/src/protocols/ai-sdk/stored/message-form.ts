@@ -1,6 +1,7 @@
 /**
- * Keeps a user's message as the page has sent it. The task has its text and its files, so the form
- * has only the lengths and the ids.
+ * Stores the structure of a user's message, called its form, so that the message can be rebuilt as
+ * the browser sent it. The task already has the text and the files, so the form has only the length
+ * of each text part and the id of each file.
  */
 import {
   type ChatReply,
@@ -25,13 +26,13 @@ interface FormPart {
 interface Form {
   readonly parts: readonly FormPart[];
   readonly metadata?: unknown;
-  /** The ids of the last messages of the history that came with it. */
+  /** The ids of the last messages of the history that was sent with this message. */
   readonly earlier?: readonly string[];
-  /** Of a typed answer: the ids of the questions that were open. */
+  /** For a typed answer to a question: the ids of the questions that were open at the time. */
   readonly open?: readonly string[];
 }
 
-/** A message of the history that a chat's first task has brought along. */
+/** A message of the history that was sent with a chat's first task. */
 export interface EarlierSaid extends Said {
   readonly id: string;
 }
@@ -67,7 +68,9 @@ export function encodeMessageForm(
   );
 }
 
-/** Its files have their ids as `url`. */
+/**
+ * Rebuilds a message from its form and its text. The `url` of a stored file holds the file's id.
+ */
 export function decodeMessageForm(id: string, form: string, text: string): UIMessage {
   const { parts, metadata } = JSON.parse(form) as Form;
   let at = 0;
@@ -84,7 +87,10 @@ export function decodeMessageForm(id: string, form: string, text: string): UIMes
   };
 }
 
-/** The questions whose answers have come after this typed one. */
+/**
+ * The ids of the questions whose answers mark where the assistant message after this typed answer
+ * begins: its own question and, if the answer was rejected, the others that were open.
+ */
 export const listLaterAnswers = ({ question, form, complaint }: ChatReply): readonly string[] => [
   question,
   ...((complaint === undefined ? undefined : (JSON.parse(form) as Form).open) ?? []),

@@ -1,6 +1,7 @@
 /**
- * The messages of a stored chat, as its page saw them. The code that streams them makes their
- * chunks, and the AI SDK joins these as `useChat` does.
+ * Rebuilds the messages of a stored chat as the chat UI showed them, for a user who opens the chat
+ * again. The streaming code produces their chunks, and the AI SDK joins the chunks as `useChat`
+ * does, so an opened chat looks like a live one.
  */
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
@@ -35,15 +36,15 @@ export interface MessagePage {
   /** The oldest first. */
   readonly messages: readonly UIMessage[];
   /**
-   * For each message of the user that has other versions: the `head` that shows each, and which one
-   * is shown.
+   * For each user message that has other versions: the `head` that selects each version, and the
+   * index of the version that is shown.
    */
   readonly versions: readonly {
     readonly message: string;
     readonly heads: readonly string[];
     readonly shown: number;
   }[];
-  /** As `before`, it gets the earlier messages. */
+  /** Pass this as `before` to get the earlier messages. */
   readonly next?: string;
   /** The last answer is still being written. */
   readonly running: boolean;
@@ -53,12 +54,12 @@ export interface MessagePage {
 
 export interface PageQuery {
   readonly before?: string | undefined;
-  /** Of tasks. Each has a message of the user and an answer. */
+  /** The most tasks on one page of results. Each task has a user's message and an answer. */
   readonly limit: number;
   readonly reader: PageReader;
 }
 
-/** A page ends early once its messages have this much JSON. */
+/** A page of results ends early once its messages have this much JSON. */
 const LENGTH_MAX = 4 * 1024 * 1024;
 
 /** @throws TriadError */
@@ -169,15 +170,16 @@ async function readExchange(
 }
 
 /**
- * A stream hides a call that has its answer, so that the page does not run it again (U3 in
- * ui-chunks.ts). No page runs the calls of an opened chat.
+ * Removes `isOver` from a browser tool's call. A live stream uses it to keep the browser from
+ * running an answered call again (rule U3 in ui-chunks.ts), but no browser runs the calls of an
+ * opened chat.
  */
 function asAsked(part: AnyPart): AnyPart {
   if (part.type !== "question" || part.tool === undefined) return part;
   return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
 }
 
-/** What the page had when the person typed this. */
+/** Returns the parts that the chat UI had when the user typed the answer `next`. */
 function takePartsUntil(
   parts: readonly AnyPart[],
   next: ChatReply | undefined,
@@ -192,7 +194,10 @@ function takePartsUntil(
   return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
 }
 
-/** A stream holds questions back until nothing else runs. An opened chat can't wait for that. */
+/**
+ * Adds a `waits` part if a question is open. The streaming code holds questions back until the task
+ * waits, and an opened chat must show them at once.
+ */
 function endAtQuestions(parts: readonly AnyPart[]): readonly AnyPart[] {
   const count = (wanted: string): number => parts.filter(({ type }) => type === wanted).length;
   return count("question") > count("answer")
@@ -200,7 +205,9 @@ function endAtQuestions(parts: readonly AnyPart[]): readonly AnyPart[] {
     : parts;
 }
 
-/** If a typed answer has not reached its question, the message after it has the question again. */
+/**
+ * If a typed answer has not reached its question, the next assistant message repeats the question.
+ */
 function repeatOpenQuestion(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
   const isOpen =
     message.answered !== undefined &&

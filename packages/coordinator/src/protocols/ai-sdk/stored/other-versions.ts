@@ -1,4 +1,8 @@
-/** What a new message does about the tasks of other versions of its chat. */
+/**
+ * An edit or a regenerate leaves other versions of a chat behind. This file chooses which of their
+ * tasks a new message cancels (`replaced`), and which tasks the model is told about (`reported`)
+ * because they are still running or have already acted.
+ */
 import { limits, type RequestSender } from "@triad/protocol";
 import { Pace } from "../../../api/views/pace.ts";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -9,7 +13,7 @@ import { hasActed } from "../../chats/regenerated.ts";
 interface Choice {
   /** The conversation of the chat's latest task, if it has one. */
   readonly conversation: string | undefined;
-  /** The message cancels this task. */
+  /** Whether the new message cancels this task. */
   isReplaced(task: TaskRecord): boolean;
 }
 

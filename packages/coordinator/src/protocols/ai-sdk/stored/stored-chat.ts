@@ -1,6 +1,7 @@
 /**
- * Finds a stored chat by its id and its person, and the messages in its tree
- * (rules/state/features/chats/chats.ts).
+ * Finds a stored chat by its id and its user, and navigates its tree of messages. Each branch of
+ * the tree is a conversation, and the head is the last task of the branch that the chat shows. The
+ * rules that write the tree are in rules/state/features/chats/chats.ts.
  */
 import {
   type ChatReply,
@@ -37,7 +38,7 @@ import {
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
-/** So many tasks are searched for an open question. */
+/** How many of the chat's last tasks are searched for an open question. */
 const LATEST = 64;
 const TRIES_MAX = 16;
 
@@ -45,13 +46,13 @@ export interface FoundMessage {
   readonly task: TaskRecord;
   /** The message is this typed answer, or the agent's message after it. */
   readonly reply?: ChatReply;
-  /** The message came as history with the task. This is its place there. */
+  /** Set if the message was imported as history with the task: its position in that history. */
   readonly earlier?: number;
 }
 
 /**
- * The digest of the person whose list it is. Staff who have signed in and name another user don't
- * get that person's chats.
+ * The digest that identifies a user's list of chats. A signed-in operator who names another user
+ * gets a different digest, and so does not see that user's chats.
  */
 export function hashChatOwner(
   { sha256 }: Ports,
@@ -62,7 +63,9 @@ export function hashChatOwner(
   return sha256(encodeCanonical(["chats", owner, user?.toWellFormed() ?? ""]));
 }
 
-/** The agent's message after a typed answer, or its first one. */
+/**
+ * Describes the assistant message after a typed answer or, without `reply`, the task's first one.
+ */
 export function getPageMessage(
   { sha256 }: Ports,
   task: string,
@@ -78,7 +81,7 @@ export function getPageMessage(
   };
 }
 
-/** A try fails if another message of the chat was faster. */
+/** Runs `addMessage` again if it fails because another message was added to the chat first. */
 export async function retryOnConflict<T>(
   { reads }: AdapterPorts,
   addMessage: () => Promise<T>,
@@ -124,7 +127,7 @@ export class StoredChat {
     return chat;
   }
 
-  /** What makes its record, if this is its first message. */
+  /** The fields from which the chat's record is created, if this text is its first message. */
   names(text: string): Pick<ChatRecord, "key" | "list" | "id" | "title"> {
     return { key: this.key, list: this.list, id: this.id, title: chatTitleOf(text) };
   }
@@ -167,12 +170,15 @@ export class StoredChat {
     return found.filter((task) => this.shows(task));
   }
 
-  /** Staff may have put another user's task into one of its conversations. */
+  /**
+   * Whether the caller may see this task. An operator may have added another user's task to one of
+   * the chat's conversations.
+   */
   shows(task: TaskRecord): boolean {
     return reaches(this.caller, { task });
   }
 
-  /** The tasks that are not on the way to this one, the newest first. */
+  /** The tasks that are not on the path to `last`, the newest first. */
   *otherVersions(last: TaskRecord | undefined): Generator<TaskRecord> {
     const record = this.record();
     if (record === undefined) return;
@@ -180,7 +186,7 @@ export class StoredChat {
       if (this.shows(task)) yield task;
   }
 
-  /** Those of them that have not ended. */
+  /** The ids of the tasks that are not on the path to `last` and have not ended. */
   openElsewhere(last: TaskRecord | undefined): readonly string[] {
     if (this.record()?.open === 0) return [];
     return [...this.otherVersions(last)]
@@ -202,8 +208,8 @@ export class StoredChat {
   }
 
   /**
-   * The last task of each branch that has another message at the place of this task, and of the
-   * task's own. The oldest first.
+   * Returns the last task of each branch that has a version of this task's message, including the
+   * task's own branch, the oldest first. Empty if there is only one version.
    */
   versionsOf(task: TaskRecord, { branches }: ChatRecord): readonly TaskRecord[] {
     const parent = this.parentOf(task);
@@ -218,7 +224,7 @@ export class StoredChat {
       : forks.flatMap(({ conversation }) => this.leafOf(conversation) ?? []);
   }
 
-  /** An edit may keep the id of a message. The one in the shown branch comes first. */
+  /** Finds a message by its id. An edit may reuse an id, so the shown branch is searched first. */
   find(id: string): FoundMessage | undefined {
     const answered = parseAnswerId(id);
     const named = answered === undefined ? undefined : this.task(answered);
@@ -231,7 +237,10 @@ export class StoredChat {
     return undefined;
   }
 
-  /** Whether the user's message is as it first arrived. Of a history, too little may be kept. */
+  /**
+   * Whether the user's message is as it first arrived. Always false for imported history, because
+   * too little of it may be stored to compare it.
+   */
   isUnchanged({ task, reply, earlier }: FoundMessage, sent: SentMessage): boolean {
     const { state } = this.ports;
     if (earlier !== undefined) return false;

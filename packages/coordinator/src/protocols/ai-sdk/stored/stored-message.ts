@@ -1,18 +1,19 @@
 /**
- * Finds the task for a message of a stored chat. Triad has the history, so only the request's last
- * message counts.
+ * Finds or opens the task for a message of a stored chat. Triad has the history, so only the
+ * request's last message counts. The head is the last task of the branch that the chat shows.
  *
- * - S1: A message follows the chat's head, or the message in `parentId`. An edit and a regenerate
- *   follow what came before the message that they name. A known message with another text or other
+ * - S1: A message follows the head, or the message in `parentId`. An edit or a regenerate follows
+ *   whatever came before the message that it names. A known message id with another text or other
  *   files is an edit, whatever the request calls it.
- * - S2: It goes on in the conversation of the task that it follows, if that is the newest one
- *   there. Otherwise it begins a branch.
- * - S3: While the head has a question that the sender may answer, a message is the answer.
- * - S4: The same id with the same content gets the same task. A regenerate never repeats a tool
- *   without a word (chats/regenerated.ts).
- * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
- *   takes the sent history, once.
- * - S6: A route has the history itself. Its messages say what a task follows (the folder route).
+ * - S2: A message continues the conversation of the task that it follows, if that task is the
+ *   conversation's newest. Otherwise the message begins a branch.
+ * - S3: While the head has an open question that the sender may answer, a message is the answer.
+ * - S4: The same id with the same content gets the same task. A regenerate never silently repeats a
+ *   tool call (chats/regenerated.ts).
+ * - S5: A chat that is not stored yet keeps the conversation that Triad already has for it. If
+ *   there is none, the history in the request is imported, once.
+ * - S6: With `client.streamChat`, the application's route has the history, and its messages decide
+ *   which task a new one follows (see ../route).
  */
 
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
@@ -62,18 +63,18 @@ import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-cha
 
 export type Taken = ChatTask & PageMessage & { readonly warnings?: readonly string[] | undefined };
 
-/** What a new task follows. */
+/** Where a new task goes in the chat's tree. */
 export interface Position {
   readonly after: TaskRecord | undefined;
-  /** What its conversation lacks. */
+  /** The earlier messages that the task's conversation lacks. */
   readonly history: readonly EarlierSaid[];
-  /** A branch that is no edit cancels nothing. */
+  /** Set if a new branch is not an edit, so that it cancels no tasks of other branches. */
   readonly keepsOthers?: boolean;
   /** Set if a route's messages are the history. */
   readonly route?: RoutePlace | undefined;
 }
 
-/** Of the questions that are open when a message is typed. */
+/** The most ids of open questions that are stored with a typed answer. */
 const OPEN_KEPT = 16;
 const NO_EDIT =
   "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
@@ -113,7 +114,8 @@ export class StoredMessage {
     const replaced = again || messageId === undefined ? undefined : chat.find(messageId);
     this.named = replaced ?? (again || !isSame ? found : undefined);
     this.repeated = isSame && found.reply === undefined ? found.task : undefined;
-    // The page's copy may be redacted, or have its files at addresses that Triad does not fetch.
+    // For a known message, the stored version is used. The browser's copy may be redacted, or have
+    // its files at URLs that Triad does not fetch.
     const sent =
       isSame && (found.reply === undefined || last === undefined)
         ? readUserMessage(ports.state, found.task.id)
@@ -156,7 +158,10 @@ export class StoredMessage {
       : this.reply(head, question); // Follows S3.
   }
 
-  /** @param earlier the try that this one replaces */
+  /**
+   * @param earlier goes into the request's digest, so that a message that is run again gets a new
+   * task. It identifies the earlier tasks or the request
+   */
   protected request(
     earlier = "",
     place?: ChatPlace,
@@ -180,7 +185,10 @@ export class StoredMessage {
     });
   }
 
-  /** Follows S1. A parent that is not known was refused, so the page has it alone. */
+  /**
+   * Applies rule S1. An unknown `parentId` names a message that was rejected and that only the
+   * browser has, so the new message follows the head.
+   */
   private position(): Position {
     const { named, head, chat } = this;
     const { parentId } = this.asked;
@@ -199,7 +207,7 @@ export class StoredMessage {
     return { after: parent.task, history: [] };
   }
 
-  /** Follows S5. If the server has the old messages, those of the page don't count. */
+  /** Returns the history to import (rule S5). The server's `oldMessages` win over the browser's. */
   private readFirstHistory(): readonly EarlierSaid[] {
     const { messages, oldMessages, messageId, parentId } = this.asked;
     const sent = messages.slice(0, -1).map((one) => ({ ...readUiMessage(one), id: one.id }));
@@ -235,8 +243,9 @@ export class StoredMessage {
   }
 
   /**
-   * After an edit back to an earlier text, the page shows that branch again. If the first edit has
-   * cancelled its task, a new one runs.
+   * Returns the existing task of a known message. If the user has edited a message back to an
+   * earlier text, the chat shows that text's branch again. If the first edit cancelled that
+   * branch's task, a new task runs.
    */
   protected async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = readChatMessage(this.ports.state, task.id);
@@ -281,7 +290,7 @@ export class StoredMessage {
     return { task, mark: "", notice, left: nothingLeft };
   }
 
-  /** Follows S2. */
+  /** Opens a task, in the same conversation or in a new branch (rule S2). */
   protected async open(
     { after, history: lacking, route, keepsOthers = false }: Position,
     earlier?: string,
@@ -326,8 +335,8 @@ export class StoredMessage {
       after === undefined || plan ? history : [...this.toldAfter(after), ...history],
       goesOn ? after.id : undefined,
     );
-    // The conversation has taken the message as the answer to an earlier task's question with
-    // `inChat`.
+    // The conversation may have taken the message as the answer to an `inChat` question of an
+    // earlier task. `task` is then that earlier task.
     const openBefore = asking.get(task) ?? [];
     const question = findAnswered(state, openBefore) ?? openBefore[0];
     if (question === undefined)
@@ -336,7 +345,8 @@ export class StoredMessage {
   }
 
   /**
-   * A server may send system messages with each request. Agents are told those that have changed.
+   * Returns what agents must be told before the new message: the system messages, which a server
+   * may send with each request, if they have changed, and earlier messages that no agent has read.
    */
   private toldAfter(after: TaskRecord): readonly Said[] {
     const { state } = this.ports;
@@ -370,11 +380,14 @@ export class StoredMessage {
     };
   }
 
-  /** The log has the message first. So a repetition finds it, and never opens a task. */
+  /**
+   * Answers the question with this message. The message is recorded first, so that a retry finds it
+   * and never opens a task.
+   */
   protected async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
     const reply = this.replyTo(question);
     const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
-    // The page still shows an earlier question, which somebody else has answered.
+    // The chat UI still shows an earlier question, which somebody else has answered.
     if (asks?.includes(question.id) === false)
       return this.noteReply(task.id, { ...reply, complaint: OVERTAKEN });
     const taken = await this.noteReply(task.id, reply);

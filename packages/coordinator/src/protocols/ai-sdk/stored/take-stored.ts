@@ -14,7 +14,7 @@ import type { RouteRequest, UiRequest } from "../ui-messages.ts";
 import { retryOnConflict, type StoredChat } from "./stored-chat.ts";
 import { StoredMessage, type Taken } from "./stored-message.ts";
 
-/** @throws TriadError if the request is refused */
+/** @throws TriadError if the request is rejected */
 export async function takeStored(
   ports: AdapterPorts,
   caller: ChatRequest["caller"],
@@ -43,8 +43,9 @@ async function takeFromRoute(
 }
 
 /**
- * Stores a chat that the page has kept so far, with the conversation that Triad has of it (S5 in
- * stored-message.ts). If the page's last answer is from another conversation, nothing is stored.
+ * Turns a chat whose history the browser has kept into a stored chat, with the conversation that
+ * Triad already has for it (S5 in stored-message.ts). If the browser's last answer is from another
+ * conversation, nothing is stored.
  */
 async function adoptPageChat(
   ports: AdapterPorts,

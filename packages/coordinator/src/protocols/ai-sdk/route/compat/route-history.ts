@@ -1,13 +1,14 @@
 /**
  * Compares the messages that a route has passed to `client.streamChat` with Triad's copy of the
- * chat. The route's database is the truth, but its messages come from a page in the end. This is for
- * teams before `defaults: "0.8"`. The folder `route` has today's rules.
+ * chat. The route's database is the source of truth, but its messages can't be fully trusted,
+ * because they originally come from a browser. This file serves teams with `defaults` before "0.8".
+ * The parent folder has the current rules.
  *
- * - H1: Only the user's messages are compared. A task fits if none on the way to it has changed. So
- *   a shortened history and a missing answer change nothing.
- * - H2: A new task follows the fitting one that comes last in the route's messages. What lies between
- *   the two is imported.
- * - H3: A call that Triad has recorded keeps its arguments and its result.
+ * - H1: Only the user's messages are compared. A task matches if no message on the path to it has
+ *   changed. So a shortened history or a missing answer changes nothing.
+ * - H2: A new task follows the matching task that comes last in the route's messages. The messages
+ *   between the two are imported.
+ * - H3: A call that Triad has recorded keeps its recorded arguments and result.
  */
 
 import { limits } from "@triad/protocol";
@@ -31,10 +32,10 @@ import type { SentMessage } from "../../ui-messages.ts";
 import { explainDenial } from "../pieces.ts";
 
 export interface Comparison {
-  /** The task that the last message has opened before. */
+  /** The task that the last message has already opened in an earlier request. */
   readonly repeated: TaskRecord | undefined;
   readonly after: TaskRecord | undefined;
-  /** The messages between that task and the last one. */
+  /** The messages between the task `after` and the last message, which Triad's copy lacks. */
   readonly lacking: readonly SentMessage[];
   /** A message of the shown branch has changed. */
   readonly isEdit: boolean;
@@ -46,7 +47,7 @@ interface Arrived {
   readonly digest?: string;
 }
 
-/** @param messages end with one of the user */
+/** @param messages the route's messages, of which the last is the user's */
 export async function compareHistory(
   { state }: AdapterPorts,
   chat: StoredChat,
@@ -57,7 +58,10 @@ export async function compareHistory(
   );
   const shownBranch = new Set([...chat.path(chat.head())].map(({ id }) => id));
   const changed = new Set<string | undefined>();
-  /** By the place of a message: its newest fitting task, unless the shown branch has one. */
+  /**
+   * For each message's position, its matching task: the one on the shown branch, or else the
+   * newest.
+   */
   const fitting = new Map<number, TaskRecord>();
   const pace = new Pace();
   for (const task of [...chat.tasks()].reverse()) {
@@ -76,7 +80,8 @@ export async function compareHistory(
     const all: readonly Arrived[] = [...own, ...imported.map(({ shown }) => JSON.parse(shown))];
     // Follows H1.
     if (changed.has(chat.parentOf(task)?.id) || all.some(hasChanged)) changed.add(task.id);
-    // What came with an unheard message is not in the conversation, and must be imported again.
+    // If a task ended before any agent ran, the history that it imported never reached the
+    // conversation. Such a task does not match, so that the history is imported again.
     else if (chat.shows(task) && !(endedBeforeAnyAgent(task) && imported.length > 0))
       for (const at of own.flatMap(({ id }) => places.get(id) ?? []))
         if (!shownBranch.has(fitting.get(at)?.id ?? "")) fitting.set(at, task);
@@ -88,7 +93,7 @@ export async function compareHistory(
   const known = messages.findLastIndex((_message, at) => at < last && fitting.has(at));
   const isEdit = changed.has(chat.head()?.id);
   const repeated = fitting.get(last);
-  // A history that is cut down to the last answer has no message to compare.
+  // If the route has cut the history down to the last answer, there is no user message to compare.
   const isCut = last === 1 && messages[0]?.role === "assistant" && !isEdit;
   const previous = repeated === undefined ? chat.head() : chat.parentOf(repeated);
   const after = isCut ? previous : fitting.get(known);
@@ -98,8 +103,9 @@ export async function compareHistory(
 }
 
 /**
- * The first message is the task's answer. A page that has resumed it under a new id has it twice.
- * The model would read the copy's calls as new ones, also those that were undone since.
+ * Removes the task's own answer from the start of the messages. A chat UI that has resumed the
+ * answer under a new id has it twice, so the copy is removed too. Otherwise the model would read
+ * the copy's calls as new ones, including those that have since been undone.
  */
 function removeAnswer(messages: readonly SentMessage[], task: TaskRecord): readonly SentMessage[] {
   const prefix = createPortablePrefix(task.id);
@@ -135,7 +141,7 @@ export async function importLacking(
 
 type Part = SentMessage["parts"][number];
 
-/** Follows H3. Returns the calls by the ids that the route has. */
+/** Returns the calls as Triad has recorded them (rule H3), by the ids that the route has. */
 async function readRecordedCalls(
   ports: AdapterPorts,
   chat: StoredChat,

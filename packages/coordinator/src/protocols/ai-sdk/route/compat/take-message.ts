@@ -13,7 +13,7 @@ export async function takeWithTriadHistory(message: RouteMessage): Promise<Route
   const earlierResult = await message.findEarlierResult(match);
   if (earlierResult !== undefined) return earlierResult;
 
-  // A new message with another history begins a branch of its own, and leaves the waits alone.
+  // A new message with another history begins its own branch, and leaves waiting tasks alone.
   const mayDropWaits =
     match.repeated !== undefined && !match.isEdit && !message.repeatsHeadWithWork(match);
   if (mayDropWaits && (await message.endDroppedWaits())) return "startOver";
