@@ -1,12 +1,17 @@
-/** Who may answer a question. Every route and every protocol asks here. */
+/**
+ * Decides who may answer a question. Every route and every protocol adapter uses these checks. In
+ * the options, `staff` means a reviewer, as opposed to the task's user.
+ */
 import { type AnswerRules, TriadError } from "@triad/protocol";
 
 export interface Answerer {
   /** The person who answers, if the request names one. */
   readonly by?: string | undefined;
-  /** The answer comes from the user's side: through a chat protocol, or with the right `chat`. */
+  /**
+   * The answer comes from the user's side: through a chat protocol, or with the permission `chat`.
+   */
   readonly fromChat?: boolean | undefined;
-  /** The sender lacks the right `answer`. */
+  /** The sender lacks the permission `answer`. */
   readonly onlyInChat?: boolean | undefined;
 }
 

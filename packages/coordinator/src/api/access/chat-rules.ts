@@ -1,13 +1,13 @@
 /**
- * What a caller with the right `chat` may send, and what it sees of a task. Anybody can write such
- * a request, so it gives no instructions and sets no facts.
+ * Limits what a caller with the permission `chat` may send, and what it sees of a task. Such a
+ * request may come from any end user, so it can neither give instructions nor set facts.
  */
 import { type TaskView, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
 import { hideServices } from "../views/tasks/outage-view.ts";
 import type { Caller } from "./guard.ts";
 
-/** A field that is not listed is refused. */
+/** The fields that such a request may have. Any other field is rejected. */
 const FIELDS: ReadonlySet<string> = new Set<keyof SubmitRequest>([
   ...(["input", "conversation", "files", "user", "to", "whenBusy"] as const),
   ...(["idempotencyKey", "deadlineMs", "budgetUsd", "runtimeContext"] as const),
@@ -26,15 +26,15 @@ export function checkNamed({ user }: Caller, named: unknown): void {
 }
 
 /**
- * Tools trust the `runtimeContext`. A key is on the operator's server, but whoever has signed in
- * writes the whole request.
+ * Tools trust the `runtimeContext`, so a signed-in user, who writes the whole request, may not set
+ * it. The holder of an API key may, because a key stays on the operator's server.
  */
 export function checkContext({ user, subject }: Caller, context: unknown): void {
   if (user !== undefined && subject !== undefined && context !== undefined)
     throw notForUsers("a `runtimeContext` after signing in");
 }
 
-/** A history may have only what the person and the agents have said. */
+/** An end user's history may only have messages with the roles `user` and `assistant`. */
 export function checkSpeakers({ user }: Caller, said: readonly { readonly by: string }[]): void {
   const other =
     user === undefined ? undefined : said.find(({ by }) => by !== "user" && by !== "assistant");
@@ -45,7 +45,7 @@ export const mayAsk = ({ chat }: Caller, agent: string): boolean =>
   chat === undefined || chat.agents.includes(agent);
 
 /**
- * Returns the request with the caller's person as its `user`.
+ * Checks an end user's request, and returns it with that user as its `user`.
  * @throws TriadError TRIAD_FORBIDDEN
  */
 export function authorizeRequest(caller: Caller, request: SubmitRequest): SubmitRequest {
@@ -83,9 +83,7 @@ const SHOWN: ReadonlySet<string> = new Set<keyof TaskView>([
   ] as const),
 ]);
 
-/**
- * A person sees their message, its answer and its questions. Steps, facts and costs are the team's.
- */
+/** An end user sees their message, its answer and its questions, but no steps, facts or costs. */
 export function redactTaskView({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
   const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));

@@ -1,11 +1,13 @@
 /**
- * Who sends a request: the owner, somebody with a key, or a person who has signed in.
+ * Authenticates a request. The caller is the cluster's owner (TRIAD_API_TOKEN), the holder of an
+ * API key, or a person who has signed in.
  *
- * G1: Every request is checked against this coordinator's own state, without asking others. A
- * revoked key is therefore valid until the coordinator has applied that entry of the log. One that
- * is cut off from the others might never do so. It accepts no keys while it knows no leader.
- * G2: Without TRIAD_API_TOKEN (loopback only), whoever shows no key is the owner. A text that looks
- * like a key must be one.
+ * - G1: Every request is checked against this coordinator's own state, without asking others. A
+ *   revoked key therefore stays valid until this coordinator has applied the revocation. A
+ *   coordinator that is cut off from the others might never apply it, so it accepts no keys while
+ *   it knows no leader.
+ * - G2: Without TRIAD_API_TOKEN (loopback only), a caller without a key is the owner. A bearer
+ *   token that looks like a key must still be a valid key.
  */
 
 import { createHash, timingSafeEqual } from "node:crypto";
@@ -15,11 +17,11 @@ import { OWNER, UNCHECKED } from "../../rules/state/store/audit.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type AnyRight, decodeRights } from "./rights.ts";
 
-/** What the operator allows callers with the right `chat`. */
+/** What the operator allows callers with the permission `chat`. */
 export interface ChatRules {
   /** The agents that they may ask by name. */
   readonly agents: readonly string[];
-  /** For each person. */
+  /** The rate limit for each user. */
   readonly tasksPerMinute: number;
 }
 
@@ -32,35 +34,35 @@ export interface Caller {
   /** Its name in the audit log. */
   readonly who: string;
   readonly can: readonly AnyRight[];
-  /** The only space that it may use. Empty: all spaces. */
+  /** The only tenant that the caller may use. Empty means all tenants. */
   readonly space: string;
   /**
-   * Of a person who has signed in: their id at the provider. Unlike an address, it never changes,
-   * and never goes to somebody else.
+   * For a signed-in person: their id at the identity provider. Unlike an email address, it never
+   * changes and is never given to somebody else.
    */
   readonly subject?: string;
-  /** Of a person who has signed in: their name as a `user`, if their token has one. */
+  /** For a signed-in person: their name as a `user`, if their token has one. */
   readonly name?: string;
   /**
-   * The person for whom it acts in this request, with the right `chat`. It then reaches only what
-   * that person owns (owners.ts).
+   * The end user for whom the caller acts in this request, with the permission `chat`. The caller
+   * then reaches only what that user owns (owners.ts).
    */
   readonly user?: string;
   /** Set with `user`. */
   readonly chat?: ChatRules;
-  /** Of the holder of a key: the digest of its secret. */
+  /** For the holder of an API key: the digest of the key's secret. */
   readonly key?: string;
   /** When the key or the token expires, in milliseconds since the epoch. */
   readonly until?: number;
-  /** The header of this request, in a protocol other than Triad's own. */
+  /** The request's `traceparent` header. Set for requests to protocol adapters. */
   readonly traceparent?: string;
 }
 
 export const THE_OWNER: Caller = { who: OWNER, can: ["operate"], space: "" };
-/** Without a token, nobody is checked. */
+/** The caller if the cluster has no token, and so authenticates nobody. */
 const ANYBODY: Caller = { ...THE_OWNER, who: UNCHECKED };
 
-/** What a route can need. */
+/** The permissions that a route can require. */
 export type RouteRight = Right | "signal";
 
 export function allows({ can }: Caller, right: RouteRight): boolean {
@@ -100,7 +102,7 @@ export class Guard {
     this.tokenDigests = tokens.map((token) => Buffer.from(digestOfSecret(token)));
   }
 
-  /** Whether every request must show the token or a key. */
+  /** Whether every request must have the cluster's token or an API key. */
   get needsKey(): boolean {
     return this.tokenDigests.length > 0;
   }

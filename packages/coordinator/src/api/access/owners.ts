@@ -1,15 +1,17 @@
 /**
- * What a caller reaches that acts for one person (`caller.user`). For it, all other things do not
- * exist. Other callers reach their whole space.
+ * Decides what an end user owns. A caller that acts for one user (`caller.user`) reaches only that
+ * user's things, and everything else appears not to exist. Other callers reach their whole tenant
+ * (`space`).
  *
- * - W1: A task belongs to its `user`. Called tasks and scores are the inner work of a team, so
- *   nobody owns them.
- * - W2: The id of a person's conversation begins with that person's tag, as the id of a space's
- *   conversation ends with the space. So each person has names of their own, and nobody can take a
- *   name away from somebody else. A conversation without a tag belongs to its space.
- * - W3: A file belongs to each person who has uploaded it, or whose task has brought it into a
+ * - W1: A task belongs to its `user`. The tasks of subagents and of scoring are internal to the
+ *   team, so no user owns them.
+ * - W2: The id of a user's conversation begins with a tag, which is a hash of the user, just as the
+ *   id of a tenant's conversation ends with the tenant. So each user has their own namespace, and
+ *   nobody can take a name away from somebody else. A conversation without a tag belongs to its
+ *   tenant.
+ * - W3: A file belongs to each user who has uploaded it, or whose task has brought it into a
  *   conversation (rules/state/accounts/owners.ts).
- * - W4: Memory belongs to its person. A request can't name another one (access-check.ts).
+ * - W4: A user's memory belongs to that user. A request can't name another user (access-check.ts).
  */
 import { createHash } from "node:crypto";
 import { idIn, isId, nameIn, spaceOf, TriadError } from "@triad/protocol";
@@ -25,7 +27,7 @@ type Thing =
   | { readonly conversation: string }
   | { readonly file: string; readonly state: StateReader };
 
-/** The one check of what a person owns. */
+/** Whether the caller may access the task, conversation or file. All ownership checks use this. */
 export function reaches({ space, user }: Person, thing: Thing): boolean {
   if (user === undefined) return true;
   if ("conversation" in thing)
@@ -45,8 +47,8 @@ export function reaches({ space, user }: Person, thing: Thing): boolean {
 }
 
 /**
- * Returns the task.
- * @throws TriadError TRIAD_TASK_NOT_FOUND, in the same words as for a task that does not exist
+ * Returns the task if the caller may access it.
+ * @throws TriadError TRIAD_TASK_NOT_FOUND, with the same message as for a task that does not exist
  */
 export function reached(caller: Person, task: TaskRecord, id: string = task.id): TaskRecord {
   if (reaches(caller, { task })) return task;
@@ -60,20 +62,23 @@ const hashOf = (...texts: readonly string[]): string =>
 const tagOf = (space: string, user: string): string => `u${hashOf(space, user)}.`;
 
 /**
- * The full id of what a caller names. Only the caller's own space is read as a space: for a key of
- * acme, `1001@north` is `1001@north@acme`.
+ * Adds the caller's tenant to a name. A suffix counts as a tenant only if it is the caller's own:
+ * for a key of the tenant acme, `1001@north` becomes `1001@north@acme`.
  */
 export function idOf({ space }: Person, name: string): string {
   return spaceOf(name) === space ? name : idIn(space, name);
 }
 
-/** The full id of the conversation that a caller names. A person's is always their own (W2). */
+/**
+ * The full id of the conversation that a caller names. An end user always gets one of their own
+ * (W2).
+ */
 export function conversationOf(caller: Person, name: string): string {
   const { space, user } = caller;
   const id = idOf(caller, name);
   if (user === undefined || reaches(caller, { conversation: id })) return id;
   const tag = tagOf(space, user);
-  // The name may be too long for the tag, or end like a space.
+  // The name is hashed if it is too long to take the tag, or if its end would be read as a tenant.
   return isId(tag + id) && spaceOf(id) === space ? tag + id : idIn(space, tag + hashOf(id));
 }
 

@@ -1,6 +1,7 @@
 /**
- * Inside, a caller has one list of rights. The released list `can` has a fixed set of values, so
- * records and responses keep later rights as flags beside it. Only this file knows both forms.
+ * Converts between two forms of a caller's permissions (`rights`). The code uses one list. In
+ * stored records and responses, the list `can` has a fixed set of values that can't grow, so the
+ * later permissions `chat` and `signal` are flags beside it. Only this file knows both forms.
  */
 import type { KEY_RIGHTS, Right } from "@triad/protocol";
 

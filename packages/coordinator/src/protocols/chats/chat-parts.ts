@@ -1,4 +1,7 @@
-/** The parts of a task as one request of a chat gets them. */
+/**
+ * Produces the parts that one chat request streams: an optional notice for the user, and then the
+ * task's parts, without questions for reviewers and without text that the chat already shows.
+ */
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { PageDetail } from "../parts/page-parts.ts";
@@ -8,7 +11,7 @@ import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
 import { listSeenTexts, withoutRepetition } from "./without-repetition.ts";
 
-/** A notice is a step of its own before the first, so that no failed attempt takes it back. */
+/** The notice gets its own step before the first one, so that a failed attempt can't retract it. */
 export function* createNoticeParts(notice: string | undefined): Generator<AnyPart> {
   if (notice === undefined) return;
   yield { type: "text", step: 0, text: `${notice}\n\n` };

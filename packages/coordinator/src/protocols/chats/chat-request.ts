@@ -1,9 +1,12 @@
 /**
- * A request that brings a whole chat, and the digests under which the log remembers it.
+ * Describes a request that carries a whole chat history, and computes the digests under which the
+ * log records it. A later request finds its earlier task by these digests, so they decide who can
+ * continue a chat:
  *
- * - N1: A chat with an id or a user belongs to its space, so it goes on with another key. Without
- *   both, the key is all that is known of its person.
- * - N2: The chats of somebody who has signed in belong to that person.
+ * - N1: A chat with an id or a user belongs to its tenant (`space`), so it can be continued with
+ *   another API key. A chat with neither belongs to the API key, because nothing else identifies
+ *   its user.
+ * - N2: The chats of a signed-in user belong to that user.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import {
@@ -19,17 +22,17 @@ import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { Sha256 } from "../../ports.ts";
 import type { ChatFile } from "./chat-files.ts";
 
-/** `by` is `user`, `assistant`, `system` or another name. */
+/** One message of a chat. `by` is `user`, `assistant`, `system` or another name. */
 export interface Said {
   readonly by: string;
   readonly text: string;
-  /** The speaker, if the client names one. It only tells chats apart. */
+  /** The speaker's name, if the client sends one. It is only used to tell chats apart. */
   readonly name?: string;
   /** Its pictures and other files, if it has any. */
   readonly files?: readonly ChatFile[];
-  /** The ids of the questions that it shows without an answer, if the protocol has such ids. */
+  /** The ids of the unanswered questions in this message, if the protocol has such ids. */
   readonly asks?: readonly string[];
-  /** Set if a server has imported it. This replaces its text. */
+  /** Set if a server has imported the message. The import is used instead of `text`. */
   readonly imported?: ImportedMessage;
 }
 
@@ -41,36 +44,33 @@ export interface ChatNames {
 
 export interface ChatRequest {
   readonly caller: Caller;
-  /** The whole request. Equal ones have equal bodies. */
+  /** The request's whole body. Two requests count as equal if their bodies are. */
   readonly body: unknown;
   /** The whole chat. The last message is by `user`. */
   readonly said: readonly Said[];
   /** The agent that answers. If absent, the router chooses. */
   readonly agent?: string | undefined;
-  /** What the chat's server sets for a new task. */
+  /** The facts that the application's server sets for a new task. */
   readonly facts?: SubmitRequest["facts"];
   readonly inBody: ChatNames;
-  /**
-   * They come before those in the body, because a server sets them, and a page may have written the
-   * body.
-   */
+  /** These win over `inBody`, because a server sets headers, while a browser may write the body. */
   readonly inHeaders: ChatNames;
   readonly idempotencyKey?: string | undefined;
-  /** The client says that it repeats an earlier request. */
+  /** Whether the client has marked this request as a retry. */
   readonly repeats: boolean;
-  /** The client can run the tools that have no `execute`. */
+  /** Whether the client is a chat UI that can run browser tools (tools without `execute`). */
   readonly hasPage?: boolean;
   /**
    * The response that this request follows, if the client names one, and how many answers its task
    * had then.
    */
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
-  /** Where its task stands, if the chat is stored. */
+  /** The task's position in the chat, if the chat is stored. */
   readonly place?: ChatPlace | undefined;
   readonly otherVersions?: RequestSender["otherVersions"];
 }
 
-/** Whether a chat ends as a request must: with words or files of the user. */
+/** Whether the last message is the user's and has a text or files, as every request must. */
 export function endsWithUser(said: readonly Said[]): boolean {
   const last = said.at(-1);
   return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
@@ -91,7 +91,7 @@ export function readChatHeaders(headers: IncomingHttpHeaders): ChatNames {
   };
 }
 
-/** Who owns what has a name of its own. Follows N1 and N2. */
+/** The owner of a named chat: the tenant, and the signed-in user if there is one (N1 and N2). */
 export const identifyOwner = ({ space, subject }: Caller): readonly string[] =>
   subject === undefined ? [space] : [space, subject];
 
@@ -112,19 +112,19 @@ export class ChatDigests {
     this.isNamed = this.names.chat !== undefined || isPersonal(request.caller, this.names);
   }
 
-  /** Of the whole request. */
+  /** The digest of the whole request. */
   whole(): string {
     return this.isNamed ? this.owned("request", this.content()) : this.wholeByKey();
   }
 
-  /** The same in the form of feature level 2. */
+  /** The digest of the whole request as feature level 2 computed it, which includes the API key. */
   wholeByKey(): string {
     return this.byKey(this.names, this.content());
   }
 
   /**
-   * Of a chat up to a message. Clients change system messages, for example to tell the time. So
-   * those count only if nothing else names the person.
+   * The digest of a chat up to a message. Clients change system messages, for example to insert the
+   * time. So system messages count only if the chat has neither an id nor a known user.
    */
   chat(said: readonly Said[], after?: ChatRequest["after"]): string {
     const counted = this.isNamed ? filterSpoken(said) : said;
@@ -139,19 +139,17 @@ export class ChatDigests {
     ]);
   }
 
-  /** Of the chat's id, whatever its messages. Undefined if it has none. */
+  /** The digest of the chat's id, whatever its messages are. Undefined if the chat has no id. */
   id(): string | undefined {
     return this.names.chat === undefined ? undefined : this.owned("id", null);
   }
 
-  /** Of the user's messages alone. */
+  /** The digest of the user's messages alone. */
   asked(said: readonly Said[]): string {
     return this.owned("asked", trimMessages(said.filter(({ by }) => by === "user")));
   }
 
-  /**
-   * `chat` in the form of feature level 2, which knows no headers and leaves system messages out.
-   */
+  /** The digest `chat` as feature level 2 computed it, without headers and system messages. */
   chatByKey(said: readonly Said[]): string {
     return this.byKey(this.request.inBody, trimMessages(filterSpoken(said)));
   }

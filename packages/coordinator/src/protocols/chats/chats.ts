@@ -1,20 +1,21 @@
 /**
- * Finds the task for a request that brings a whole chat, as most chat protocols do: a new one, in
- * the right conversation, or one that waits for an answer.
+ * Most chat protocols send the whole history with each request, and have no notion of a task. This
+ * file finds the task for such a request: a new one in the right conversation, or an existing one
+ * that waits for an answer.
  *
- * - C1: A chat continues a conversation only if its earlier task is known (earlier-task.ts), and is
- *   the newest of that conversation. Otherwise the history becomes part of a new conversation. That
- *   costs facts, but keeps out other people's chats, and what a person has taken back.
- * - C2: A repeated request gets the same task, at every coordinator
+ * - C1: A chat continues a conversation only if its previous task is known (earlier-task.ts) and is
+ *   the newest of that conversation. Otherwise the history is copied into a new conversation. That
+ *   loses the facts, but keeps out other users' chats and messages that the user has edited away.
+ * - C2: A retried request gets the same task, at every coordinator
  *   (rules/state/conversations/requests.ts).
- * - C3: No message is dropped. One that can't be the answer to a question any more opens a task,
- *   and agents are told system messages that have changed.
- * - C4: A message steers the task before it, if an agent with instructions still works on that one
+ * - C3: No message is dropped. A message that can no longer answer a question opens a task, and
+ *   agents are told about system messages that have changed.
+ * - C4: A message steers the previous task, if an agent with instructions is still working on it
  *   (unfinished-task.ts).
  * - C5: In a chat with an id, the same message after the same history asks for another answer. That
- *   never repeats a tool without a word (regenerated.ts).
+ *   never silently repeats a tool call (regenerated.ts).
  * - C6: A new conversation of a chat with an id inherits the idempotency keys of the earlier ones.
- *   So a client that shortens its history does not pay twice.
+ *   So a client that shortens its history does not cause a payment to be made twice.
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { getSizeLimits } from "@triad/protocol/internal";
@@ -54,30 +55,30 @@ export interface ChatTask {
    * request.
    */
   readonly answered?: string | undefined;
-  /** The answer does not fit the question. It is asked again, with this complaint. */
+  /** Why the answer was rejected. The question is asked again, with this message. */
   readonly complaint?: string | undefined;
-  /** The person must be told this before the answer. */
+  /** A note that the user must see before the answer. */
   readonly notice?: string | undefined;
   /** Call this if the connection breaks before the answer is complete. */
   readonly left: () => Promise<void>;
 }
 
-/** Begins the id of each answer that came as a message of a chat. */
+/** The prefix of the id of every answer that came as a chat message. */
 const FROM_CHAT = "chat ";
-/** The id of an answer has this many digits of two digests. */
+/** An answer's id has this many hex digits from each of its two digests. */
 const DIGITS = 32;
 const WORDS_ONLY = "Answer this question in words, and send your file again afterwards:";
 export const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
 
-/** @throws TriadError if the request is refused */
+/** @throws TriadError if the request is rejected */
 export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promise<ChatTask> {
   await ports.reads.current();
   return new ChatMessage(ports, request).take();
 }
 
 /**
- * A stored chat finds the task itself, and uses only `sender`, `answer` and `submit`
- * (ai-sdk/stored/stored-message.ts).
+ * Finds or opens the task for one request. A stored chat finds the task itself, and uses only
+ * `sender`, `answer` and `submit` (ai-sdk/stored/stored-message.ts).
  */
 export class ChatMessage {
   private readonly ports: AdapterPorts;
@@ -87,9 +88,12 @@ export class ChatMessage {
   readonly sender: RequestSender;
   /** The last task of the same message or chat. A new one inherits its idempotency keys. */
   private regenerates: string | undefined;
-  /** The place of the agent's last message, or -1. */
+  /** The position of the agent's last message, or -1. */
   private readonly lastAnswer: number;
-  /** The id of this message as an answer: it names the chat up to here, and then the request. */
+  /**
+   * The id under which this message is recorded if it answers a question. `ofChat` identifies the
+   * chat up to this message, and `whole` adds the digest of the request.
+   */
   private readonly answerId: { readonly ofChat: string; readonly whole: string };
 
   constructor(ports: AdapterPorts, request: ChatRequest) {
@@ -118,7 +122,7 @@ export class ChatMessage {
     const { task, notice } = planRegeneration(state, tries);
     this.regenerates = tries.at(-1)?.id;
     if (task === undefined) return { ...(await this.takeNew()), notice };
-    // A client that lost its connection has not seen the answer yet.
+    // A client that lost its connection has not seen the answer yet, so it gets no notice.
     const isBack =
       state
         .request(this.sender.digest)
@@ -127,7 +131,10 @@ export class ChatMessage {
     return { ...this.opened(task), notice: isBack ? undefined : notice };
   }
 
-  /** Follows C5. A client that sends an idempotency key says itself which requests are the same. */
+  /**
+   * The earlier tasks of this same message (rule C5). None if the client sends an idempotency key,
+   * because the key alone then decides which requests are the same.
+   */
   private earlierTries(): readonly TaskRecord[] {
     const { ports, request, sender } = this;
     const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
@@ -154,8 +161,8 @@ export class ChatMessage {
   }
 
   /**
-   * Returns nothing if the chat has the answer to its previous message, or if the task of that
-   * message is not known.
+   * Continues the conversation of a previous message whose answer the chat lacks. Returns undefined
+   * if the chat has that answer, or if the previous message's task is not known.
    */
   private async takeUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
     const { ports, request, digests } = this;
@@ -189,14 +196,15 @@ export class ChatMessage {
     const { task, question } = earlier;
     if (this.isAnswer(earlier)) return this.answer(task, question);
     if (question.answeredBy === "staff") return this.open(task);
-    // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
+    // Rule C3: the question is closed, so the message opens a task. If the chat had given another
+    // answer, this message edits that answer, and must begin a new conversation.
     const isEdit = listAnswerIds(state, task).some((id) => id.startsWith(FROM_CHAT));
     // Follows C4.
     const steers = resolveChatNames(this.request).chat !== undefined && isInstructed(state, task);
     return this.open((task.phase === "ended" || steers) && !isEdit ? task : undefined);
   }
 
-  /** The client names the response that it answers, and sends no history. */
+  /** Handles a request that has no history, and only names the response that it follows. */
   private async follow({
     task: id,
     answers,
@@ -224,8 +232,8 @@ export class ChatMessage {
   }
 
   /**
-   * A person may have written several messages since the question, or the same one again after an
-   * error. An earlier one with a file was refused.
+   * Joins the user's messages since the question. There may be several, or the same one twice after
+   * an error. Earlier messages with a file are skipped, because they were rejected.
    */
   private answerText(): string {
     const since = this.request.said.slice(this.lastAnswer + 1);
@@ -251,8 +259,8 @@ export class ChatMessage {
   }
 
   /**
-   * Only a conversation can hold files. It takes a message as the answer to a question with
-   * `inChat`.
+   * An answer can't hold files, but a conversation can. So the message is submitted to the
+   * conversation, which takes it as the answer if the question has `inChat`.
    */
   private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     const { task: asker, asked, member, n } = question;
@@ -273,7 +281,7 @@ export class ChatMessage {
     return this.opened(task ?? (await this.beginConversation(await unsent())));
   }
 
-  /** Follows C6. */
+  /** Opens a task in a new conversation, which inherits the chat's idempotency keys (rule C6). */
   private async beginConversation(unsent: readonly Said[]): Promise<string> {
     const id = this.digests.id();
     const latest = id === undefined ? undefined : findTasksByDigest(this.ports.state, id).at(-1);
@@ -288,8 +296,9 @@ export class ChatMessage {
   }
 
   /**
-   * Follows C1. Returns nothing if the conversation has gone on.
-   * @param known the place of the last message that the conversation has
+   * Opens a task in the conversation of `earlier` (rule C1). Returns undefined if that conversation
+   * already has a newer task.
+   * @param known the position of the last message that the conversation has
    */
   private async continued(
     earlier: TaskRecord | undefined,
@@ -369,13 +378,18 @@ export class ChatMessage {
   }
 }
 
-/** A task needs a text. A message without words gets the names of its files. */
+/**
+ * A task needs a text as its input. For a message without text, the names of its files are used.
+ */
 export function getTaskInput(said: readonly Said[]): string {
   const { text = "", files = [] } = said.at(-1) ?? {};
   return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }
 
-/** Repeating an answer changes nothing, so nothing must be remembered about the connection. */
+/**
+ * The result for a message that has answered a question. Repeating an answer changes nothing, so a
+ * broken connection need not be recorded.
+ */
 const shownAfter = (task: TaskRecord, question: AskedBefore): ChatTask => ({
   task: task.id,
   answered: question.id,

@@ -1,13 +1,13 @@
 /**
- * Finds the task that wrote the agent's last message in a chat. A new conversation is always better
- * than somebody else's.
+ * Finds the task that wrote the last assistant message in a chat. If the result is ambiguous, no
+ * task is returned, because beginning a new conversation is better than entering somebody else's.
  *
- * - E1: A task fits if it got the same history, and wrote that message. It still fits when its chat
- *   has gone on, because people regenerate and edit.
- * - E2: In a chat with an id, the latest one that fits is taken. Without an id, exactly one must
- *   fit.
- * - E3: If the person is known, all that fit are their own. Then those with the same system
- *   messages come first, and an open question comes before those that are over.
+ * - E1: A task matches if it got the same history and wrote that message. It still matches after
+ *   its chat has moved on, because users regenerate and edit.
+ * - E2: In a chat with an id, the latest matching task is taken. Without an id, exactly one must
+ *   match.
+ * - E3: If the user is known, all matching tasks are their own. Then tasks with the same system
+ *   messages are preferred, and after that tasks with an open question.
  */
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -61,7 +61,8 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
   const own = findTasksByDigest(state, digests.chat(before));
   const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
   if (isNamedAnew && own.length > 0) return choose(own, resolveChatNames(request));
-  // These digests say nothing of system messages, and nothing of headers.
+  // The older digests (`chatByKey`) include neither system messages nor headers, so the system
+  // messages are compared here.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
   const byKey = findTasksByDigest(state, digests.chatByKey(before)).filter(
     (task) =>

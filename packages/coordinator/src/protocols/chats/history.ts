@@ -1,4 +1,7 @@
-/** What a conversation knows of its chat, and what a new task is told of it. */
+/**
+ * Converts between a chat's history and a conversation: reads what a conversation already knows of
+ * its chat, and turns the messages that it lacks into the observations of a new task.
+ */
 import {
   type EarlierMessage,
   type ImportedMessage,
@@ -17,7 +20,7 @@ import type { Said } from "./chat-request.ts";
 
 const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
 
-/** The tasks of a conversation up to this one, without those whose message no agent has heard. */
+/** The tasks of a conversation up to this one, without those that ended before any agent ran. */
 function listHeardTasks(state: StateReader, last: TaskRecord): readonly TaskRecord[] {
   return state
     .conversationTasks(last.conversation)
@@ -49,7 +52,8 @@ export async function readHistory(
 }
 
 /**
- * The earlier messages that came with one that no agent has heard. The conversation lacks them too.
+ * If a task ended before any agent ran, the history that came with it never reached the
+ * conversation. Returns that history.
  */
 export function findUnheardMessages(state: StateReader, task: TaskRecord): readonly Said[] {
   if (!endedBeforeAnyAgent(task)) return [];
@@ -60,7 +64,7 @@ export function findUnheardMessages(state: StateReader, task: TaskRecord): reado
   ];
 }
 
-/** It has no text, so it does not become an observation too. */
+/** Wraps an imported message. Its text is empty, so that it does not also become an observation. */
 export function wrapImported(imported: ImportedMessage): Said & { readonly id: string } {
   const { id, role } = JSON.parse(imported.shown) as { id: string; role: string };
   return { id, by: role, text: "", imported };
@@ -69,7 +73,7 @@ export function wrapImported(imported: ImportedMessage): Said & { readonly id: s
 export const filterSystemMessages = (said: readonly Said[]): readonly Said[] =>
   said.filter(({ by, text }) => by === "system" && text.trim() !== "");
 
-/** Whether the system messages of this chat are the latest ones that the task was told. */
+/** Whether this chat's system messages are the latest ones that the task's conversation has got. */
 export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
   const wanted = filterSystemMessages(said);
   const told = filterSystemMessages(
@@ -96,9 +100,9 @@ function withFiles(
 }
 
 /**
- * The history for an agent. If it has more messages than a task may have observations, the oldest
- * ones are joined. If it is too long, the oldest are left out. The agent is told of all that it
- * does not get.
+ * Converts a chat's history to observations for the agent. If there are more messages than a task
+ * may have observations, the oldest are joined. If the history is too long, the oldest messages are
+ * left out. The agent gets a note about every omission.
  * @param attached the files that the new task has
  */
 export function toObservations(
@@ -133,9 +137,9 @@ export function toObservations(
 }
 
 /**
- * The observations in which the user speaks, which guardrails must check. If the oldest messages
- * were joined, each such part has all their files.
- * @param observations what `observed` has made of this history
+ * Finds the observations that contain user messages, which guardrails must check. If the oldest
+ * messages were joined, each joined observation is listed with the files of all joined messages.
+ * @param observations what `toObservations` has made of this history
  * @param attached the files of the new task, in their order
  */
 export function locateUserMessages(

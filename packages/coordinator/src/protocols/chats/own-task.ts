@@ -1,6 +1,6 @@
 /**
- * Whether a task that a request names by its id belongs to the chat of the person who sends the
- * request.
+ * A request can name an earlier task by its id, as with OpenAI's `previous_response_id`. This file
+ * checks that the task belongs to the sender, so that nobody can continue another user's chat.
  */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
@@ -17,8 +17,8 @@ const findOpener = (ports: AdapterPorts, task: string): string | undefined =>
   ports.state.request(computeDigest(ports, task))?.tasks.at(-1)?.shown;
 
 /**
- * A task does not say who had signed in to open it. So the log gets a note, before the client
- * learns the task's id.
+ * A task's record does not say which signed-in user opened it. So this is written to the log
+ * separately, before the client learns the task's id.
  */
 export async function noteOpener(ports: AdapterPorts, caller: Caller, task: string): Promise<void> {
   if (caller.subject === undefined || findOpener(ports, task) !== undefined) return;
@@ -32,7 +32,7 @@ export async function noteOpener(ports: AdapterPorts, caller: Caller, task: stri
 }
 
 /**
- * It is another person's only if both the request and the task name one.
+ * A task counts as another user's only if both the request and the task name a user.
  * @param user the user that the request names
  */
 export function isOwnTask(
@@ -41,8 +41,8 @@ export function isOwnTask(
   user: string | undefined,
   task: TaskRecord,
 ): boolean {
-  // A person's task may be in a conversation that others share. The next task would get their
-  // messages.
+  // A user's task may be in a conversation that others share. A task that followed it would get
+  // their messages, so the caller must own the conversation too.
   if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation }))
     return false;
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;

@@ -1,14 +1,15 @@
 /**
- * Finds the task of a chat's previous message, if the chat lacks its whole answer: the user wrote
- * again before it came, stopped it, or it failed. The conversation of an agent with instructions
- * has tool calls that the chat can't bring along, so the chat must stay in it.
+ * Finds the task of a chat's previous message when the chat lacks that task's complete answer,
+ * because the user wrote again before it came, stopped it, or it failed. The chat must stay in that
+ * task's conversation: an agent with instructions has tool calls there, which the client's history
+ * does not contain.
  *
  * - F1: The chat must have an id. Without an answer to compare, nothing else tells two chats with
  *   the same messages apart.
- * - F2: A steered task goes on writing until its round ends, so the chat may show more of it later.
- *   The task that steered is therefore also found by the user's messages alone.
- * - F3: If the task has completed, the chat must show a beginning of its text. Any other text is an
- *   edit, which takes the answer back.
+ * - F2: A steered task keeps writing until its round ends, so the chat may later show more of its
+ *   text. The steering task is therefore also found by the user's messages alone.
+ * - F3: If the task has completed, the chat must show a prefix of its text. Any other text is an
+ *   edit, which discards the answer.
  */
 import { lastAgent } from "../../api/views/tasks/last-agent.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -23,7 +24,7 @@ export function isInstructed(state: StateReader, task: TaskRecord): boolean {
   return state.agent(lastAgent(state, task) ?? task.to ?? "")?.manifest.instructed !== undefined;
 }
 
-/** @param previous the place of the user's previous message */
+/** @param previous the position of the user's previous message */
 export async function findUnfinishedTask(
   ports: PartPorts,
   request: ChatRequest,
@@ -46,7 +47,7 @@ export async function findUnfinishedTask(
 
 const dense = (text: string): string => text.replaceAll(/\s+/g, "");
 
-/** Of a task that has ended. */
+/** Returns all the text that a task has streamed. The task must have ended. */
 async function readTaskText(ports: PartPorts, { id }: TaskRecord): Promise<string> {
   let text = "";
   for await (const part of followTaskParts(id, ports, new AbortController().signal))

@@ -1,13 +1,14 @@
 /**
- * After an answer, a step starts again and emits its text again. The log lacks what `turn.emit`
- * sent before the question, so that text looks new. But the client has sent the chat along, and the
- * paragraphs that it shows already are not sent twice.
+ * Keeps a chat from getting the same text twice. After a question is answered, the step is replayed
+ * and emits its text again. The log does not have what `turn.emit` sent before the question, so
+ * that text looks new. But the request contains the chat's history, so the paragraphs that the
+ * client already shows can be recognized and skipped.
  */
 import type { AnyPart } from "@triad/protocol";
 import { ShownStep } from "../parts/shown-text.ts";
 import type { Said } from "./chat-request.ts";
 
-/** The paragraphs that a chat shows of the task with this input. */
+/** The assistant's paragraphs that the chat shows for the task with this input. */
 export function listSeenTexts(said: readonly Said[], input: string | undefined): readonly string[] {
   const opening = said
     .slice(0, -1)
@@ -26,8 +27,8 @@ export async function* withoutRepetition(
   let unused = seen;
   let text = "";
   /**
-   * In the step that asked, after the answer: its text up to the answer, and what the reader has
-   * been given.
+   * Set from the answer until the asking step ends: the step's text before the answer, and what the
+   * reader has been given.
    */
   let asker: { readonly before: string; readonly shown: ShownStep } | undefined;
   for await (const part of parts) {
@@ -55,11 +56,11 @@ export async function* withoutRepetition(
 }
 
 interface Repeated {
-  /** Of the text's beginning that consists of paragraphs. */
+  /** The length of the text's beginning that consists of paragraphs that the client has seen. */
   readonly length: number;
-  /** The paragraphs after the last of them. */
+  /** The seen paragraphs after the last one that matched. */
   readonly left: readonly string[];
-  /** More text may complete another one. */
+  /** Whether more text could complete another seen paragraph. */
   readonly mayGoOn: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * `notifications/cancelled` names a request by its id. Clients count their ids from the same
- * number, so an id means something only with the client's own name. The answer to `initialize`
- * gives it one, as the id of a session. Nothing is stored about that session but which request has
+ * Handles MCP's `notifications/cancelled`, which names a request by its id. All clients count their
+ * ids from the same number, so an id is unique only together with the session id that the response
+ * to `initialize` gives each client. Triad stores nothing about a session except which request has
  * led to which task.
  */
 import type { IncomingHttpHeaders } from "node:http";
@@ -11,13 +11,17 @@ import type { Session } from "../session/session.ts";
 
 export const SESSION_HEADER = "mcp-session-id";
 
-/** A cancellation may overtake its call. */
+/**
+ * A cancellation may arrive before its call is recorded, so the task is looked up several times.
+ */
 const LOOKS = 5;
 const PAUSE_MS = 200;
 
 const cancelled = z.object({ requestId: z.union([z.string(), z.number()]) });
 
-/** Undefined if the client has no name. */
+/**
+ * The digest under which a call's task is recorded. Undefined without a session id or request id.
+ */
 export function callDigest(
   session: Session,
   headers: IncomingHttpHeaders,
@@ -27,7 +31,7 @@ export function callDigest(
   return name && id !== undefined ? session.digest("mcp call", name, id) : undefined;
 }
 
-/** A notification has no answer. So one that names no known call changes nothing. */
+/** A notification gets no response, so one that names an unknown call is silently ignored. */
 export async function cancelCall(
   session: Session,
   headers: IncomingHttpHeaders,

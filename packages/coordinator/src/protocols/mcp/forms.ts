@@ -1,6 +1,7 @@
 /**
- * A question as a form of MCP. A form has only flat fields, so any other value is asked for as
- * JSON. The cluster checks the answer by the whole schema.
+ * Converts a question to an MCP elicitation form, and the filled form to an answer. A form has only
+ * flat fields, so any other value is requested as JSON text. The cluster still validates the answer
+ * against the whole schema.
  */
 import type { Json } from "@triad/protocol";
 import { z } from "zod";

@@ -1,10 +1,10 @@
 /**
- * The team as an MCP server, on the official SDK. Each request gets a server of its own, so every
- * coordinator can take every request.
+ * Serves the team as an MCP server, with the official SDK. Each request gets a new server object,
+ * so there is no session state, and every coordinator can handle every request.
  *
- * - M1: A stream begins once a tool has begun its work. Until then, an error keeps its HTTP status,
- *   so that a client can go to another coordinator.
- * - M2: Every other answer is plain JSON.
+ * - M1: The response becomes an event stream only once a tool has begun its work. Until then, an
+ *   error keeps its HTTP status, so that a client can retry at another coordinator.
+ * - M2: Every other response is plain JSON.
  */
 import {
   type CallToolResult,
@@ -30,7 +30,7 @@ import { beginCall } from "./tool-calls.ts";
 import { listTools } from "./tools.ts";
 
 const SERVER = { name: "triad", version: "1.0.0" };
-/** The list depends on the key and changes with a deployment. */
+/** Clients must not cache the tool list, because it depends on the API key and the deployment. */
 const NOT_CACHED = { ttlMs: 0, cacheScope: "private" } as const;
 
 const withElicitation = z.object({
@@ -54,7 +54,7 @@ export function mcpAdapter(ports: AdapterPorts): ProtocolAdapter {
   };
 }
 
-/** One request and its answer. */
+/** One request and its response. */
 class Exchange {
   private readonly call: AdapterCall;
   private readonly session: Session;
@@ -63,7 +63,9 @@ class Exchange {
    * Resolves when a tool has begun its work. Rejects with an error that is not the client's fault.
    */
   private readonly begun = Promise.withResolvers<"begun">();
-  /** The SDK does not wait for a tool whose client has gone. */
+  /**
+   * The running handler. It is awaited here, because the SDK does not wait if the client has gone.
+   */
   private work: Promise<unknown> = Promise.resolve();
 
   constructor(call: AdapterCall, session: Session, rpc: RpcRequest) {
@@ -124,7 +126,10 @@ class Exchange {
     return server;
   }
 
-  /** The SDK would send the message of any error to the client. */
+  /**
+   * Runs a handler and hides its unexpected errors, whose messages the SDK would send to the
+   * client.
+   */
   private watched<T>(run: () => Promise<T>): Promise<T> {
     const result = run().catch((error: unknown) => {
       if (error instanceof RpcError) throw new ProtocolError(error.code, error.message);
@@ -163,7 +168,7 @@ class Exchange {
   }
 }
 
-/** What the SDK answers, as JSON or as a stream. */
+/** Yields the messages of the SDK's response, whether that is JSON or an event stream. */
 async function* messagesOf(
   answer: Promise<Response>,
   signal: AbortSignal,

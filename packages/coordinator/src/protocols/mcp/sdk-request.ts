@@ -1,7 +1,7 @@
 /**
- * Turns a request into one for the official SDK. The SDK refuses what lacks a header or a field
- * that the specification demands. Unless the server is strict, such a request is completed here.
- * What contradicts itself is always refused.
+ * Prepares a request for the official MCP SDK. The SDK rejects a request that lacks a header or a
+ * field that the specification requires. Unless the server is strict, the missing parts are filled
+ * in here. A request whose headers contradict its body is always rejected.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import {

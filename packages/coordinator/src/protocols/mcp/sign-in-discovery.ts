@@ -21,7 +21,7 @@ export function resourceMetadata({ signIn }: Ports, request: FastifyRequest): ob
   };
 }
 
-/** The header WWW-Authenticate of a refusal. */
+/** The value of the header WWW-Authenticate in a 401 response. */
 export function challenge({ signIn }: Ports, request: FastifyRequest): string {
   if (signIn === undefined) return "Bearer";
   const base = signIn.mcpUrl?.replace(/\/mcp\/?$/, "") ?? getBaseAddress(request);

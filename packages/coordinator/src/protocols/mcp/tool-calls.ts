@@ -1,7 +1,8 @@
 /**
- * Runs a call of a tool. A client with forms gets a question as a form, and repeats its call with
- * the answer and with `requestState`. That state is only the task's id. It needs no signature,
- * because the caller's rights and space are checked as for any other id.
+ * Runs a call of one of the four MCP tools (tools.ts). A client that supports forms gets a task's
+ * question as a form, and repeats its call with the answer and with `requestState`. That state is
+ * just the task's id. It needs no signature, because the caller's permissions and tenant are
+ * checked as for any other id.
  */
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
@@ -24,18 +25,18 @@ import {
   toolResult,
 } from "./tools.ts";
 
-/** Tells lines about the progress, and returns the result. */
+/** Waits for the task, reports progress lines through `tell`, and returns the tool's result. */
 export type ToolRun = (tell: (line: string) => Promise<void>) => Promise<object>;
 
 interface Client {
   readonly hasForms: boolean;
   readonly signal: AbortSignal;
   readonly hasLeft: () => boolean;
-  /** Its Idempotency-Key. */
+  /** The request's Idempotency-Key header. */
   readonly key: string | undefined;
-  /** The digest by which it can cancel this call. */
+  /** The digest by which the client can cancel this call. */
   readonly call: string | undefined;
-  /** The person, if a header names one. The client's model can't. */
+  /** The user, if a header names one. The client's model has no way to name a user. */
   readonly user: string | undefined;
 }
 
@@ -72,10 +73,11 @@ const TOOLS: Readonly<
       ...(user ? { user } : {}),
     };
     const byKey = session.digest("mcp", order, key);
-    // A call in a conversation may be repeated with another key.
+    // A call in a conversation may be repeated with another API key.
     const isShared = Boolean(conversation) && session.ports.state.request(byKey) === undefined;
     const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
-    // Many clients cancel a call after a time-out, and their model then calls again.
+    // Many clients cancel a call after a timeout, and their model then calls again. The earlier
+    // task is looked up so that the result can warn of repeated tool calls.
     const chat = session.digest("mcp order", order);
     const earlier = findTasksByDigest(session.ports.state, chat).at(-1);
     const task = await session.open(order, {
@@ -134,7 +136,7 @@ export async function beginCall(
       ? tool(session, input, client)
       : takeForm(session, requestState, inputResponses, client.user));
     const { task } = begun;
-    // `get` only watches, so its end changes nothing.
+    // `get` only watches a task, so cancelling or leaving that call must not cancel the task.
     const isWork = name !== "get";
     if (isWork && client.call !== undefined) await session.note(client.call, task);
     return async (tell) => {
@@ -146,7 +148,7 @@ export async function beginCall(
       return resultOf(session, begun, client);
     };
   } catch (error) {
-    // The model sees a result, and can correct its call.
+    // The error becomes a tool result, so that the model sees it and can correct its call.
     if (error instanceof RpcError)
       return async () => refusal(`TRIAD_BAD_REQUEST: ${error.message}`);
     if (error instanceof TriadError && error.status < 500)

@@ -1,4 +1,7 @@
-/** The four tools, and their results. A model reads these texts, so each says what to do next. */
+/**
+ * Defines the four tools of the MCP server (`ask`, `get`, `answer` and `cancel`) and their results.
+ * A model reads these texts, so each one says what to do next.
+ */
 import { z } from "zod";
 import { endingOf } from "../../api/views/tasks/task-summary.ts";
 import { formatQuestion, isApproval, type Question, waitsForReviewer } from "../parts/questions.ts";
@@ -31,8 +34,8 @@ export const answerInput: z.ZodType<{ task: string; questionId: string; answer: 
   });
 
 /**
- * A model writes the input of `answer`, so nobody knows whether a person said it. A form goes past
- * the model.
+ * Whether the question is an approval that the client's model may not give. The model writes the
+ * input of `answer`, so nobody knows whether a person agreed. A form bypasses the model.
  */
 export const needsPerson = ({ ports }: Session, question: Question): boolean =>
   !ports.mcpModelApproves && isApproval(ports.state, question);

@@ -1,7 +1,7 @@
 /**
- * POST /v1/chat/completions. The answer is text, with its sources and thoughts. Tool calls of
- * agents are not shown, because clients would execute them. A question to a person is the text of
- * an answer, and the next message of the chat answers it.
+ * Builds the response of POST /v1/chat/completions: the answer's text, with its sources and
+ * reasoning. The agents' tool calls are not shown, because clients would execute them. A question
+ * to a person is sent as the response's text, and the chat's next message answers it.
  */
 import type { AnyPart, SourcePart, Usage } from "@triad/protocol";
 import { formatQuestion } from "../parts/questions.ts";
@@ -28,7 +28,9 @@ const toUsage = ({ tokensIn, tokensOut }: Usage): object => ({
 });
 const REASONS = { guardrail: "content_filter", length: "length", nothing: "stop" } as const;
 const toFinishReason = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothing"];
-/** The text is also the content, because most chat programs show nothing else. */
+/**
+ * The `refusal` field. The same text is also sent as content, because most clients show only that.
+ */
 const getRefusal = (end: AnswerEnd): string | null =>
   end.type === "end" && end.refusal !== undefined ? end.output : null;
 const formatQuestions = (end: AnswerEnd): readonly string[] =>
@@ -69,7 +71,7 @@ export async function createCompletion(
   };
 }
 
-/** The answer as it is written: one JSON object after the other. */
+/** Streams the answer as it is written, one chunk object after the other. */
 export async function* streamCompletion(
   parts: AnswerParts,
   { id, model, created }: About,
@@ -112,8 +114,8 @@ export async function* streamCompletion(
 }
 
 /**
- * Text that has become void stays on the screen. What counts instead follows as a paragraph of its
- * own.
+ * This protocol can't retract text. If text is discarded (`void`), it stays on the screen, and the
+ * valid text follows as a new paragraph.
  */
 function getTextDelta(part: AnyPart, shown: Appended): string {
   if (part.type === "text") return shown.add(part.text);

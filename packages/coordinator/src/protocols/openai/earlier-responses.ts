@@ -1,7 +1,7 @@
 /**
- * After an answer, a step emits its text again, and the chat's history says what to leave out
- * (chats/without-repetition.ts). A request with `previous_response_id` has no history. So the log
- * keeps the text of each response that ends with a question, as long as it keeps the task.
+ * After a question is answered, the step emits its text again, and the chat's history tells what to
+ * skip (chats/without-repetition.ts). A request with `previous_response_id` has no history. So the
+ * text of each response that ends with a question is recorded, and kept as long as the task.
  */
 import { encodeCanonical, limits } from "@triad/protocol";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -14,7 +14,7 @@ const computeDigest = ({ sha256 }: AdapterPorts, task: string, answers: number):
 
 /**
  * Call this before the client learns that the response is complete.
- * @param texts its messages before the question
+ * @param texts the response's messages before the question
  */
 export async function keepResponse(
   ports: AdapterPorts,

@@ -1,4 +1,4 @@
-/** Errors in OpenAI's form. */
+/** Converts Triad's errors to the error format of OpenAI's API. */
 import { type TaskError, TriadError } from "@triad/protocol";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { toHttpResponse, toPublicError } from "../../api/http/error-answers.ts";
@@ -20,10 +20,7 @@ const TYPES: Readonly<Record<number, string>> = {
 const getErrorType = (status: number): string =>
   TYPES[status] ?? (status >= 500 ? "server_error" : "invalid_request_error");
 
-/**
- * The task has failed. The same request would only do its work again, so clients must not repeat it
- * by themselves.
- */
+/** The task has failed. A retry would only repeat its work, so clients are told not to retry. */
 export class TaskFailed extends Error {
   readonly body: OpenAiError;
 
@@ -34,7 +31,7 @@ export class TaskFailed extends Error {
 }
 const TASK_FAILED = 422;
 
-/** A field of the request that can't be served. */
+/** The error for a request field that is invalid or not supported. */
 export function unfit(param: string, message: string): TriadError {
   return new TriadError("TRIAD_BAD_REQUEST", `${param}: ${message}`, [{ path: param, message }]);
 }

@@ -1,4 +1,7 @@
-/** OpenAI's API in front of the team: `triad` is a model, and so is each agent. */
+/**
+ * Serves the team through OpenAI's API (Models, Chat Completions and Responses). The model `triad`
+ * is the whole team, and `triad/AGENT` is one agent.
+ */
 
 import { buffer } from "node:stream/consumers";
 import { type AnyPart, type FileView, isId, TriadError } from "@triad/protocol";
@@ -30,7 +33,7 @@ import { type AnswerParts, answerParts } from "./shown-answer.ts";
 /** Agents shown by GET /v1/models. */
 const MODELS_MAX = 1_000;
 const RESPONSE_ID = /^resp_(.+?)(?:~(\d+))?$/;
-/** A response holds the bytes of its pictures. */
+/** Larger images are left out, because a response contains their bytes. */
 const PICTURE_BYTES_MAX = 10 * 1024 * 1024;
 const MS_PER_SECOND = 1_000;
 
@@ -129,7 +132,7 @@ class OpenAiAdapter {
     return { id, model, created: Math.floor(this.ports.clock.wallMs() / MS_PER_SECOND) };
   }
 
-  /** Answers with what `write` returns: events, or one object. */
+  /** Finds or opens the task, and responds with what `write` returns: events, or one object. */
   private async answer(
     call: AdapterCall,
     { said, agent, user }: Asked,
@@ -165,7 +168,7 @@ class OpenAiAdapter {
     return sent;
   }
 
-  /** An answer that does not fit is answered with the complaint, and the question again. */
+  /** If the user's answer was rejected, the reason is put before the repeated question. */
   private async *partsOf(
     task: ChatTask,
     said: readonly Said[],
@@ -180,7 +183,10 @@ class OpenAiAdapter {
   }
 }
 
-/** Ids with `~0` come from feature level 2, which does not count the answers to called agents. */
+/**
+ * Parses a response id into its task and its number of earlier answers. Ids with `~0` come from
+ * feature level 2, which did not count answers to subagents, so their number is unknown.
+ */
 function findResponse(id: string): ChatRequest["after"] {
   const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
   if (!isId(task))
@@ -193,7 +199,7 @@ function findResponse(id: string): ChatRequest["after"] {
 function readMessages(input: unknown): readonly Said[] {
   if (typeof input === "string") return [{ by: "user", text: input }];
   if (!Array.isArray(input)) throw unfit("input", "it must be a text or a list of messages");
-  // Clients send back the other items of earlier responses.
+  // Skips items that are not messages. Clients send those back from earlier responses.
   return input.flatMap((item, at) =>
     isFields(item) && (item["type"] ?? "message") !== "message"
       ? []
@@ -201,7 +207,7 @@ function readMessages(input: unknown): readonly Said[] {
   );
 }
 
-/** Chat Completions has events without names, and a last one that is no JSON. */
+/** In Chat Completions, events have no names, and the last one (`[DONE]`) is not JSON. */
 async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<string, void> {
   try {
     for await (const chunk of chunks) yield formatDataLine(chunk);

@@ -1,6 +1,6 @@
 /**
- * Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each
- * agent has its own. What would change the answer is refused.
+ * Parses the requests of OpenAI's Chat Completions and Responses APIs. Model settings are ignored,
+ * because each agent has its own. A field that would change the form of the answer is rejected.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
@@ -11,7 +11,7 @@ import { unfit } from "./errors.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What both APIs have. */
+/** The fields that both APIs have. */
 export interface Asked {
   readonly model: string;
   /** If absent, the router chooses. */
@@ -26,14 +26,14 @@ const TEAM = "triad";
 export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** A model may leave the tools of a client unused, unless the request demands a call. */
+/** Whether this `tool_choice` allows the client's tools to stay unused. */
 function isOptional(choice: unknown): boolean {
   if (!isFields(choice)) return choice !== "required";
   const allowed = choice["allowed_tools"] ?? choice;
   return choice["type"] === "allowed_tools" && isFields(allowed) && allowed["mode"] !== "required";
 }
 
-/** Fields that would change the answer, and the values that change nothing. */
+/** The fields that are rejected, each with a test for the harmless values that are accepted. */
 const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean>> = {
   n: (value) => value === 1,
   logprobs: (value) => value === false,
@@ -71,8 +71,8 @@ export function readBody(body: unknown): Fields {
 }
 
 /**
- * Chat windows ask the chat's model for titles, tags and the like. An agent would take that for a
- * message, and use its tools.
+ * Chat apps also ask the chat's model for titles, tags and the like. Such a request is rejected,
+ * because an agent would take it for a user's message and use its tools.
  */
 export function refuseSideRequest(headers: IncomingHttpHeaders): void {
   const purpose = String(headers["triad-purpose"] ?? "");

@@ -1,7 +1,8 @@
 /**
- * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named
- * `triad`, which clients show but don't execute. Thoughts, sources and pictures have their own
- * forms. A message whose text became void is missing in the final response.
+ * Builds the response and the events of POST /v1/responses. Texts become messages. The agents' tool
+ * calls become calls of an MCP server named `triad`, which clients show but don't execute.
+ * Reasoning, sources and images have their own forms. A message whose text was discarded is left
+ * out of the final response.
  */
 import type {
   AnyPart,
@@ -75,7 +76,7 @@ export class Response {
   /** The message that is being written. */
   private message: { readonly index: number; readonly id: string; text: string } | undefined;
   private thought: { readonly index: number; readonly id: string; text: string } | undefined;
-  /** They go with the next message that ends. */
+  /** Sources that will be attached to the next message that ends. */
   private readonly sources: SourcePart[] = [];
   private readonly pictureOf: (file: FileView) => Promise<string | undefined>;
 

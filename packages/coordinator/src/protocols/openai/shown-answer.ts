@@ -1,6 +1,6 @@
 /**
- * What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and
- * questions as text.
+ * Shared by the Chat Completions and Responses APIs: selects the parts of a task that belong to one
+ * request, computes that request's usage, and collects the open questions.
  */
 import type {
   AnyPart,
@@ -44,7 +44,7 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
         ...(part.forStaff ? [{ text: WAITS_FOR_REVIEWER }] : []),
         ...open.values(),
       ];
-      // The answer may not have fitted the question.
+      // A question that is still open after its answer means that the answer was rejected.
       if (isOurs || open.has(answered ?? ""))
         return { ...part, usage: without(part.usage, before), questions };
     } else if (isOurs) yield part;
@@ -57,7 +57,7 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
   return undefined;
 }
 
-/** Why an answer is not the whole one of its model. */
+/** Why the answer was cut short, if it was. */
 export function cutBy(end: AnswerEnd): "guardrail" | "length" | undefined {
   if (end.type !== "end") return undefined;
   return end.refusal !== undefined ? "guardrail" : end.cutShort === true ? "length" : undefined;
@@ -74,8 +74,8 @@ export const endsText = ({ type }: AnyPart): boolean =>
   !["text", "reasoning", "source", "data", "progress", "called"].includes(type);
 
 /**
- * OpenAI has a form only for pages. Which words they support is not known, so a citation stands at
- * the end of the text.
+ * OpenAI can only cite URLs. Triad does not know which words a source supports, so each citation
+ * points at the end of the text.
  */
 export const toCitations = ({ url, title = "" }: SourcePart, at: number): readonly object[] =>
   url === undefined ? [] : [{ url, title, start_index: at, end_index: at }];

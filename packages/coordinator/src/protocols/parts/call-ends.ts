@@ -1,4 +1,7 @@
-/** How a call ends for its reader, if it has no result of its own. */
+/**
+ * Decides what result a reader is shown for a tool call that has no recorded result, for example
+ * because its task was cancelled.
+ */
 import type { ResultPart } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { Call } from "../../rules/state/tasks/call-history/call-states.ts";
@@ -7,7 +10,9 @@ export const STOPPED_CALL = "The call was stopped. Its outcome is unknown.";
 
 export type CallEnd = Pick<ResultPart, "output" | "error" | "refused">;
 
-/** Whether nothing more comes of this record: its step is committed, or its task has stopped. */
+/**
+ * Whether this effect can no longer change, because its step is committed or its task has stopped.
+ */
 export function isOver(
   task: TaskRecord | undefined,
   step: number,
@@ -17,7 +22,9 @@ export function isOver(
   return undoes === undefined && (task.undoing !== undefined || (step > 0 && step <= task.steps));
 }
 
-/** For a call of a step that is over. It has neither the tool's result nor its error. */
+/**
+ * The result to show for a call that is over. It includes neither the tool's output nor its error.
+ */
 export function describeEnd({ state, effect }: Call): CallEnd {
   if (state === "refused") return { refused: true };
   if (state === "failed") return { error: "The call has no result." };

@@ -1,5 +1,5 @@
 /**
- * Finds the questions of the agents that a step has called. Each event of the task is read once,
+ * Finds the questions of the subagents that a step has called. Each event of the task is read once,
  * however many steps it has.
  */
 import type { TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";

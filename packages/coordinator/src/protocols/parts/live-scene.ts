@@ -1,4 +1,7 @@
-/** Puts what a running start has emitted into the scene that the log has. Pure. */
+/**
+ * Merges the live output of a running step into its recorded scene, which is the step's texts,
+ * reasoning and other parts in order (shown-text.ts). The code is pure.
+ */
 import type { Emitted } from "./live-text.ts";
 import {
   INPUT_DATA,
@@ -39,7 +42,8 @@ export function buildLiveScene(
   const before = (item: Scene[number]): Scene =>
     typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : [];
   const shown = scene.flatMap((item) => [...before(item), item]);
-  // Once the answer is recorded, these are at their places in it.
+  // Provider-executed calls are shown from the live output only until the model's response is
+  // recorded, because the record has them at their correct positions.
   const ofProvider = (
     isLikeSdk(page) && recorded.every((item) => Object(item).name === USAGE_DATA) ? live.parts : []
   )

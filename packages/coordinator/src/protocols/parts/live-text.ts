@@ -1,17 +1,17 @@
 /**
- * What a running start of a step has emitted so far. A worker numbers its live events. Who comes
- * late, or misses one, asks the worker to repeat them.
+ * Collects what one running start of a step has emitted so far. A worker numbers its live events. A
+ * reader that joins late or misses an event asks the worker to send them again.
  *
  * - The text ends before the first event that is missing.
- * - An event counts once this coordinator has applied the effects that came before it. So text and
- *   tool calls keep their order.
- * - A step may send any amount of transient data. Only what the reader lacks is kept of much data,
- *   and a reader that falls far behind misses some.
+ * - An event counts only once this coordinator has applied the effects that came before it, so that
+ *   text and tool calls keep their order.
+ * - A step may send any amount of transient data. If there is a lot, only the parts that the reader
+ *   has not seen yet are kept, and a reader that falls far behind misses some.
  */
 import { type LiveEvent, parsedJson } from "@triad/protocol";
 import type { AnyLivePart } from "@triad/protocol/internal";
 
-/** In UTF-16 units. A worker repeats nothing once a step has emitted half of this. */
+/** In UTF-16 units. A worker no longer resends its events once a step has emitted half of this. */
 const PARTS_LENGTH_KEPT = 2_000_000;
 const UNREAD_LENGTH_MAX = 64 * 1024 * 1024;
 
@@ -58,7 +58,10 @@ export class LiveText {
   /** In order and without gaps, from the first event on. */
   private readonly pieces: Piece[] = [];
   private early: Piece[] = [];
-  /** The texts of the first pieces, so that a new one does not join all of them again. */
+  /**
+   * Caches the joined text of the first pieces, so that a new piece does not join all of them
+   * again.
+   */
   private joined = nothing();
   private unreadLength = 0;
 
@@ -104,9 +107,7 @@ export class LiveText {
     return (this.pieces.at(-1)?.n ?? -1) + 1;
   }
 
-  /**
-   * A repetition may begin before the latest pieces and end after them. It then takes their place.
-   */
+  /** A resent event may cover the latest pieces and more. It then replaces them. */
   private take(piece: Piece): void {
     while ((this.pieces.at(-1)?.from ?? -1) >= piece.from) this.pieces.pop();
     if (this.pieces.length < this.joined.count) this.joined = nothing();

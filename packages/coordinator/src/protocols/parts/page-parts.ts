@@ -1,10 +1,14 @@
-/** What a chat page is told of a call, beyond the parts that all readers get. */
+/**
+ * The extra details about tool calls that a chat UI (`page`) gets, beyond the parts that all
+ * readers of a task get.
+ */
 import type { TaskError } from "@triad/protocol";
 import { type AnyPart, type Json, type MessagePart, textOf } from "@triad/protocol";
 
 /**
- * `sdk`: also which tools are dynamic, and the calls that a provider runs, as `streamText` does.
- * `route`: also usage, the pieces of inputs, and the fields of errors, for `client.streamChat`.
+ * How much detail the UI gets. `sdk` adds which tools are dynamic, and the calls that a provider
+ * runs, as `streamText` does. `route`, for `client.streamChat`, also adds usage, streamed tool
+ * inputs, and the fields of errors.
  */
 export type PageDetail = "basic" | "sdk" | "route";
 
@@ -12,20 +16,23 @@ export const isLikeSdk = (page: PageDetail | undefined): boolean =>
   page === "sdk" || page === "route";
 
 interface FromProvider {
-  /** Set if the provider runs the tool: its own data. The id is the provider's too. */
+  /**
+   * Set if the provider runs the tool: the provider's metadata. The call's id is the provider's
+   * too.
+   */
   readonly provider?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
 }
 
 export interface SharedId {
-  /** The id that the model and the tool have, if a route's page gets it too. */
+  /** The call id that the model and the tool see, if the UI of a `streamChat` route gets it too. */
   readonly sharedId?: string;
 }
 
 export interface PageCall extends Extract<AnyPart, { type: "call" }>, FromProvider, SharedId {
   readonly needsApproval?: true;
-  /** Triad has refused it, so the page must not run it. */
+  /** Triad has rejected the call, so the browser must not run it. */
   readonly isRefused?: true;
-  /** Among the calls of its step, in the model's order. They may begin in another one. */
+  /** The call's position in the model's order. The calls of a step may begin in another order. */
   readonly place?: number;
   readonly dynamic?: true;
   /** What the agent's `toolApproval` has decided. */
@@ -39,7 +46,7 @@ export interface PageResult extends Extract<AnyPart, { type: "result" }>, FromPr
 
 export type PagePart = Exclude<AnyPart, { type: "call" | "result" }> | PageCall | PageResult;
 
-/** Empty for any part of a model's answer but a call or a result of its provider's tool. */
+/** Converts a call or result of a provider-executed tool. Returns nothing for any other part. */
 export function showProviderPart(
   part: MessagePart,
   step: number,
@@ -60,7 +67,7 @@ export function showProviderPart(
   ];
 }
 
-/** The text of a model's answer, with the calls of its provider at their places. */
+/** Splits a model's text, and inserts the provider-executed calls at their positions. */
 export function withProviderCalls(
   text: string,
   parts: readonly MessagePart[],
@@ -78,7 +85,7 @@ export function withProviderCalls(
   return [...items, text.slice(from)];
 }
 
-/** Transient data for `client.streamChat` itself, which passes neither of them on. */
+/** The names of transient data parts that `client.streamChat` consumes and does not pass on. */
 export const USAGE_DATA = "triad-usage";
 export const INPUT_DATA = "triad-input";
 

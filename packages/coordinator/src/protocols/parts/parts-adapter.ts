@@ -1,4 +1,4 @@
-/** GET /v1/tasks/:id/parts: the parts as they are, for programs with a display of their own. */
+/** Serves GET /v1/tasks/:id/parts, which streams a task's parts unchanged, for custom UIs. */
 import type { AnyPart, Part } from "@triad/protocol";
 import { sendError } from "../../api/http/error-answers.ts";
 import type { StreamEvent } from "../../api/http/event-stream.ts";
@@ -21,7 +21,7 @@ export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
   return { operations: { streamTaskParts }, sendError };
 }
 
-/** A reader that has not asked for all may know only these types. */
+/** The part types that are sent without `?all=true`. Such a client may not know any others. */
 const BASIC: Readonly<Record<Part["type"], true>> = {
   step: true,
   text: true,

@@ -1,4 +1,4 @@
-/** The questions of a task, and of the tasks that it has called. */
+/** Lists the questions that a task and its subagents have asked, and formats them for protocols. */
 import { kindOf, type QuestionPart } from "@triad/protocol";
 import {
   addWarning,
@@ -10,7 +10,7 @@ import type { EffectRecord, TaskRecord } from "../../rules/state/records/records
 import { listStepQuestions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-/** Who asks. */
+/** The task, step and ensemble member that asks a question. */
 export interface Asker {
   readonly task: string;
   readonly step: number;
@@ -42,7 +42,7 @@ export function toQuestion({ task, step, member }: Asker, effect: EffectRecord):
   };
 }
 
-/** The task, and the called ones that have asked something. */
+/** The task itself, and those of its subagents that have asked something. */
 export function findAskingTasks(
   state: StateReader,
   { id, events }: TaskRecord,
@@ -52,12 +52,12 @@ export function findAskingTasks(
   return [...ids].flatMap((one) => state.task(one) ?? []);
 }
 
-/** The ids of the answers that the task and the called ones have got. */
+/** The ids of the answers that the task and its subagents have got. */
 export function listAnswerIds(state: StateReader, task: TaskRecord): readonly string[] {
   return findAskingTasks(state, task).flatMap(({ resolutions }) => resolutions);
 }
 
-/** Those that the user's side may read. */
+/** The open questions that a user may see, which excludes those for reviewers (`staff`). */
 export function listOpenQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
   return listAllOpenQuestions(state, task).filter(({ answeredBy }) => answeredBy !== "staff");
 }
@@ -77,13 +77,13 @@ function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Qu
   );
 }
 
-/** Whether "yes" lets a tool run, here or at an agent elsewhere. */
+/** Whether "yes" lets a tool run, here or at a remote agent. */
 export function isApproval(state: StateReader, { task, asked, member, n }: Question): boolean {
   const effect = state.effect(task, asked, member, n);
   return effect !== undefined && kindOf(effect) === "approval";
 }
 
-/** For protocols that show a question as text. @param complaint why the last answer was refused */
+/** For protocols that show a question as text. @param complaint why the last answer was rejected */
 export function formatQuestion(
   { text, choices }: Pick<Question, "text" | "choices">,
   complaint?: string,

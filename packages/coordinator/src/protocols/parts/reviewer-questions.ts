@@ -1,4 +1,7 @@
-/** Keeps the questions for the staff, and their answers, out of what a user reads. */
+/**
+ * Removes the questions for reviewers (`answeredBy: "staff"`), and their answers, from the parts
+ * that a user reads. The user only learns that the task waits for a reviewer.
+ */
 import type { AnyPart } from "@triad/protocol";
 
 /** For protocols that have only text. */
@@ -7,9 +10,9 @@ export const WAITS_FOR_REVIEWER = "This request waits for a decision of the staf
 export async function* hideReviewerQuestions(
   parts: AsyncIterable<AnyPart>,
 ): AsyncGenerator<AnyPart, void> {
-  /** Each with the call that it approves. */
+  /** The open questions for reviewers: the question's id → the call that it approves, if any. */
   const openQuestions = new Map<string, string | undefined>();
-  /** By call: what a user reads if it is refused. */
+  /** For each call, the message that the user gets if the call is denied. */
   const refusals = new Map<string | undefined, string>();
   for await (const part of parts) {
     if (part.type === "question" && part.answeredBy === "staff") {
@@ -19,7 +22,7 @@ export async function* hideReviewerQuestions(
       refusals.set(openQuestions.get(part.id), `The staff ${how} this.`);
       openQuestions.delete(part.id);
     } else if (part.type === "result" && part.refused === true && refusals.has(part.id)) {
-      // For the AI SDK, a call is denied only after a request for its approval.
+      // Becomes an error, because the AI SDK accepts a denial only after an approval request.
       yield {
         type: "result",
         step: part.step,

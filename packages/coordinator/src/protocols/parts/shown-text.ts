@@ -1,30 +1,31 @@
 /**
- * Joins the texts of a step, from the log and from its running start, and finds what a reader
- * lacks. Pure.
+ * Joins a step's recorded text with its live text, and works out what a reader has not got yet. The
+ * code is pure.
  *
- * A step may begin several times, and then repeats its text. So new text is compared with what the
- * reader has: what is equal is skipped, and text is taken back only from the first difference on.
+ * A step may start several times, and then repeats its text. So new text is compared with what the
+ * reader already has. Equal text is skipped, and text is retracted (a `void` part) only from the
+ * first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
 import type { PagePart } from "./page-parts.ts";
 
-/** What happened in a step beside its text. */
+/** A part of a step other than its text, such as a tool call or a question. */
 export type Happening = Extract<PagePart, { readonly id: string }>;
 /**
- * The thoughts of the step's model from their beginning. `isWhole`: any more that a reader has are
- * void.
+ * The model's reasoning, from its beginning. With `isWhole`, it is complete, so any further
+ * reasoning that the reader has is retracted.
  */
 interface Thoughts {
   readonly type: "thoughts";
   readonly text: string;
   readonly isWhole: boolean;
 }
-/** Texts, thoughts and happenings in order. */
+/** A step's texts, reasoning and other parts, in order. */
 export type Scene = readonly (string | Thoughts | Happening)[];
 
 /**
  * Puts what the running start has emitted into the recorded scene.
- * @param live may lack its end, or texts that are recorded already
+ * @param live the live text. It may lack its end, or texts that are recorded already
  */
 export function withLive(recorded: Scene, live: string): Scene {
   let at = 0;
@@ -66,13 +67,13 @@ export class ShownStep {
   private text: string;
   private thoughts = "";
   private readonly told = new Set<string>();
-  /** The calls whose errors a page shows. Another attempt may still make them succeed. */
+  /** The calls whose errors the chat UI shows. Another attempt may still make them succeed. */
   private readonly failedCalls = new Set<string>();
   private readonly isPage: boolean;
 
   /**
    * @param text what the reader has already
-   * @param isPage only a page can replace a call's result
+   * @param isPage whether the reader is a chat UI, because only that can replace a call's result
    */
   constructor(step: number, text = "", isPage = false) {
     this.isPage = isPage;
@@ -80,7 +81,10 @@ export class ShownStep {
     this.step = step;
   }
 
-  /** @param isOver no more text will come, so whatever the scene lacks is void */
+  /**
+   * Yields the parts of the scene that the reader does not have yet.
+   * @param isOver no more text will come, so any text of the reader's beyond the scene is retracted
+   */
   *next(scene: Scene, isOver: boolean): Generator<AnyPart> {
     let at = 0;
     for (const item of scene) {
@@ -102,7 +106,7 @@ export class ShownStep {
     else this.failedCalls.delete(id);
   }
 
-  /** Progress that comes late must not take the place of the result. */
+  /** Progress that comes late must not replace the result. */
   private isNew(item: Happening): boolean {
     if (item.type === "result" && this.failedCalls.has(item.id)) return item.error === undefined;
     return (
@@ -133,11 +137,11 @@ export class ShownStep {
 }
 
 /**
- * How many units of `text` the reader has from `at` on. A difference never begins within a
- * character of two units.
+ * How many UTF-16 units of `text` the reader already has from `at` on. The result never splits a
+ * surrogate pair.
  */
 function measureCommonPrefix(shown: string, at: number, text: string): number {
-  // Mostly one continues the other, and whole texts are compared much faster than units.
+  // Usually one text continues the other, and comparing whole strings is much faster than a loop.
   const both = shown.slice(at, at + text.length);
   if (both === text.slice(0, both.length)) return both.length;
   let same = 0;

@@ -1,4 +1,7 @@
-/** Tells the reader of a running task when it begins and ends to wait for a service or a signal. */
+/**
+ * Tells the reader of a running task when the task starts and stops waiting for an unavailable
+ * service or for a signal. Each change is a transient data part, whose data is null at the end.
+ */
 
 import type { AnyPart, Json } from "@triad/protocol";
 import { hideServices } from "../../api/views/tasks/outage-view.ts";
@@ -10,7 +13,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 interface WaitKind {
   readonly name: string;
-  /** Says that such a wait may have begun. */
+  /** The kind of event after which such a wait may have begun. */
   readonly event: StateEvent["kind"];
   /** What the users of a chat may know. Undefined if the task does not wait. */
   show(state: StateReader, task: TaskRecord): Json | undefined;
@@ -37,7 +40,7 @@ export const WAIT_KINDS: readonly WaitKind[] = [
 
 export class WaitParts {
   private readonly kind: WaitKind;
-  /** The search reads all called tasks, so it is made only after a wait has begun. */
+  /** Looking for a wait reads all subagents' tasks, so it is only done if one may have begun. */
   private mayHaveBegun = true;
   private isShown = false;
   private count = 0;
@@ -50,7 +53,7 @@ export class WaitParts {
     this.mayHaveBegun ||= restored === true || events.some(({ kind }) => kind === this.kind.event);
   }
 
-  /** @param step the one that the reader is in */
+  /** @param step the step that the reader has reached */
   *update(state: StateReader, task: TaskRecord, step: number): Generator<AnyPart> {
     if (!this.mayHaveBegun && !this.isShown) return;
     this.mayHaveBegun = false;
@@ -67,7 +70,9 @@ export class WaitParts {
     };
   }
 
-  /** Tells only of the end of a wait. That must come before the parts that follow it. */
+  /**
+   * Reports only the end of a wait, which must reach the reader before the parts that follow it.
+   */
   *end(state: StateReader, task: TaskRecord, step: number): Generator<AnyPart> {
     if (this.isShown) yield* this.update(state, task, step);
   }

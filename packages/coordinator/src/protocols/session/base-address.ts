@@ -1,8 +1,8 @@
 import type { FastifyRequest } from "fastify";
 
 /**
- * The coordinator's address as the client knows it. Use it only in the answer to this request,
- * because its sender chooses these headers.
+ * The coordinator's base URL as the client knows it. Use it only in the response to this request,
+ * because the sender can put anything into these headers.
  */
 export function getBaseAddress({ headers, protocol, host }: FastifyRequest): string {
   const forwarded = (name: string): string | undefined =>

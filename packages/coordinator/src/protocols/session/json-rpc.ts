@@ -18,7 +18,7 @@ export const RPC = {
 
 export class RpcError extends Error {
   readonly code: number;
-  /** Of the HTTP response. */
+  /** The status of the HTTP response. */
   readonly status: number;
   readonly data: unknown;
 
@@ -31,7 +31,7 @@ export class RpcError extends Error {
 }
 
 export interface RpcRequest {
-  /** A notification has none. */
+  /** Absent in a notification. */
   readonly id?: string | number | undefined;
   readonly method: string;
   readonly params?: unknown;
@@ -74,8 +74,8 @@ export const noMethod = (method: string, status?: number): RpcError =>
   new RpcError(RPC.method, `There is no method ${quoted(method)}.`, status);
 
 /**
- * These mean that the request itself is wrong. Clients read such an error only from a response with
- * the status 200.
+ * These HTTP statuses mean that the request itself is wrong. Such an error is sent with the status
+ * 200, because clients read a JSON-RPC error only from such a response.
  */
 const WRONG_PARAMS: ReadonlySet<number> = new Set([400, 404, 409, 422]);
 
@@ -88,7 +88,10 @@ interface OwnErrors {
   readonly challenge?: (request: FastifyRequest) => string;
 }
 
-/** Errors about keys, limits and the cluster keep their HTTP status. */
+/**
+ * Creates the error handler of a JSON-RPC adapter. Errors about API keys, limits and the cluster
+ * keep their HTTP status.
+ */
 export function rpcErrors({
   codes: own = {},
   dataOf,

@@ -9,7 +9,8 @@ export async function sendEvents(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<boolean> {
   reply.hijack();
-  // If the coordinator stops, a normal end would make half an answer look complete.
+  // If the coordinator stops, the connection is broken off. Ending the stream normally would make
+  // half an answer look complete.
   signal.addEventListener("abort", () => breakOff(reply.raw), { once: true });
   const outcome = await pumpEvents(reply.raw, events, signal, { ...streaming, headers });
   if (outcome.kind === "failed")

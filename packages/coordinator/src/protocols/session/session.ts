@@ -1,6 +1,7 @@
 /**
- * What every protocol adapter does with tasks for one caller. The caller's rights, its space and
- * what its person owns are checked here, so that no adapter has its own rules.
+ * A session is how a protocol adapter opens, reads, answers and cancels tasks for one caller. The
+ * caller's permissions (`Right`), tenant (`space`) and ownership are checked here, so that no
+ * adapter needs access rules of its own.
  */
 import {
   type AnyPart,
@@ -35,18 +36,18 @@ import { identifyOwner } from "../chats/chat-request.ts";
 import { listOpenQuestions, type Question, toQuestion } from "../parts/questions.ts";
 import { followTaskParts } from "../parts/task-parts.ts";
 
-/** A task at this moment. */
+/** A snapshot of a task. */
 export interface Standing {
   readonly task: TaskRecord;
-  /** The first of those that are open. */
+  /** The first open question. */
   readonly question: Question | undefined;
-  /** Only of a completed task. */
+  /** Set only if the task has completed. */
   readonly output: string | undefined;
 }
 
 /** What a chat adds to the request of a task. */
 interface ChatExtras extends Pick<SubmitOptions, "history" | "hasPage" | "imported" | "chatAgent"> {
-  /** Unlike the facts of a request, they are allowed with the right `chat`. */
+  /** Facts from the application's server. Unlike a request's, the permission `chat` allows them. */
   readonly serverFacts?: SubmitRequest["facts"];
 }
 
@@ -70,7 +71,7 @@ export class Session {
     this.caller = caller;
   }
 
-  /** Differs between callers. */
+  /** A digest of the content and the caller, so two API keys never get the same one. */
   digest(...content: readonly unknown[]): string {
     return this.ports.sha256(
       encodeCanonical([
@@ -83,8 +84,8 @@ export class Session {
   }
 
   /**
-   * For what names a task or a conversation, and so can't be mistaken. It stays the same with
-   * another key.
+   * A digest that stays the same with another API key. Use it for content that names a task or a
+   * conversation, and so can't collide with another caller's.
    */
   sharedDigest(...content: readonly unknown[]): string {
     return this.ports.sha256(
@@ -96,7 +97,7 @@ export class Session {
     return this.caller.user === undefined ? [] : [this.caller.user];
   }
 
-  /** A person may read what they own. */
+  /** Whether the caller has the permission. An end user may always read what they own. */
   may(right: Right): boolean {
     return allows(this.caller, right) || (right === "read" && this.caller.user !== undefined);
   }
@@ -110,7 +111,7 @@ export class Session {
       );
   }
 
-  /** What the version of the team declares that runs this task, or else the current one. */
+  /** The settings of the team's version that runs this task, or else of the current version. */
   team(task?: TaskRecord): Pick<TeamManifest, "description" | "cancelOnDisconnect"> {
     const { state } = this.ports;
     const own = task === undefined ? undefined : state.version(chooseVersion(state, task) ?? "");
@@ -118,7 +119,7 @@ export class Session {
   }
 
   /**
-   * Callers of a space see only the names and the descriptions.
+   * The agents to list. A tenant's callers and end users see only names and descriptions.
    * @param only the one agent that is wanted
    */
   agents(only?: string): readonly ShownAgent[] {
@@ -163,7 +164,8 @@ export class Session {
       ...facts,
       ...(observations === undefined ? {} : { observations }),
     };
-    // A chat that began with another key goes on in its conversation, although that has no owner.
+    // A chat that began with another API key continues in its conversation, although no user owns
+    // that conversation.
     const followed =
       caller.user === undefined || sender?.follows === undefined
         ? undefined
@@ -187,7 +189,9 @@ export class Session {
     return task;
   }
 
-  /** A chat can't show why its answer does not come. So it gets an error instead of waiting. */
+  /**
+   * Throws if the team fails to load, because a waiting chat could not show why no answer comes.
+   */
   private requireLoadedTeam(): void {
     const loadError = this.ports.readLoadError?.();
     if (loadError === undefined) return;
@@ -195,13 +199,14 @@ export class Session {
     throw new TriadError("TRIAD_TEAM_NOT_LOADED", message);
   }
 
-  /** Lets the digest lead to the task, at every coordinator. */
+  /** Records the task under the digest, so that every coordinator can find it. */
   async note(digest: string, task: string): Promise<void> {
     await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: false });
   }
 
   /**
-   * The connection broke before the answer was complete. The next equal request gets the same task.
+   * Records that the connection broke before the answer was complete, so that the next equal
+   * request gets the same task.
    */
   async left(digest: string, task: string): Promise<void> {
     await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true });
@@ -300,7 +305,7 @@ export class Session {
     } catch (error) {
       if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID")
         return error.message;
-      // Somebody else has answered. The caller sees what came of it.
+      // Somebody else has answered first. That is no error: the caller sees how the task went on.
       if (!(error instanceof TriadError && error.code === "TRIAD_EFFECT_NOT_WAITING")) throw error;
     }
     return undefined;

@@ -1,34 +1,33 @@
 /**
- * Sends the messages of one space to one address, several at a time, and repeats each until it is
- * accepted.
+ * Sends one tenant's webhook messages to one URL, several at a time, and retries each message until
+ * it is accepted.
  *
- * Q1: The log only knows up to where everything was accepted. After a change of the leader, some
- * later messages are sent again, with the same ids.
- * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions
- * take at most half of the requests.
- * Q3: The messages of one group are sent one after the other. Each waits until the one before is
- * accepted.
+ * - Q1: The log only records the position up to which all messages were accepted. After a change of
+ *   leader, some later messages are sent again, with the same ids.
+ * - Q2: A receiver that rejects some messages still gets the others. New messages come first, and
+ *   retries take at most half of the concurrent requests.
+ * - Q3: The messages of one group are sent in order. Each waits until the previous one is accepted.
  */
 import { TimerQueue } from "../../leader/duties/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
 import { MessageOrder } from "./message-order.ts";
 
-/** Requests at a time. */
+/** The most concurrent requests, and how many of them may be retries. */
 const SENDING_MAX = 8;
 const REPEATING_MAX = 4;
-/** Messages that are looked at in one go, because each look reads the state. */
+/** The most messages that are examined in one go, because each one reads the state. */
 const ADMITTED_MAX = 256;
 const PAUSE_MS_MIN = 2_000;
 const PAUSE_MS_MAX = 10 * 60_000;
 /**
- * How much shorter a pause may be at random, so that what was refused together does not come again
- * together.
+ * Jitter: a backoff is randomly shortened by up to this share, so that messages that were rejected
+ * together are not retried together.
  */
 const SPREAD = 0.25;
 
 /**
- * Resolves with true if the message needs no further try. Otherwise with the milliseconds for which
- * the address wants nothing, or 0.
+ * Sends message `n`. Resolves with true if it needs no retry. Otherwise resolves with the
+ * milliseconds for which the receiver wants no requests (Retry-After), or with 0.
  */
 export type Delivery = (n: number) => Promise<true | number>;
 
@@ -36,8 +35,8 @@ export interface AddressPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly deliver: Delivery;
   /**
-   * Takes one of the requests that all addresses share. Returns a function that frees it, or
-   * undefined if there is none.
+   * Takes one of the request slots that all queues share. Returns a function that frees the slot,
+   * or undefined if none is free.
    */
   readonly take: () => (() => void) | undefined;
   readonly random: () => number;
@@ -49,7 +48,7 @@ export class AddressQueue {
   private readonly ports: AddressPorts;
   /** Number of a message that was admitted and not accepted → its failed tries. */
   private readonly pending = new Map<number, number>();
-  /** The `task` of a timer is the number of a message. */
+  /** The scheduled retries. The `task` of a timer is the number of a message. */
   private readonly repeats = new TimerQueue();
   private readonly order = new MessageOrder();
   /** Those of `pending` whose first try may begin. */
@@ -94,8 +93,8 @@ export class AddressQueue {
   }
 
   /**
-   * @param mayRepeat false after a failure, so that an address that is down is not asked as fast as
-   *   it refuses
+   * @param mayRepeat false after a failure, so that a receiver that is down is not retried as fast
+   * as it rejects requests
    */
   private sendMore(mayRepeat: boolean): void {
     const nowMs = this.ports.clock.monotonicMs();
@@ -108,7 +107,7 @@ export class AddressQueue {
         (this.repeats.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
       const free = isNew || isDue ? this.ports.take() : undefined;
       if (free === undefined) return;
-      // One request is for repetitions even while new messages never end.
+      // One request is reserved for retries, even if new messages keep coming.
       const isRepeated = !isNew || (isDue && this.repeating === 0);
       const n = isRepeated ? Number(this.repeats.takeDue(nowMs, 1)[0]?.task) : fresh;
       this.ready.delete(n);

@@ -1,8 +1,8 @@
 /**
- * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader
- * sends. The outboxes are in the log (rules/state/store/outbox.ts), so no message is lost, and each
- * is repeated until it is accepted. Each space has its own queue for each address, so one that
- * fails holds up no other.
+ * Sends webhooks, which tell other systems when a task waits for a person and how it has ended.
+ * Only the leader sends. The outboxes are part of the replicated state
+ * (rules/state/store/outbox.ts), so no message is lost, and each is retried until it is accepted.
+ * Each tenant (`space`) has its own queue for each URL, so a failing queue holds up no other.
  */
 import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -44,9 +44,12 @@ interface Receiver {
 
 const PASS_MS = 200;
 const ANSWER_MS = 15_000;
-/** Requests at a time, of all spaces and to all addresses. Each takes a socket. */
+/** The most concurrent requests, across all tenants and URLs. Each takes a socket. */
 const REQUESTS_MAX = 512;
-/** An address that is down fails thousands of times. The metrics count them all. */
+/**
+ * A queue logs at most one warning in this time, because a receiver that is down fails thousands of
+ * times. The metrics count every failure.
+ */
 const WARN_MS = 10_000;
 /** The statuses whose `Retry-After` is about the receiver, and not about one message. */
 const BUSY: ReadonlySet<number> = new Set([429, 503]);
@@ -54,17 +57,18 @@ const BUSY: ReadonlySet<number> = new Set([429, 503]);
 export class Webhooks {
   private readonly parts: WebhookParts;
   private readonly isOrdered: boolean;
-  /** The cluster's addresses, by their digests. */
+  /** The cluster's webhook URLs, by their digests. */
   private readonly receivers: ReadonlyMap<string, Receiver>;
   /**
-   * The spaces that may have messages → address → queue. Undefined while another coordinator leads.
+   * The tenants that may have messages → address → queue. Undefined while another coordinator
+   * leads.
    */
   private spaces: Map<string, Map<string, AddressQueue>> | undefined;
   private readonly requests = new SharedSlots(REQUESTS_MAX);
   private readonly stopping = new AbortController();
   private readonly stopListening: () => void;
   private cancel: (() => void) | undefined;
-  /** What is being written to the log, by space and address. */
+  /** The writes to the log that are in flight, by tenant and address. */
   private readonly writing = new Set<string>();
 
   constructor(parts: WebhookParts, { urls, secret, isOrdered }: WebhookOptions) {
