@@ -1,15 +1,16 @@
 /**
- * Signing in by an OpenID Connect provider: checks the tokens of one issuer, and reads from their
- * claims who somebody is and what they may do.
+ * Signs people in with an OpenID Connect provider. It verifies the tokens of one issuer, and reads
+ * from their claims who the person is, and their permissions and tenant (`space`).
  *
- * I1: The provider is asked only for its addresses and its keys. While it does not answer, the
- * known keys stay in use, so that whoever has signed in can go on.
- * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is
- * refused. Otherwise a forgotten claim would show all spaces.
- * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that
- * other applications get, and those must not act as their users.
- * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only
- * there. A strict server takes no other token, as the specification of MCP demands.
+ * - I1: The provider is asked only for its endpoints and its signing keys. While it is down, the
+ *   known keys stay in use, so that signed-in people can keep working.
+ * - I2: Whatever the claims do not grant is forbidden. If a tenant claim is configured, a token
+ *   without it is rejected. Otherwise a forgotten claim would expose all tenants.
+ * - I3: A token must have been issued to this client. Providers also put this client into the `aud`
+ *   of other applications' tokens, and those applications must not act as their users here.
+ * - I4: Any client may present a token whose audience is the MCP server's URL. Such a token is
+ *   valid only there. A strict MCP server accepts no other token, as the MCP specification
+ *   requires.
  */
 
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
@@ -23,24 +24,21 @@ export interface SignInOptions {
   readonly issuer: string;
   /** Tokens must be meant for this client. */
   readonly clientId: string;
-  /** What the dashboard asks for. */
+  /** The OAuth scope that the dashboard requests. */
   readonly scope: string;
   readonly rightsClaim: string;
-  /** If absent, people see all spaces. */
+  /** The claim that names the person's tenant. If absent, people see all tenants. */
   readonly spaceClaim?: string;
   /** The claim with the person's name as a `user`. Default: `sub`. */
   readonly userClaim?: string;
   /**
-   * The role that gives the right `chat`. If absent, none does: a provider may have a role of that
-   * name for another purpose.
+   * The role that gives the permission `chat`. If absent, none does: a provider may have a role of
+   * that name for another purpose.
    */
   readonly chatRole?: string;
-  /**
-   * The address of the MCP server as its clients know it. If absent, only its addresses on loopback
-   * count.
-   */
+  /** The MCP server's URL as its clients know it. If absent, only its loopback URLs count. */
   readonly mcpUrl?: string;
-  /** The MCP server refuses tokens that are only meant for `clientId`. */
+  /** The MCP server rejects tokens that are only meant for `clientId`. */
   readonly mcpStrict?: boolean | undefined;
 }
 
@@ -48,7 +46,7 @@ export interface SignInOptions {
 const SKEW_SECONDS = 60;
 const ANSWER_MS = 5_000;
 /**
- * A key that the provider has withdrawn is refused after this time, or later if the provider does
+ * A key that the provider has withdrawn is rejected after this time, or later if the provider does
  * not answer.
  */
 const KEYS_MS = 600_000;
@@ -56,7 +54,7 @@ const KEYS_MS = 600_000;
  * Tokens with unknown keys make this coordinator read the keys again, but not more often than this.
  */
 const KEYS_PAUSE_MS = 1_000;
-/** The value of the space claim that stands for all spaces. */
+/** The value of the tenant claim that stands for all tenants. */
 const ALL_SPACES = "*";
 
 /** The latest time that a date can have. */
@@ -107,7 +105,8 @@ export class SignIn {
   }
 
   /**
-   * Reads the provider's keys before the first token needs them, when the provider may be down.
+   * Fetches the provider's keys ahead of time, because the provider may be down when the first
+   * token needs them.
    * @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE
    */
   async prepare(): Promise<void> {
@@ -163,7 +162,7 @@ export class SignIn {
     };
   }
 
-  /** Read once. After a failure, the next request tries again. */
+  /** Runs the provider's discovery once. After a failure, the next request tries again. */
   private known(): Promise<Known> {
     this.asked ??= this.discover().catch((error: unknown) => {
       this.asked = undefined;
@@ -211,7 +210,8 @@ export class SignIn {
       (right) => words.includes(right) || words.includes(`triad-${right}`),
     );
     if (chatRole !== undefined && words.includes(chatRole)) can.push("chat");
-    // Not the bare word: a provider may have had a group of that name before this right existed.
+    // This permission needs the prefix `triad-`, because a provider may have had a group named
+    // `signal` before the permission existed.
     if (words.includes("triad-signal")) can.push("signal");
     const refuse = (why: string): TriadError =>
       new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
@@ -227,7 +227,10 @@ export class SignIn {
     return { who, can, space };
   }
 
-  /** Whether the provider failed, or the token has a key that it does not know. */
+  /**
+   * Converts a failure of the provider to TRIAD_SIGN_IN_UNAVAILABLE. Other errors, such as a token
+   * with an unknown key, are returned unchanged.
+   */
   private named(error: unknown): unknown {
     const isProviders = !(error instanceof errors.JOSEError) || PROVIDER_FAILED.has(error.code);
     return isProviders ? this.unavailable(error) : error;
@@ -259,20 +262,27 @@ function refusalOf(error: unknown): unknown {
     : error;
 }
 
-/** Follows I3. If no claim names the client, it must be the only audience. */
+/**
+ * Rule I3. If no claim names the client that got the token, this client must be its only audience.
+ */
 function wasIssuedTo(client: string, claims: JWTPayload): boolean {
   const named = CLIENT_CLAIMS.map((claim) => claims[claim]).filter((value) => value !== undefined);
   return (named.length > 0 ? named : [claims.aud].flat()).every((one) => one === client);
 }
 
-/** The name of a key may look like `web@acme`, but never like this. */
+/**
+ * Requires a dot in the domain. The name of an API key may look like `web@acme`, so this keeps
+ * people and keys apart.
+ */
 const EMAIL = /^[^\s\p{C}@]+@[^\s\p{C}@]+\.[^\s\p{C}@]+$/u;
 
-/** Some providers say so with a text. */
+/** Some providers send the flag as a string. */
 const hasCheckedEmail = ({ email_verified: isVerified }: JWTPayload): boolean =>
   isVerified === true || isVerified === "true";
 
-/** At many providers, people can enter any address. So one that is not checked names nobody. */
+/**
+ * Many providers let people enter any email address, so an unverified one is not used as a name.
+ */
 function userIn(claims: JWTPayload, claim: string): string | undefined {
   const name = claim === "email" && !hasCheckedEmail(claims) ? undefined : claimOf(claims, claim);
   return typeof name === "string" &&
@@ -306,7 +316,8 @@ function claimOf(claims: JWTPayload, name: string): unknown {
 function spacesIn(claims: JWTPayload, name: string): readonly string[] {
   const value = claimOf(claims, name);
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  // Only the word itself stands for all spaces, and no organisation or group of that name.
+  // Only a claim with the plain value `*` means all tenants. An organisation or group that is named
+  // `*` does not.
   if (isObject) return Object.keys(value).map((key) => (key === ALL_SPACES ? "" : key));
   return wordsIn(value).map((word) =>
     word.startsWith("/") && isSpace(word.slice(1)) ? word.slice(1) : word,

@@ -1,15 +1,16 @@
 /**
  * Checks every request before its body is read: who sends it, and whether that caller may use the
- * route.
+ * route. In the route options, `right` is a permission and `space` is a tenant.
  *
- * A1: What a route does not say is forbidden. A route names its `right` or is `open`; otherwise the
- * server does not start. Without `inSpaces`, it is about the whole cluster, and callers of a space
- * may not use it.
- * A2: The ids in the path of a caller of a space are always in that space. So another space's ids
- * are not found, whichever route they are sent to.
- * A3: The right `chat` opens only routes with `forUsers`. There its holder acts for one person,
- * unless it is staff and has the route's own right. Its request always names that person in
- * `Triad-User`, and is refused if its header, query or body names another.
+ * - A1: Access is denied by default. A route must name its `right` or be `open`, or else the server
+ *   does not start. A route without `inSpaces` concerns the whole cluster, and a tenant's callers
+ *   may not use it.
+ * - A2: For a tenant's caller, the ids in the path are always resolved within that tenant. So
+ *   another tenant's ids are not found, on any route.
+ * - A3: The permission `chat` opens only routes with `forUsers`. There the caller acts for one end
+ *   user, unless it is an operator with the route's own permission. That user is always put into
+ *   the header `Triad-User`, and a request whose header, query or body names another user is
+ *   rejected.
  */
 import { TriadError } from "@triad/protocol";
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from "fastify";
@@ -25,16 +26,16 @@ declare module "fastify" {
     open?: boolean;
     /** A signed `grant` in the query can replace the key. The route must verify it. */
     takesGrant?: boolean;
-    /** The right that a key needs (A1). */
+    /** The permission that a key needs (A1). */
     right?: RouteRight;
     /**
-     * Whether callers of a space may use the route. It must then show and change only what is in
-     * `request.caller.space`.
+     * Whether a tenant's callers may use the route. The route must then show and change only what
+     * belongs to `request.caller.space`.
      */
     inSpaces?: boolean;
     /**
-     * Whether the right `chat` opens the route (A3). If `request.caller.user` is set, it must show
-     * and change only what that person owns (owners.ts).
+     * Whether the permission `chat` opens the route (A3). If `request.caller.user` is set, the
+     * route must show and change only what that user owns (owners.ts).
      */
     forUsers?: boolean;
   }
@@ -71,7 +72,8 @@ export function needsOf({
 export async function checkAccess(request: FastifyRequest, guard: Guard): Promise<void> {
   const { config, url } = request.routeOptions;
   if (config.open === true || hasOnlyGrant(request)) return;
-  // The sender chooses the Host header, so it can't say for which server a token must be.
+  // The MCP server's loopback URLs, as audiences of a token. They come from the socket, because the
+  // sender can forge the Host header.
   const local =
     url === "/mcp"
       ? originsOf([`http://127.0.0.1:${request.socket.localPort}`]).map((origin) => origin + url)
@@ -103,8 +105,9 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
 }
 
 /**
- * Follows A3. `answer` alone makes nobody staff: with `chat`, it is the right to answer all
- * questions of one's own tasks.
+ * Whether the caller acts for one end user on this route (rule A3). The permission `answer` alone
+ * does not make it an operator: together with `chat`, it allows answering all questions of the
+ * user's own tasks.
  */
 function hasOnlyChat(caller: Caller, right: RouteRight): boolean {
   return (
@@ -142,8 +145,8 @@ export function addCallers(server: FastifyInstance): void {
 }
 
 /**
- * The conversation that a request names is in the caller's space, and belongs to the person for
- * whom it acts.
+ * Resolves the request's conversation id within the caller's tenant and, if the caller acts for an
+ * end user, among that user's conversations.
  */
 export function inSpaceOf<T extends { readonly conversation?: string }>(
   caller: Caller,
@@ -154,12 +157,12 @@ export function inSpaceOf<T extends { readonly conversation?: string }>(
     : { ...body, conversation: conversationOf(caller, body.conversation) };
 }
 
-/** The space that a request is about. Only a caller of the whole cluster may choose it. */
+/** The tenant that a request concerns. Only a cluster-wide caller may choose it. */
 export function spaceFor({ space, user }: Caller, asked: { readonly space?: string }): string {
   return space === "" && user === undefined ? (asked.space ?? "") : space;
 }
 
-/** A caller of a space lists only what is in it. */
+/** Restricts a list's filter to the caller's own tenant, if the caller has one. */
 export function onlyOwn<T extends { readonly space?: string }>({ space }: Caller, filter: T): T {
   return space === "" ? filter : { ...filter, space };
 }

@@ -1,9 +1,8 @@
 /**
- * Bounds the memory of large JSON bodies. Spaces (tenants) share the limit, so one of them can't keep
- * the others out. Small requests pass at once.
- *
- * A body takes several times its size until it is stored. So a burst of them is read a few at a time,
- * and the others wait in their senders' sockets.
+ * Bounds the memory of large JSON bodies. Tenants (`space`) share the limit, so one of them can't
+ * keep the others out. Small requests pass at once.
+ * A body takes several times its size until it is stored. So a burst of them is read a few at a
+ * time, and the others wait in their senders' sockets.
  */
 import { finished } from "node:stream";
 import { hasShare, limits, Semaphore, TriadError } from "@triad/protocol";
@@ -14,7 +13,7 @@ const ARRIVING_BYTES_MAX = 256 * 1024 * 1024;
 const READ_AT_ONCE_BYTES = 2 * limits.VALUE_BYTES_MAX;
 /** After this time the next body is read anyway, so that a slow sender holds nobody up. */
 const TURN_MS = 2_000;
-/** A body that waited much longer would run into the time limit of requests. */
+/** A body that waited much longer would run into the request timeout. */
 const WAIT_MS_MAX = 20_000;
 
 interface Arrivals {
@@ -45,7 +44,7 @@ export function limitArrivingBodies(
       counted = 0;
       if (own.bytes === 0) bySpace.delete(space);
     };
-    // A request that is refused midway never ends.
+    // A request that is rejected midway never ends, so the end of its response releases it too.
     for (const { raw } of [request, reply]) finished(raw, release);
     return {
       add(bytes) {
@@ -95,7 +94,10 @@ function countChunks({ raw }: FastifyRequest, reply: FastifyReply, account: Acco
   raw.once("resume", () => raw.on("data", count));
 }
 
-/** The other protocols answer only when the task has run. */
+/**
+ * Whether the route responds as soon as the body is stored. The routes of other protocols respond
+ * only when the task has run, which is too long to hold a turn.
+ */
 const answersWhenStored = ({ routeOptions, url }: FastifyRequest): boolean =>
   routeOptions.bodyLimit === limits.VALUE_REQUEST_BYTES_MAX && url.startsWith("/v1/");
 

@@ -1,15 +1,18 @@
 /**
- * Bounds the work that one body can cause, for all routes and protocols. A limit of bytes does not:
- * parsing takes memory for each value, and validation takes far more for each mistake.
+ * Bounds the work that one request body can cause, for all routes and protocols. A limit on bytes
+ * is not enough: parsing takes memory for each value, and validation takes far more for each error
+ * that it finds.
  */
 import { type Json, limits, TriadError } from "@triad/protocol";
 import { findStringEnd } from "@triad/protocol/internal";
 import { z } from "zod";
 
 const { REQUEST_DEPTH_MAX, REQUEST_FIELDS_MAX, REQUEST_VALUES_MAX } = limits;
-/** Up to this size, all mistakes of a value are collected. */
+/** Up to this number of values, validation collects all errors. */
 const SMALL_VALUES_MAX = 2_000;
-/** The mode of zod's own `validate`, which does not say what is wrong. */
+/**
+ * Makes zod stop at the first error. Its own `validate` does so too, but does not report the error.
+ */
 const FIRST_MISTAKE: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
 
 /** Any part of a parsed body. `z.json()` would try six schemas on each of its values. */
@@ -20,7 +23,7 @@ export const anyJson: z.ZodType<Json> = z.custom<Json>();
  * @throws TriadError TRIAD_BAD_REQUEST, TRIAD_BODY_TOO_LARGE
  */
 export function checkJsonBounds(text: string): void {
-  /** For each open object or list. */
+  /** The number of fields so far in each open object or array. */
   const fieldCounts: number[] = [];
   let values = 0;
   for (let at = 0; at < text.length; at++) {
@@ -44,7 +47,7 @@ export function checkJsonBounds(text: string): void {
   }
 }
 
-/** `safeParse` for what a client has sent. In a large value, it stops at the first mistake. */
+/** `safeParse` for what a client has sent. In a large value, it stops at the first error. */
 export function validateBounded<T>(schema: z.ZodType<T>, value: unknown): z.ZodSafeParseResult<T> {
   return schema.safeParse(value, isSmall(value) ? undefined : FIRST_MISTAKE);
 }

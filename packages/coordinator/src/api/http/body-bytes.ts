@@ -1,9 +1,10 @@
 /**
  * Decompresses a request body and decodes it as UTF-8.
  *
- * B1: A decompressed body has the same size limit as a plain one. A few compressed bytes can stand
- * for gigabytes.
- * B2: Invalid UTF-8 is refused. Replacing it with U+FFFD would commit another text than was sent.
+ * - B1: A decompressed body has the same size limit as a plain one. A few compressed bytes can
+ *   stand for gigabytes.
+ * - B2: Invalid UTF-8 is rejected. Replacing it with U+FFFD would commit another text than was
+ *   sent.
  */
 import { brotliDecompress, gunzip, inflate, type ZlibOptions } from "node:zlib";
 import { TriadError } from "@triad/protocol/words";
@@ -20,7 +21,7 @@ const UNPACK: ReadonlyMap<string, Unpack> = new Map([
   ["deflate", inflate],
   ["br", brotliDecompress],
 ]);
-/** Used in messages, and in the `Accept-Encoding` header of a refusal. */
+/** Used in messages, and in the `Accept-Encoding` header of a 415 response. */
 export const BODY_ENCODINGS = "gzip, deflate, br";
 
 export const bodyTooLarge = (bytesMax: number): TriadError =>

@@ -1,6 +1,6 @@
 /**
- * The `runtimeContext` of a request in another protocol. It comes in a header, because a page may
- * have written the body.
+ * Reads the `runtimeContext` of a request to a protocol adapter. It comes in a header, which the
+ * server sets, because a browser may have written the body.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { unescape as unescapeUrl } from "node:querystring";
@@ -10,7 +10,10 @@ import type { Caller } from "../access/guard.ts";
 import { runtimeContext } from "./shapes/requests.ts";
 
 const HEADER = "triad-runtime-context";
-/** Not a field of the caller, so that nothing logs it by mistake. */
+/**
+ * The contexts are kept here and not as a field of the caller, so that nothing logs them by
+ * mistake.
+ */
 const contexts = new WeakMap<Caller, RuntimeContext>();
 
 /** @throws TriadError TRIAD_BAD_REQUEST */

@@ -1,5 +1,5 @@
 /**
- * Parses durations in URLs: `500ms`, `30s`, `1m`. A number without a unit is refused, because
+ * Parses durations in URLs: `500ms`, `30s`, `1m`. A number without a unit is rejected, because
  * people have read it as seconds and as milliseconds.
  */
 

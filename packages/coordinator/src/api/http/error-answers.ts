@@ -72,7 +72,9 @@ function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, " ");
 }
 
-/** A limit of a space or of a person knows when it ends. */
+/**
+ * The value of Retry-After. The error for a tenant's or a user's limit says when that limit resets.
+ */
 function secondsToWait({ code, details }: TriadError): number {
   const { retryAt = 0 } = (
     code === "TRIAD_SPACE_LIMIT" || code === "TRIAD_USER_LIMIT" ? (details ?? {}) : {}
@@ -116,8 +118,9 @@ export function sendError(error: unknown, request: FastifyRequest, reply: Fastif
 }
 
 /**
- * For a key of acme, `chat@globex` is `chat@globex@acme`. Quoting that would read as if the other
- * space had been searched.
+ * Removes the id from a "not found" message if it looks like another tenant's. For a key of the
+ * tenant acme, `chat@globex` becomes `chat@globex@acme`, and quoting that would suggest that the
+ * other tenant had been searched.
  */
 function withoutOtherSpace(error: TriadError, { params }: FastifyRequest): TriadError {
   const id =

@@ -1,7 +1,6 @@
 /**
  * Manages requests that stay open: `?wait` and event streams. Limits their number, and ends each
- * one when its client disconnects, the server closes, or its sender may not see the answer any
- * more.
+ * one when its client disconnects, the server closes, or its sender loses access.
  */
 import type { ServerResponse } from "node:http";
 import { TriadError } from "@triad/protocol";
@@ -9,11 +8,11 @@ import { SharedSlots } from "./shared-slots.ts";
 
 export interface HeldRequest {
   /**
-   * Aborted when the client disconnects or the server closes. If the sender may not see the answer
-   * any more, its reason is a TriadError.
+   * Aborted when the client disconnects or the server closes. If the sender has lost access, the
+   * signal's reason is a TriadError.
    */
   readonly signal: AbortSignal;
-  /** Frees the place. Must be called once, however the request ends. */
+  /** Frees the slot. Must be called once, however the request ends. */
   release(): void;
 }
 
@@ -84,6 +83,8 @@ export class HeldRequests {
   }
 }
 
-/** Other errors say only that the sender can't be checked now. */
+/**
+ * Whether the sender has lost access. Other errors only mean that it can't be checked right now.
+ */
 const isRefusal = (error: unknown): boolean =>
   error instanceof TriadError && (error.status === 401 || error.status === 403);

@@ -1,5 +1,5 @@
 /**
- * Parses JSON bodies, the only accepted content type. Refusing `text/plain` and forms also keeps
+ * Parses JSON bodies, the only accepted content type. Rejecting `text/plain` and forms also keeps
  * other web pages out: browsers send those to other origins without a preflight request, but never
  * `application/json`.
  */
@@ -9,7 +9,7 @@ import { checkJsonBounds } from "./body-bounds.ts";
 import { textOf, unpacked } from "./body-bytes.ts";
 import { QUOTED_LENGTH_MAX } from "./http-limits.ts";
 
-/** Refuses numbers that would lose digits. A rounded order number is another order. */
+/** Rejects numbers that would lose digits. A rounded order number is another order. */
 function changedNumber(text: string): TriadError | undefined {
   const found = longNumberIn(text);
   if (found === undefined) return undefined;
@@ -18,7 +18,7 @@ function changedNumber(text: string): TriadError | undefined {
   return new TriadError("TRIAD_BAD_REQUEST", `${path || "body"}: ${message}`, [{ path, message }]);
 }
 
-/** Fastify's own parser, which this one wraps, refuses `__proto__` and `constructor.prototype`. */
+/** Fastify's own parser, which this one wraps, rejects `__proto__` and `constructor.prototype`. */
 export function acceptJsonOnly(server: FastifyInstance): void {
   const parse = server.getDefaultJsonParser("error", "error");
   server.removeAllContentTypeParsers();

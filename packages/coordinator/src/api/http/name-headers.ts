@@ -1,6 +1,6 @@
 /**
- * The headers that name a person and a chat. A header has only ASCII, so other characters are
- * percent-encoded. An empty one names nothing.
+ * Reads the headers that name a user and a chat. A header can only hold ASCII, so other characters
+ * are percent-encoded. An empty header counts as absent.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { limits, TriadError } from "@triad/protocol";

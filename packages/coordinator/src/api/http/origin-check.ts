@@ -1,17 +1,17 @@
 /**
- * Protects the API from other web pages in a browser. Without a token (loopback only), the only
- * proof of a request is that it comes from this machine, and so do requests of every web page open
- * on it.
+ * Protects the API from other web pages in a browser. Without a token (loopback only), a request is
+ * trusted just because it comes from this machine, but so do the requests of every web page that is
+ * open on this machine.
  *
- * O1: A request that changes something is refused if it names another page as its origin, even with
- * a valid token.
- * O2: Without a token, the Host header must be a name of this machine. This stops DNS rebinding,
- * where a page points its own domain at 127.0.0.1: Origin and Host are then equal, and only the
- * name reveals it.
- * O3: MCP demands this of pages even with a token, because proxies of its clients add the token to
- * whatever they get.
+ * - O1: A request that changes something is rejected if its Origin is another site, even with a
+ *   valid token.
+ * - O2: Without a token, the Host header must be a name of this machine. This stops DNS rebinding,
+ *   where a page points its own domain at 127.0.0.1: Origin and Host are then equal, and only the
+ *   name reveals the attack.
+ * - O3: At the MCP server, browser requests get the check of O2 even with a token. MCP requires
+ *   this, because its clients' proxies add the token to whatever they receive.
  *
- * Origins that the operator names, for example for a proxy, are treated like the coordinator's own.
+ * Origins that the operator lists, for example for a proxy, are treated like the coordinator's own.
  */
 import { TriadError } from "@triad/protocol";
 import { quoted } from "./problems.ts";

@@ -1,5 +1,5 @@
 /**
- * Converts validation errors of zod to messages for users. Every problem is named with its place,
+ * Converts validation errors of zod to messages for users. Every problem is named with its path,
  * both in one line of text and as data.
  */
 import { TriadError } from "@triad/protocol";

@@ -10,7 +10,7 @@ import { aggregateNames, limits } from "@triad/protocol";
 /** JSON Schema keywords of one field. `z.meta` puts them into the document. */
 export type Rule = Readonly<Record<string, unknown>>;
 
-/** A plain name or one with `@`, and then its space, if it has one. */
+/** The pattern of an id: a plain name or one with `@`, followed by its tenant if it has one. */
 function idRule(plain: string): Rule {
   const space = `@[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SPACE_LENGTH_MAX - 1}}`;
   const address = "[A-Za-z0-9][A-Za-z0-9._:~+\\-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~\\-]*)+";
@@ -21,7 +21,7 @@ function idRule(plain: string): Rule {
   };
 }
 
-/** isId */
+/** The rule of `isId`. */
 export const ID_RULE: Rule = idRule(`[A-Za-z0-9][A-Za-z0-9._:~\\-]{0,${limits.ID_LENGTH_MAX - 1}}`);
 export const SCHEDULE_ID_RULE: Rule = idRule(
   `[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SCHEDULE_ID_LENGTH_MAX - 1}}`,
@@ -30,7 +30,7 @@ export const SCHEDULE_ID_RULE: Rule = idRule(
 export const tokenRule = (lengthMax: number): Rule => ({
   pattern: `^[A-Za-z0-9][A-Za-z0-9_\\-]{0,${lengthMax - 1}}$`,
 });
-/** isFactName */
+/** The rule of `isFactName`. */
 export const nameRule = (lengthMax: number): Rule => ({
   pattern: `^(?!(?:__proto__|constructor|prototype)$)[\\s\\S]{1,${lengthMax}}$`,
 });
@@ -69,7 +69,7 @@ export const SUBMIT_RULE: Rule = {
     },
   },
 };
-/** parseStart */
+/** The rule of `parseStart`. */
 export const START_RULE: Rule = {
   pattern: [
     "^\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?(?:[Zz]|[+\\-]\\d\\d:\\d\\d)$",
@@ -79,7 +79,7 @@ export const START_RULE: Rule = {
 };
 /** findCronProblem: five fields, or a name. */
 export const CRON_RULE: Rule = { pattern: "^\\s*(?:@[A-Za-z]+|\\S+(?:\\s+\\S+){4})\\s*$" };
-/** parseDurationMs */
+/** The rule of `parseDurationMs`. */
 export const WAIT_RULE: Rule = {
   pattern: "^(?:0|\\d{1,9}(?:\\.\\d{1,3})?(?:ms|s|m))$",
   examples: ["30s"],

@@ -1,4 +1,7 @@
-/** Places of one coordinator that all spaces share, such as for open streams. */
+/**
+ * A limited number of slots at one coordinator, such as for open streams, which all tenants
+ * (`space`) share. One tenant can't take them all.
+ */
 import { hasShare } from "@triad/protocol";
 import { addTo } from "../../leader/live/step-counts.ts";
 
@@ -11,7 +14,7 @@ export class SharedSlots {
     this.limit = limit;
   }
 
-  /** Returns a function that frees the place, or undefined if the space has its share already. */
+  /** Returns a function that frees the slot, or undefined if the tenant already has its share. */
   take(space: string): (() => void) | undefined {
     if (!hasShare(this.bySpace.get(space) ?? 0, this.all, this.limit)) return undefined;
     this.count(space, 1);

@@ -1,6 +1,6 @@
 /**
- * Lets an upload take longer than other requests, as long as its bytes keep coming. Node has one
- * time limit for all routes.
+ * Lets an upload take longer than other requests, as long as its bytes keep coming. This is needed
+ * because Node has one request timeout for all routes.
  */
 import type { IncomingMessage } from "node:http";
 import { REQUEST_TIMEOUT_MS } from "./http-limits.ts";
@@ -12,17 +12,17 @@ export function allowSlowBody(request: IncomingMessage): void {
   uploads.set(socket, request);
   let read = -1;
   const watch = setInterval(() => {
-    // With bytes in its buffer, the request waits for the store.
+    // Destroys a stalled upload. If its buffer has bytes, the store is slow, and not the client.
     if (socket.bytesRead === read && request.readableLength === 0) request.destroy();
     if (request.complete || request.destroyed || socket.destroyed) clearInterval(watch);
     read = socket.bytesRead;
   }, REQUEST_TIMEOUT_MS).unref();
   request.once("end", () => {
     clearInterval(watch);
-    // The connection may live on, and the request's address names a user and a file.
+    // The connection may live on, and must not keep the request, whose URL names a user and a file.
     if (uploads.get(socket) === request) uploads.delete(socket);
   });
 }
 
-/** Whether the time limit of requests does not apply to what this connection is sending. */
+/** Whether this connection is sending an upload, to which the request timeout does not apply. */
 export const isUploading = (socket: object): boolean => uploads.get(socket)?.complete === false;

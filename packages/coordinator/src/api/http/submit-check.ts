@@ -16,7 +16,8 @@ export const checkSubmitSize = (body: SubmitRequest): void =>
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
 export function submitRefusal(body: unknown, allowsLargeValues = true): TriadError | undefined {
-  // The schema omits this one name, while the route's parser refuses it.
+  // The schema silently drops `__proto__`, but the route's JSON parser rejects it, so this does
+  // too.
   if (Object.hasOwn((body as Partial<SubmitRequest> | null)?.facts ?? {}, "__proto__")) {
     return badRequest("body", [
       { path: ["facts"], code: "custom", message: '"__proto__" is not a valid fact name' },
@@ -34,7 +35,10 @@ export function submitRefusal(body: unknown, allowsLargeValues = true): TriadErr
   }
 }
 
-/** Whether a team with these `defaults` has the lower limits. Unknown ones are of a newer release. */
+/**
+ * Whether a team with these `defaults` has the lower size limits. An unknown value comes from a
+ * newer release, which has the higher ones.
+ */
 export function hasLowerLimits(defaults: string | undefined): boolean {
   const known = DEFAULTS_VERSIONS.find((version) => version === defaults);
   return known === defaults && !getDefaults({ defaults: known }).allowsLargeValues;

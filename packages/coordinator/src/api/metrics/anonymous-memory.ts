@@ -1,6 +1,6 @@
 /**
- * The memory that the kernel can't reclaim. Resident memory also counts the mapped pages of the
- * state's file, so it grows with the state.
+ * A gauge for the memory that the kernel can't reclaim. Resident memory would mislead, because it
+ * also counts the mapped pages of the state's file, and so grows with the state.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { Gauge, type Registry } from "prom-client";

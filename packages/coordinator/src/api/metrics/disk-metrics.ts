@@ -1,4 +1,4 @@
-/** The room on a coordinator's disk. */
+/** Gauges for a coordinator's disk: its free space, and forecasts of when it will be full. */
 import { Gauge, type Registry } from "prom-client";
 import {
   countDaysUntilFull,

@@ -13,7 +13,7 @@ const BUSY_PERIOD_MS = 10;
 /** prom-client's own timer can't be turned off. */
 const NEVER_MS = 2 ** 31 - 1;
 
-/** Each is of the ticks since the last scrape. */
+/** Each statistic covers the timer's ticks since the last scrape. */
 const DELAYS: Readonly<Record<string, (delays: Histogram) => number>> = {
   min: ({ min }) => min,
   max: ({ max }) => max,

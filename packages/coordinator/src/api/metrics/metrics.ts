@@ -2,12 +2,12 @@
  * All metrics of a coordinator, as typed fields. Each instance has its own registry, so two
  * coordinators in one process (in tests and the simulator) never share a counter.
  *
- * M1: Every metric is listed with its `# TYPE` from the first scrape on, even if it has never
- * changed.
- * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum
- * over coordinators would be too high.
- * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those
- * listed here. All others become `other`.
+ * - M1: Every metric is listed with its `# TYPE` from the first scrape on, even if it has never
+ *   changed.
+ * - M2: Every coordinator counts the same log. The help text of such a metric says so, because a
+ *   sum over coordinators would be too high.
+ * - M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those
+ *   listed here. All others become `other`.
  */
 
 import type { LoopLag } from "@triad/protocol";
@@ -64,7 +64,7 @@ const EFFECT_OUTCOMES: readonly string[] = [
   "asked",
   "resolved",
 ];
-/** Why a negotiated step was refused or shortened. */
+/** Why a negotiated step was rejected or shortened. */
 const STEP_REJECTIONS: readonly string[] = ["nonFinite", "normTooLarge", "tooLarge", "clamped"];
 /** What happened to a snapshot, sent or received. */
 const SNAPSHOT_EVENTS: readonly string[] = [
@@ -267,7 +267,7 @@ export class Metrics {
   readonly #tasks: Counter<"status">;
   readonly loopLag: LoopLag;
 
-  /** @param clock lets the event loop be measured on the timers of other passes */
+  /** @param clock lets the lag measurement share its timer with other periodic work */
   constructor(clock?: Clock) {
     const decisions = this.#labelled(
       "triad_route_decisions_total",

@@ -1,12 +1,14 @@
 /**
- * The metrics of scores and variants, and the paper's measures. metrics.ts has the rules for all
- * metrics.
+ * The metrics of scores and variants, and three measures of the team's quality (`PaperMeasures`):
+ * context score, hand-off success and task success. metrics.ts has the rules for all metrics.
  */
 import { type AgentVariantsView, limits, SCORES_MAX } from "@triad/protocol";
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { PaperMeasures } from "../reads/paper-measures.ts";
 
-/** Scores come and go with versions. Further names become `other`. */
+/**
+ * Bounds the label `score`, because each version may bring new names. Further ones become `other`.
+ */
 const NAMES_MAX = 4 * SCORES_MAX;
 const OF_LAST = "over the last 100 conversations. NaN if they have none.";
 

@@ -1,4 +1,4 @@
-/** What people and programs ask about the state, once the HTTP server has parsed it. */
+/** The types of the queries that the HTTP routes pass to the read API after parsing them. */
 import type { Requirements } from "@triad/protocol";
 import type { z } from "zod";
 import type { questionFilter, usageFilter } from "../http/shapes/reports.ts";

@@ -1,4 +1,7 @@
-/** /v1/keys, /v1/spaces, /v1/deeds and /v1/me: who may use the API, and who did what. */
+/**
+ * Routes for API keys (/v1/keys), tenants (/v1/spaces), the audit log (/v1/deeds) and the caller's
+ * own identity (/v1/me).
+ */
 
 import { isSpace, spaceLimitsSchema, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
@@ -124,7 +127,8 @@ function spaceNamed(name: string): string {
 }
 
 /**
- * Not for the keys of a space: coordinators call the address from within the operator's network.
+ * A tenant's own keys may not set its webhook, because coordinators call that URL from inside the
+ * operator's network.
  */
 function registerWebhookRoutes(
   server: FastifyInstance,

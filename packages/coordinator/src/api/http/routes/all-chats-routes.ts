@@ -1,4 +1,4 @@
-/** /v1/chats: the stored chats of all users, for the staff. */
+/** /v1/chats: the stored chats of all users, for operators. */
 import { Readable } from "node:stream";
 import { type ExportLine, isSpace, TriadError } from "@triad/protocol";
 import { toJsonLine } from "@triad/protocol/words";

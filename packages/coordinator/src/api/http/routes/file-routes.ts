@@ -27,7 +27,7 @@ export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
   )
   .describe("A key of a space always has its own.");
 
-/** A user wrote the file. So a browser only saves it, and runs nothing in it. */
+/** Users upload these files, so the headers make a browser save them and run nothing in them. */
 const DOWNLOAD = {
   "content-disposition": "attachment",
   "x-content-type-options": "nosniff",
@@ -45,7 +45,10 @@ export function sendFile(
     .send(Readable.from(failIfShort(pieces, bytes), { objectMode: false }));
 }
 
-/** Without an error, the connection stays open, and the client waits for the announced rest. */
+/**
+ * Throws if the store has fewer bytes than were announced. Otherwise the connection would stay
+ * open, and the client would wait for the rest.
+ */
 async function* failIfShort(
   pieces: AsyncIterable<Uint8Array>,
   bytes: number,
@@ -82,8 +85,8 @@ function checkUpload({ headers }: FastifyRequest): void {
 }
 
 /**
- * The garbage collector would let 64 MiB of pieces gather. A store is done with a piece when it
- * asks for the next.
+ * Frees each piece's memory at once, because the garbage collector would let 64 MiB pile up. This
+ * is safe because a store is done with a piece when it asks for the next.
  */
 async function* freedAfterUse(
   pieces: AsyncIterable<Uint8Array<ArrayBuffer>>,
@@ -133,7 +136,7 @@ export function registerFileRoutes(
         checkUpload(request);
         const { raw, query, caller } = request;
         allowSlowBody(raw);
-        // After a refusal, the connection must stay open for the answer.
+        // If the upload is rejected, the connection must stay open for the error response.
         const bytes = freedAfterUse(raw.iterator({ destroyOnReturn: false }));
         try {
           return reply.code(201).send(

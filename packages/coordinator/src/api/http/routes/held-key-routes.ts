@@ -1,4 +1,7 @@
-/** Routes by which the staff sees and frees the idempotency keys of failed calls. */
+/**
+ * Routes with which an operator lists and frees held idempotency keys. A failed call holds its key,
+ * so that a repeat of the call gets the same one.
+ */
 import { limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";

@@ -1,5 +1,5 @@
 /**
- * Routes for the page at `/`, also open to other programs: the list of tasks, the timeline of a
+ * Routes for the dashboard, also open to other programs: the list of tasks, the timeline of a
  * conversation, the details of a step, and live events. All are answered from what this coordinator
  * has applied, without the leader.
  */

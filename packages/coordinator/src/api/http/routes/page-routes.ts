@@ -1,9 +1,9 @@
 /**
- * Serves the page at `/` and its static files. They need no token, because they contain no data;
- * the page itself asks for the token.
+ * Serves the dashboard (the page at `/`) and its static files. They need no token, because they
+ * contain no data. The dashboard itself asks for the token.
  *
- * The page may load nothing from elsewhere and run only its own files. It may send requests only to
- * the cluster's coordinators, and to the provider where people sign in.
+ * Its content security policy lets it load and run only its own files. It may send requests only to
+ * the cluster's coordinators and to the sign-in provider.
  */
 import { TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply } from "fastify";

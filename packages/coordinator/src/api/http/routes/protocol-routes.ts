@@ -1,6 +1,7 @@
 /**
- * Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded
- * with the first request, because most clusters don't use it.
+ * Declares the routes of the protocol adapters: OpenAI, the AI SDK, MCP, A2A and task parts. Their
+ * code is in the folder `protocols`. Each adapter is loaded with its first request, because most
+ * clusters don't use it.
  */
 
 import { limits, type Right, TriadError } from "@triad/protocol";
@@ -47,7 +48,7 @@ interface AdapterRoute {
   readonly takesGrant?: true;
 }
 
-/** Their bodies may have the bytes of files. */
+/** The operations whose bodies may contain files, and so have their own size limit. */
 const WITH_FILES: ReadonlySet<string> = new Set([
   "createChatCompletion",
   "createResponse",
@@ -288,7 +289,8 @@ export function registerProtocolRoutes(
           ...traceOf(request.headers),
         });
         const { signal, release } = held.hold(reply.raw);
-        // Noted at once, because a stream breaks its connection off after an abort for any reason.
+        // Recorded at the moment of the abort. Later it could not be told who closed the
+        // connection, because a stream destroys it after any abort.
         let hasLeft = reply.raw.destroyed;
         signal.addEventListener("abort", () => (hasLeft = reply.raw.destroyed), { once: true });
         const answer = await operation({

@@ -1,6 +1,6 @@
 /**
- * Open questions, costs and errors, the history, and logs. Like the list of tasks, they need no
- * leader.
+ * Routes for reports: open questions, costs and errors, the cluster's history, and logs. Like the
+ * list of tasks, they need no leader.
  */
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";

@@ -1,4 +1,7 @@
-/** The shapes of keys, spaces and the audit log. See tasks.ts. */
+/**
+ * The schemas of API keys, tenants (`space`) and the audit log (`Deed`). tasks.ts explains how the
+ * schemas are used.
+ */
 import { isId, isSpace, KEY_RIGHTS, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE, tokenRule } from "../request-rules.ts";

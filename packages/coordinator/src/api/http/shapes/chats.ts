@@ -1,4 +1,4 @@
-/** The shapes of the routes about the chats of all users. See tasks.ts. */
+/** The schemas of the routes about all users' chats. tasks.ts explains how the schemas are used. */
 import { z } from "zod";
 import { optional, time, whole } from "./parts.ts";
 

@@ -1,4 +1,4 @@
-/** The shapes of files, and of what is known about users. See tasks.ts. */
+/** The schemas of files and of users' memory. tasks.ts explains how the schemas are used. */
 import { z } from "zod";
 import { json, optional, time, whole } from "./parts.ts";
 

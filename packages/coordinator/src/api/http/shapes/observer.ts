@@ -1,6 +1,6 @@
 /**
- * The shapes of answers for people who look at a cluster: lists, timelines, everything about a
- * step, and live data. See tasks.ts.
+ * The schemas of the responses for the dashboard: lists, timelines, the details of a step, and live
+ * data. tasks.ts explains how the schemas are used.
  */
 
 import { EFFECT_KINDS, viewReportSchema } from "@triad/protocol";
@@ -352,7 +352,7 @@ export const spaceOverview = z.object({
 
 const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) =>
   z.object({ event: z.literal(name), data });
-/** The event of `GET /v1/events` that callers of a space get instead of `overview`. */
+/** The event of `GET /v1/events` that a tenant's callers get instead of `overview`. */
 export const spaceEventView = event("space", spaceOverview.describe("`space`: sent each second."));
 /** The events of `GET /v1/events` for callers who see the whole cluster. */
 export const liveEventView = z.discriminatedUnion("event", [

@@ -1,4 +1,4 @@
-/** What the shapes of answers are made of. */
+/** Small schemas that the response schemas of this folder share. */
 import { eachLabel, type Json } from "@triad/protocol";
 import { z } from "zod";
 

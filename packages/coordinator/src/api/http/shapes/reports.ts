@@ -1,6 +1,6 @@
 /**
- * The shapes of what concerns many tasks or a long time: open questions, changes of many tasks,
- * costs, the history and logs. See tasks.ts.
+ * The schemas of reports and bulk operations: open questions, changes of many tasks, costs, the
+ * history and logs. tasks.ts explains how the schemas are used.
  */
 import { ALL_HISTORY_KINDS, isId, limits } from "@triad/protocol";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** The shape of a run as a tree. See tasks.ts. */
+/** The schema of a run as a tree. tasks.ts explains how the schemas are used. */
 import { z } from "zod";
 import { optional, time, whole } from "./parts.ts";
 import { usage } from "./tasks.ts";

@@ -1,4 +1,4 @@
-/** The shapes of answers about ratings, scores and variants. See tasks.ts. */
+/** The schemas of ratings, scores and variants. tasks.ts explains how the schemas are used. */
 import { COMPARISONS } from "@triad/protocol";
 import { z } from "zod";
 import { optional, time, whole } from "./parts.ts";

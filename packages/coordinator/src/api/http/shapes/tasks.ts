@@ -1,7 +1,9 @@
 /**
- * The shapes of answers about tasks and their steps. `node scripts/reference/main.ts` writes the
- * types and the manual from them: the type of `taskView` is `TaskView`. Later versions may add
- * fields, but remove none. Answers are not checked at run time: a mistake here must not keep a
+ * The zod schemas (shapes) of the responses about tasks and their steps.
+ *
+ * `node scripts/reference/main.ts` generates the client's types and the manual from the schemas of
+ * this folder: `taskView` becomes the type `TaskView`. Later versions may add fields, but remove
+ * none. Responses are not validated at run time, because a mistake in a schema must not keep a
  * coordinator from showing a committed task.
  */
 

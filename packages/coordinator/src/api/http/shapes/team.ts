@@ -1,4 +1,7 @@
-/** The shapes of answers about the team, its conversations and the cluster. See tasks.ts. */
+/**
+ * The schemas of the responses about the team, its conversations and the cluster. tasks.ts explains
+ * how the schemas are used.
+ */
 
 import { ALL_EVENT_TYPES, type ConversationMessage } from "@triad/protocol";
 import { z } from "zod";
