@@ -9,7 +9,7 @@ export type ErrorCode = keyof typeof ERRORS;
 export interface ErrorBody {
   /** It stays the same in later releases, so programs can match it. */
   readonly code: ErrorCode;
-  /** For people. Its words can change. */
+  /** A text for people. Its wording can change. */
   readonly message: string;
   /** Whether the same request can succeed later. Repeat it with the same idempotency key. */
   readonly retryable: boolean;

@@ -12,9 +12,9 @@ export const OUTAGE_BACKOFF_MS = 250;
  */
 export const BUSY_LEADER_MS = 8_000;
 /**
- * If a new task has waited this long for the leader to accept it, further ones are refused. That is
- * long enough for a burst and for an election.
+ * If a new task has waited this long for the leader to accept it, further tasks are rejected. The
+ * time is long enough for a burst and for an election.
  */
 export const NEW_TASK_WAIT_MS_MAX = 5_000;
-/** A temporary chat is deleted this long after its last answer, unless that waits for the user. */
+/** A temporary chat is deleted this long after its last answer, unless it waits for the user. */
 export const TEMPORARY_CHAT_MS: number = 10 * 60_000;

@@ -1,7 +1,9 @@
 /**
- * Who may use the API: keys with rights, and spaces that separate customers. Whatever belongs to a
- * space has an id that ends with its name: `t-1@acme` (ids.ts). So no record needs a field for it,
- * and nothing can be in two spaces.
+ * The commands that control access to the API: they create and revoke API keys, and set the limits
+ * of a tenant (`space`).
+ *
+ * The id of everything that belongs to a tenant ends with the tenant's name, as in `t-1@acme`
+ * (tasks/ids.ts). So no record needs a field for its tenant, and nothing can belong to two tenants.
  */
 import { z } from "zod";
 import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "../limits.ts";
@@ -42,7 +44,7 @@ export const spaceLimitsSchema = z.strictObject({
       ),
   ),
 });
-/** What a space may use. A limit that is absent does not apply. */
+/** The limits of a tenant (`space`). A limit that is absent does not apply. */
 export interface SpaceLimits extends Shape<typeof spaceLimitsSchema> {}
 
 /** Who sent a command, as checked by the coordinator that received the request. */
@@ -50,19 +52,19 @@ export const who = optional(text(KEY_LENGTH_MAX));
 
 export const addKey = z.object({
   type: z.literal("AddKey"),
-  /** Its name, in the space to which it belongs. */
+  /** The key's name, as an id within the key's tenant. */
   key: id,
   /** SHA-256 of the secret, in hex. */
   digest: text(64),
   can: list(z.enum(RIGHTS), RIGHTS.length),
-  /** It has the right `chat` too. */
+  /** The key has the permission `chat`, in addition to those in `can`. */
   chat: optional(z.literal(true)),
-  /** It has the right `signal` too. */
+  /** The key has the permission `signal`, in addition to those in `can`. */
   signal: optional(z.literal(true)),
   lifetimeMs: optional(whole),
-  /** The digest of the key that makes this one. Revoking that one revokes this one. */
+  /** The digest of the key that creates the new key. Revoking the creator revokes both. */
   maker: optional(text(64)),
-  /** When the access of its maker expires, and this key at the latest. */
+  /** When the creator's access expires. The new key expires no later. */
   until: optional(whole),
   who,
 });
@@ -71,7 +73,7 @@ export interface AddKey extends Shape<typeof addKey> {}
 export const removeKey = z.object({ type: z.literal("RemoveKey"), key: id, who });
 export interface RemoveKey extends Shape<typeof removeKey> {}
 
-/** Changes nothing but the audit log: somebody downloads a backup. */
+/** Writes the download of a backup into the audit log, and changes nothing else. */
 export const noteBackup = z.object({ type: z.literal("NoteBackup"), who });
 
 export const limitSpace = z.object({

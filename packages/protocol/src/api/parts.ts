@@ -1,6 +1,9 @@
 /**
- * A task as a list of parts, for protocols that show what agents do. The list only grows. Everybody
- * who reads it gets it from the beginning, at any time and from any coordinator.
+ * The types of the parts in which a task is streamed: texts, tool calls, questions and so on. The
+ * client and the protocol adapters use them to show what the agents do.
+ *
+ * A task's list of parts is append-only. Every reader gets it from the beginning, at any time and
+ * from any coordinator.
  */
 
 import type { Refusal } from "../tasks/enums.ts";
@@ -14,8 +17,8 @@ interface InStep {
 }
 
 /**
- * An agent begins a step. `agent` is empty for an ensemble, and may be for a step that was
- * cancelled.
+ * An agent begins a step. `agent` is empty for an ensemble. It may also be empty for a step that
+ * was cancelled.
  */
 export interface StepBegins extends InStep {
   readonly type: "step";
@@ -40,8 +43,8 @@ export interface VoidPart extends InStep {
 }
 
 /**
- * What the step's model thinks, if its agent shows that. `text` follows the first `at` characters,
- * and takes the place of any after them.
+ * The reasoning of the step's model, if its agent shows that. `text` follows the first `at`
+ * characters of the reasoning so far, and replaces any characters after them.
  */
 export interface ReasoningPart extends InStep {
   readonly type: "reasoning";
@@ -51,7 +54,10 @@ export interface ReasoningPart extends InStep {
   readonly text: string;
 }
 
-/** A page or a document that the model has used. A page has `url`, a document `mediaType`. */
+/**
+ * A web page or a document that the model has used. A web page has `url`, and a document has
+ * `mediaType`.
+ */
 export interface SourcePart extends InStep {
   readonly type: "source";
   /** Unique within the task. */
@@ -71,11 +77,14 @@ export interface DataPart extends InStep {
   readonly type: "data";
   /** Unique within the task. */
   readonly id: string;
-  /** The first argument of `turn.show`. A chat page gets the part as `data-NAME`. */
+  /** The first argument of `turn.show`. A chat UI gets the part as `data-NAME`. */
   readonly name: string;
   /** The second argument of `turn.show`. No model sees it. */
   readonly data: Json;
-  /** The author's id. This part replaces an earlier one with the same name and key. */
+  /**
+   * The id that the agent's code gave. This part replaces an earlier one with the same name and
+   * key.
+   */
   readonly key?: string;
   /** It is not stored, so only a reader of the running step gets it. */
   readonly transient?: true;
@@ -92,7 +101,10 @@ export interface ProgressPart extends InStep {
   readonly output: Json;
 }
 
-/** One whole step of a subagent, if its caller shows that. Or the calls inside a chat agent's tool. */
+/**
+ * One whole step of a subagent, if the calling agent shows its subagents. For a chat agent, this
+ * part has the calls that were made inside one of its tools.
+ */
 export interface CalledPart extends InStep {
   readonly type: "called";
   /** Unique within the task. */
@@ -143,8 +155,8 @@ export interface QuestionPart extends InStep {
   /** The tool call that needs this approval. */
   readonly call?: string;
   /**
-   * Set if the page must run this tool. The answer is `{ output }` or `{ error }`. `isOver`: the
-   * answer follows, so it must not run again.
+   * Set if the browser must run this tool. The answer is `{ output }` or `{ error }`. With
+   * `isOver`, the answer follows in a later part, so the tool must not run again.
    */
   readonly tool?: { readonly name: string; readonly input: Json; readonly isOver?: true };
   /** The task that asks: this one, or one that it has called. */
@@ -155,18 +167,18 @@ export interface QuestionPart extends InStep {
   readonly member: number;
   /** The question's number among the effects of its step. A later step may use it again. */
   readonly n: number;
-  /** Send it with the answer, so that this counts for no later question. */
+  /** Send this id with the answer, so that the answer can't be applied to a later question. */
   readonly questionId: string;
   /** For an approval: says that equal calls have run. `text` ends with it. */
   readonly warning?: string;
-  /** Set if only the task's user or only the staff may answer. */
+  /** Set if only the task's user (`user`) or only an operator or reviewer (`staff`) may answer. */
   readonly answeredBy?: "user" | "staff";
 }
 
 /** A question is over: somebody has answered, or nobody in time (then there is no `answer`). */
 export interface AnswerPart extends InStep {
   readonly type: "answer";
-  /** The question's. */
+  /** The `id` of the `question` part. */
   readonly id: string;
   /** What the step got. Absent if nobody answered. */
   readonly answer?: Json;
@@ -190,7 +202,7 @@ export interface StepEnds extends InStep {
 /** Nothing goes on until a person answers. More parts follow then. */
 export interface WaitsPart {
   readonly type: "waits";
-  /** A question for the staff is open, which this reader does not get. */
+  /** A question for an operator or reviewer is open. This reader does not get the question. */
   readonly forStaff?: true;
   /** The tokens and the cost of the task so far. */
   readonly usage: Usage;
@@ -216,15 +228,13 @@ export interface TaskEnds {
    * guardrail's text.
    */
   readonly refusal?: Refusal;
-  /**
-   * With the status `cancelled`: the task of a newer message, which goes on with this one's work.
-   */
+  /** With the status `cancelled`: the task of a newer message, which continues this task's work. */
   readonly steeredBy?: string;
 }
 
 /**
- * What `task.parts()` returns. Programs may handle each of these types in turn, so no type is ever
- * added here.
+ * What `task.parts()` returns. No type is ever added here, because programs may have an exhaustive
+ * `switch` over these types.
  */
 export type Part =
   | StepBegins
@@ -239,7 +249,7 @@ export type Part =
   | TaskEnds;
 
 /**
- * What `task.allParts()` returns. Later versions may add types, so pass over those that you don't
+ * What `task.allParts()` returns. Later versions may add types, so ignore those that you don't
  * know.
  */
 export type AnyPart = Part | ReasoningPart | SourcePart | DataPart | ProgressPart | CalledPart;

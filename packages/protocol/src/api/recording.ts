@@ -1,6 +1,7 @@
 /**
- * A task with all that a replay needs: its history, its request, and what each of its calls
- * returned. Projects keep these as files, so the format only grows.
+ * The format of a recording, from which `triad replay` runs a past task again. A recording has the
+ * task's history, its request, and what each of its calls returned. Users keep recordings as files
+ * in their projects, so fields may be added to the format, but never removed.
  */
 import { z } from "zod";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
@@ -30,26 +31,26 @@ const event = z.object({
 });
 
 const call = z.object({
-  /** The task that made it: the recorded one, or one that it called. */
+  /** The task that made the call: the recorded task, or the task of one of its subagents. */
   task: id,
   step: whole,
   agent: z.string(),
   name: z.string(),
   /** `deed`: a tool or an effect. `own`: what Triad records for itself, such as the time. */
   kind: z.enum(["deed", "model", "question", "sleep", "agent", "own"]),
-  /** The beginning of its JSON text, or the question. The digests are of the whole input. */
+  /** The beginning of the input's JSON text, or the question. The digests cover the whole input. */
   input: z.string(),
   inputDigest: z.string(),
   like: optional(z.string()),
-  /** It was declared to change nothing. */
+  /** The call was declared to change nothing. */
   readOnly: optional(z.literal(true)),
   /** The whole result, in the form of the log. Without this and `error`, the call has not ended. */
   value: optional(z.string()),
   error: optional(taskErrorSchema),
-  /** It may have happened despite its error. */
+  /** The outcome is unknown: the call may have happened despite its error. */
   doubt: optional(z.literal(true)),
   facts: optional(factsDeltaSchema),
-  /** See the outcome of an effect. */
+  /** The same field as in the outcome of an effect (tasks/effects.ts). */
   overwritten: optional(z.array(z.string()).readonly()),
   /** What the model was told of the call's idempotency key. */
   keyNotes: optional(keyNotesSchema),
@@ -62,11 +63,14 @@ const call = z.object({
   said: optional(z.string()),
   /** The call that the question asks to approve, with its arguments as JSON text. */
   approves: optional(z.object({ name: z.string(), input: z.string() })),
-  /** What a call of an agent has opened. */
+  /** For a call of a subagent: the task and the conversation that the call has opened. */
   opened: optional(z.object({ task: id, conversation: id })),
-  /** What that agent remembered of its earlier calls. */
+  /** What the subagent remembered of its earlier calls. */
   recalled: optional(z.array(event)),
-  /** So many of these events are its caller's messages, which it passes on to its own subagents. */
+  /**
+   * How many of the `recalled` events are messages of the subagent's caller. The subagent passes
+   * those on to its own subagents.
+   */
   inherited: optional(whole),
 });
 export interface RecordedCall extends Shape<typeof call> {}
@@ -75,7 +79,7 @@ export const recordingSchema = z.object({
   format: z.literal(1),
   task: id,
   conversation: id,
-  /** Why it can't be replayed. */
+  /** Set if the task can't be replayed: the reason. */
   obstacle: optional(z.string()),
   startedAt: whole,
   request: z.object({
@@ -97,17 +101,20 @@ export const recordingSchema = z.object({
   /** The transcript before the task, and the agent that had the conversation then. */
   history: z.array(event),
   lastAgent: optional(z.string()),
-  /** Its message has steered another task, and so got this agent, which may be internal. */
+  /**
+   * Set if the task's message has steered another task, and so inherited that task's agent. This
+   * may be an internal agent.
+   */
   inheritedAgent: optional(z.string()),
   userFacts: factsDeltaSchema,
-  /** By agent. */
+  /** The variant that each agent used, by the agent's name. */
   variants: z.record(z.string(), z.string()),
-  /** Also those of called tasks. */
+  /** The steps of the task and of its subagents. */
   steps: z.array(
     pickSchema.pick({ task: true, step: true, agent: true, requires: true, routing: true }),
   ),
   calls: z.array(call),
-  /** The deeds of the conversation's nearest tasks, oldest first. */
+  /** The tool calls and effects of the neighbouring tasks in the conversation, oldest first. */
   earlier: z.array(call),
   later: z.array(call),
   end: z.object({
@@ -115,11 +122,11 @@ export const recordingSchema = z.object({
     output: z.string(),
     error: optional(taskErrorSchema),
     refusal: optional(z.enum(REFUSALS)),
-    /** Of the conversation. */
+    /** The facts of the conversation. */
     facts: factsDeltaSchema,
     costUsd: z.number(),
     durationMs: whole,
-    /** As the cluster has computed them. */
+    /** The task's scores, as the cluster has computed them. */
     scores: z.record(z.string(), z.number()),
   }),
 });

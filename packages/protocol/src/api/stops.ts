@@ -1,9 +1,16 @@
-/** Reads and answers equal stops, for the terminal and the dashboard. */
+/**
+ * Answers many open questions at once, for the CLI and the dashboard. A task *stops* and asks an
+ * operator when its code has changed and no longer fits its recorded calls. One deployment can stop
+ * many tasks for the same reason, and the operator then gives all of them the same answer.
+ */
 import type { OpenQuestion, QuestionList } from "./api-types.ts";
 
 const AT_ONCE = 8;
 
-/** Reads all pages first, so that a task which stops again gets no second answer. */
+/**
+ * Reads all pages before any question is answered. Otherwise a task that stops again after its
+ * answer could appear on a later page, and get a second answer.
+ */
 export async function readAllQuestions(
   readPage: (after: string | undefined) => Promise<QuestionList>,
 ): Promise<readonly OpenQuestion[]> {
@@ -17,7 +24,10 @@ export async function readAllQuestions(
   return all;
 }
 
-/** Returns how many have got the answer. Others were answered or cancelled meanwhile. */
+/**
+ * Returns how many questions have accepted the answer. The others were answered or cancelled in the
+ * meantime.
+ */
 export async function answerEach(
   questions: readonly OpenQuestion[],
   send: (question: OpenQuestion) => Promise<unknown>,

@@ -1,6 +1,6 @@
 /**
- * Which tasks of a list are retried or cancelled together. The page, the client and the terminal
- * choose the same ones.
+ * Selects the tasks for a bulk retry or a bulk cancellation, and describes the result. The
+ * dashboard, the client and the CLI share this code, so that they select the same tasks.
  */
 
 import { plural, whole } from "../display/figures.ts";
@@ -15,7 +15,7 @@ const CHANGEABLE: Readonly<Record<TaskChange, readonly TaskStatus[]>> = {
   cancel: ["queued", "running", "waiting"],
 };
 
-/** The statuses of a filter that allow the change. A filter without statuses has all. */
+/** Returns those of the `wanted` statuses that allow the change. An empty list means any status. */
 export function changeableAmong(
   change: TaskChange,
   wanted: readonly string[] = [],
@@ -24,8 +24,8 @@ export function changeableAmong(
 }
 
 /**
- * The ids of the tasks whose caller is not among them. A called task is retried or cancelled with
- * its caller.
+ * Returns the ids of the tasks whose caller is not in the list. A subagent's task is retried or
+ * cancelled together with its caller, so it needs no request of its own.
  */
 export function withoutCalled(
   rows: readonly Pick<TaskRow, "task" | "calledBy">[],
@@ -40,13 +40,13 @@ export function withoutCalled(
   ];
 }
 
-/** As many ids as one request takes. */
+/** Splits the ids into batches that each fit into one request. */
 export function* batchesOf(ids: readonly string[]): Generator<readonly string[]> {
   for (let from = 0; from < ids.length; from += TASKS_CHANGED_MAX)
     yield ids.slice(from, from + TASKS_CHANGED_MAX);
 }
 
-/** "41 tasks retried, 2 refused". */
+/** Describes the result, as in "41 tasks retried, 2 refused". */
 export function changeWords(change: TaskChange, tasks: readonly ChangedTask[]): string {
   const refused = tasks.filter(({ error }) => error !== undefined).length;
   const late =

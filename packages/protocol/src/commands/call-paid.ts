@@ -1,4 +1,7 @@
-/** The command that reports a cost apart from any outcome. */
+/**
+ * The command that reports the cost of a model call when no recorded outcome contains that cost,
+ * for example because the call was aborted or its response came too late.
+ */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
 import { place } from "../tasks/effects.ts";
@@ -11,23 +14,20 @@ export const callPaid = z.object({
   step: whole,
   member: whole.max(ENSEMBLE_MAX),
   fence: whole,
-  /** Tells the reports of one fence apart. */
+  /** Numbers the reports that are sent under one fence, so that a repeated report counts once. */
   n: whole,
   usage: usageSchema,
-  /** For a call that was cut off. Its usage is an estimate. */
+  /** The model of a call that was cut off. The usage of such a call is an estimate. */
   model: optional(text(512)),
-  /** For an answer that came too late: the effect that should have recorded it. */
+  /** For a response that came too late: the position of the effect that should have recorded it. */
   effect: optional(place),
   /**
-   * `control`: the call was a control, and was answered. `blame`: no call, but the cost of reported
-   * tries that now counts against the budget.
+   * `control`: the call was a probe of the model, and got a response. `blame`: this reports no new
+   * call. The cost of failed tries that were reported before now counts against the budget.
    */
   kind: optional(z.enum(["control", "blame"])),
-  /** A chat agent's tool has made the call, so its answer has no record. */
+  /** The call got a response, but has no record, because a chat agent's tool has made it. */
   isAnswered: optional(z.literal(true)),
 });
-/**
- * A call of a model has cost something, and no outcome says so. It counts although the step may be
- * over.
- */
+/** The cost is counted even if the step has already ended. */
 export interface CallPaid extends Shape<typeof callPaid> {}

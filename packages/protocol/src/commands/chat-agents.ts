@@ -1,4 +1,11 @@
-/** The requests and the approvals of chat agents. */
+/**
+ * The schemas for chat agents (`defineChatAgent`): how their requests are stored, and the command
+ * that records their tool approvals.
+ *
+ * Each request contains all messages of the chat, so storing every request whole would repeat most
+ * of the data. A request is therefore split into *pieces*. Only the new pieces are stored, in a
+ * *pack*, and the request becomes a list of *spans* that point into its own and earlier packs.
+ */
 
 import { z } from "zod";
 import * as limits from "../limits.ts";
@@ -9,15 +16,17 @@ import { id, list, optional, type Shape, text, whole } from "../wire/schema-part
 const digest = text(64);
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 
-/** A request's `body`, its messages and their pictures are its pieces. */
+/** The most pieces in one request. A piece is the request's `body`, a message or a picture. */
 export const CHAT_PIECES_MAX = 8_192;
 /** The size of the requests that the leader expects one worker to keep. */
 export const CHATS_KEPT_BYTES_MAX: number = 32 * 1024 * 1024;
-/** Of one answer, and of the open ones in one request. */
+/** The most approvals in one answer, and the most open approvals in one request. */
 export const CHAT_APPROVALS_MAX = 1_024;
 /** The name of the notes that hold an answer's chunks. */
 export const CHAT_ANSWER_NOTE = "chat.answer";
-/** If a tool has written chunks for the page, its recorded result has this field beside `output`. */
+/**
+ * If a tool has written chunks for the browser, its recorded result has this field beside `output`.
+ */
 export const TOOL_CHUNKS_FIELD = "triad:chunks";
 
 /** Pieces that no earlier request of the chat had, one after the other. */
@@ -30,20 +39,25 @@ const pack = z.object({
 });
 
 const span = z.object({ place: whole, pack: whole, from: whole, to: whole });
-/** A part of a pack of the conversation's task at `place`. 0 is the request's own task. */
+/**
+ * A range within a pack. `place` is the position, in the conversation, of the task that has the
+ * pack. 0 means the request's own task.
+ */
 export interface ChatSpan extends Shape<typeof span> {}
 
 export const chatRequestSchema = z.object({
   packs: list(pack, 64),
-  /** Together they are lines of JSON: first the `body`, then each message. */
+  /** Concatenated, the spans give lines of JSON: first the `body`, then each message. */
   spans: list(span, CHAT_PIECES_MAX),
-  /** The keys of the approvals that its messages leave open or grant, and of those they deny. */
+  /**
+   * The keys of the approvals that the messages leave open or grant (`kept`), or deny (`denied`).
+   */
   kept: list(digest, CHAT_APPROVALS_MAX),
   denied: list(digest, CHAT_APPROVALS_MAX),
 });
 export interface ChatAgentRequest extends Shape<typeof chatRequestSchema> {}
 
-/** The same request for a worker: the chat's id, and the text of each span. */
+/** The request in the form that a worker gets: the chat's id, and the text of each span. */
 export const chatDispatchSchema = z.object({
   id: text(limits.CHAT_ID_LENGTH_MAX),
   spans: list(
@@ -53,8 +67,9 @@ export const chatDispatchSchema = z.object({
 });
 
 /**
- * The spans that a dispatch leaves out, because the one with `fence` has brought them. Each run is
- * a range of that request's spans, and belongs before the sent span at the position `at`.
+ * The spans that a dispatch leaves out, because the worker already got them in the dispatch with
+ * `fence`. Each run is a range of that earlier request's spans. The worker inserts the run before
+ * the sent span at the position `at`.
  */
 export const keptSpansSchema = z.object({
   fence: whole,
@@ -67,20 +82,23 @@ export const chatApproval = z.object({
   step: whole,
   member: whole.max(limits.ENSEMBLE_MAX),
   fence: whole,
-  /** Tells the commands of one fence apart. */
+  /** Numbers the commands that are sent under one fence. */
   n: whole,
-  /** `ask` comes before the page gets the question, and `use` before the tool runs. */
+  /** `ask` is sent before the browser gets the question, and `use` before the tool runs. */
   action: z.enum(["ask", "use"]),
   /** See `nameApproval`. */
   key: digest,
-  /** Of the agent, the tool and its input. */
+  /** A digest of the agent, the tool and the tool's input. */
   call: digest,
   /** The `inputDigest` of the effect with which this task would run the tool. */
   effect: digest,
 });
 export interface ChatApproval extends Shape<typeof chatApproval> {}
 
-/** The hash of this text is an approval's key. So it holds in all chats of one person. */
+/**
+ * Returns the text whose hash is an approval's key. The text names no chat, so the key is the same
+ * in all chats of one person.
+ */
 export const nameApproval = (
   space: string,
   user: string | undefined,

@@ -1,4 +1,7 @@
-/** The commands about stored chats. */
+/**
+ * The commands that change stored chats. A stored chat is one whose messages, title and branches
+ * the cluster keeps, so that the browser does not have to.
+ */
 
 import { z } from "zod";
 import { who } from "../api/access.ts";
@@ -10,7 +13,7 @@ import { id, list, optional, type Shape, text, whole } from "../wire/schema-part
 /** SHA-256 in hex. */
 const digest = text(64);
 const messageId = text(limits.CHAT_ID_LENGTH_MAX);
-/** A page's message as JSON, without its texts and without the bytes of its files. */
+/** A message of the chat UI as JSON, without its texts and without the bytes of its files. */
 const form = text(limits.CHAT_FORM_BYTES_MAX);
 
 export const chatSettingsSchema = z.object({
@@ -22,34 +25,34 @@ export const chatSettingsSchema = z.object({
 export interface ChatSettings extends Shape<typeof chatSettingsSchema> {}
 
 export const chatPlaceSchema = z.object({
-  /** Digest of the chat's id and its person. */
+  /** A digest of the chat's id and its owner. */
   key: digest,
-  /** Digest of its person, who has a list of chats. */
+  /** A digest of the owner. It identifies the owner's list of chats. */
   list: digest,
-  /** As the page names it. */
+  /** The chat's id in the browser. */
   id: messageId,
-  /** For a new chat. */
+  /** The title, if the chat is new. */
   title: text(limits.CHAT_TITLE_LENGTH_MAX),
   /**
-   * The chat's head as the sender knew it. Absent if there was no chat. If it has changed, the task
-   * is refused with TRIAD_TASK_CONFLICT.
+   * The chat's head (the task that ends the shown branch) as the sender knew it. Absent if there
+   * was no chat. If the head has changed, the task is rejected with TRIAD_TASK_CONFLICT.
    */
   head: optional(id),
   message: messageId,
   form,
-  /** Set if a route's messages are the history. */
+  /** Set if the history is the list of messages that the application's route has passed. */
   shape: optional(historyShapeSchema),
-  /** What the person is told before the answer. */
+  /** A text that the user sees before the answer. */
   notice: optional(text(1_000)),
   /**
-   * The task begins a conversation that goes on after this task of another one, with that one's
-   * first `events`, and with its facts of that time.
+   * Set if the task begins a new conversation that branches off another one after `task`. The new
+   * conversation gets the first `events` events of the other one, and its facts of that time.
    */
   after: optional(
     z.object({ task: id, events: whole, lastAgent: optional(text(limits.NAME_LENGTH_MAX)) }),
   ),
 });
-/** Where a new task stands in a stored chat. */
+/** The position of a new task in a stored chat. */
 export interface ChatPlace extends Shape<typeof chatPlaceSchema> {}
 
 const chatReply = z.object({
@@ -60,7 +63,7 @@ const chatReply = z.object({
   body: optional(storedBodySchema),
   /** The id of the question's part. */
   question: text(1_000),
-  /** Why it was not taken as the answer. */
+  /** Why the message was not accepted as the answer. */
   complaint: optional(text(limits.QUESTION_LENGTH_MAX)),
 });
 /** A message that a person has typed while a question was open. It opens no task. */
@@ -75,7 +78,7 @@ export const changeChat = z.object({
   metadata: optional(text(limits.CHAT_FORM_BYTES_MAX)),
   /** The task that ends the shown branch. */
   head: optional(id),
-  /** The page gets this task's answer again as one message, after the notice. */
+  /** The browser gets this task's answer again as one message, after the text `notice`. */
   shownAgain: optional(z.object({ task: id, notice: optional(text(1_000)) })),
   reply: optional(z.object({ task: id, ...chatReply.shape })),
 });
@@ -87,11 +90,12 @@ export const adoptChat = z.object({
   task: id,
 });
 /**
- * A chat that its page has kept so far becomes a stored one, with the conversation of this task.
+ * Turns a chat that the browser has kept so far into a stored chat, with the conversation of
+ * `task`.
  */
 export interface AdoptChat extends Shape<typeof adoptChat> {}
 
-/** Empty for the whole cluster. */
+/** The tenant. Empty for the whole cluster. */
 const space = text(limits.SPACE_LENGTH_MAX);
 
 export const removeChats = z.object({
@@ -101,8 +105,8 @@ export const removeChats = z.object({
   space,
   who,
 });
-/** Removes those of the chats that rest, and were last used before this time. */
+/** Removes those of the `chats` that are idle, and were last used before `usedBefore`. */
 export interface RemoveChats extends Shape<typeof removeChats> {}
 
-/** Only for the audit log. */
+/** Writes an export of chats into the audit log, and changes nothing else. */
 export const noteExport = z.object({ type: z.literal("NoteExport"), space, who });

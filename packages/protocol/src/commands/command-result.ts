@@ -1,4 +1,4 @@
-/** The result of a command. */
+/** The result that the sender of a command gets once the command has been applied to the state. */
 import { z } from "zod";
 import * as limits from "../limits.ts";
 import { optional, type Shape, text, whole } from "../wire/schema-parts.ts";
@@ -14,8 +14,8 @@ export const resultSchema = z.object({
   /** For RegisterWorker: the token of this registration. */
   token: optional(whole),
   /**
-   * For EffectIntended. `round`: how many repetitions have given the effect a new key. `parked`:
-   * the step waits for a person, and nothing may be called.
+   * For EffectIntended. `round`: how many repetitions have given the effect a new idempotency key.
+   * `parked`: the step waits for a person, and must not call anything.
    */
   effect: optional(z.object({ round: whole, parked: z.boolean() })),
   /** For EffectIntended: the task or one of its callers has nothing left of its budget. */
@@ -34,19 +34,26 @@ export const resultSchema = z.object({
       sharesKey: optional(z.literal(true)),
     }),
   ),
-  /** For an intent: a time limit has ended the attempt during this call. */
+  /** For EffectIntended: a timeout has ended the attempt during this call. */
   hasTimedOut: optional(z.literal(true)),
-  /** For an intent with `more`: the call must not be made, because a person decides about it. */
+  /**
+   * For EffectIntended with `more`: the call must not be made, because a person decides about it.
+   */
   isAsked: optional(z.literal(true)),
-  /** The command names a text by its digest, and the state lacks it. From feature level 9. */
+  /** The command names a text by its digest, and the state lacks that text (shared-texts.ts). */
   lacksTexts: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });
 /**
- * What apply made of a command. Every reply is built from this, never from the proposal. `ok`: it
- * took effect. `duplicate`: it had already taken effect, which counts as success. `conflict`: the
- * key or id belongs to another body. `fenced`: the step belongs to somebody else now. `ended`: the
- * task has ended. `refused`: it is not possible, and `code` says why.
+ * What applying a command has led to. Every reply is built from this result, and never from the
+ * proposed command. The `outcome` is one of:
+ *
+ * - `ok`: the command took effect.
+ * - `duplicate`: the command had already taken effect, which counts as success.
+ * - `conflict`: the idempotency key or id was already used with other content.
+ * - `fenced`: the step has been reassigned.
+ * - `ended`: the task has ended.
+ * - `refused`: the command was rejected, and `code` says why.
  */
 export interface CommandResult extends Shape<typeof resultSchema> {}

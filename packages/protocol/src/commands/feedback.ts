@@ -21,5 +21,5 @@ export const correctRouting = z.object({
   agent: text(limits.NAME_LENGTH_MAX),
   embedding: vectorOf(MEANING_DIM),
 });
-/** This agent should have got the task, whose input has this vector. */
+/** Says that `agent` should have got the task. `embedding` is the vector of the task's input. */
 export interface CorrectRouting extends Shape<typeof correctRouting> {}

@@ -1,8 +1,9 @@
 /**
- * Commands and messages about files.
+ * The commands and messages that upload, read and delete files. A file's bytes are an *object* in
+ * the file store.
  *
- * The log has an object's name before the store has any of its bytes, and until the store has none.
- * So no crash leaves an object that nobody knows.
+ * The log records an object's name before the first byte is written, and keeps the name until the
+ * object has been deleted. So a crash never leaves an orphaned object.
  */
 import { z } from "zod";
 import * as limits from "../limits.ts";
@@ -37,20 +38,20 @@ export const beginUpload = z.object({
 export interface BeginUpload extends Shape<typeof beginUpload> {}
 
 /**
- * `task` has made the file. With `attach`, the file is for its answer: with `atCommit` only if its
- * step commits it, and otherwise at once.
+ * `made` is set if a task has created the file. With `attach`, the file is attached to the task's
+ * answer: with `atCommit` only if the step commits it, and otherwise at once.
  */
 export const addFile = z.object({
   type: z.literal("AddFile"),
   object: token,
   file: fileSchema,
-  /** The object that had these bytes, and that the store has lost. Any other one stays. */
+  /** An earlier object with the same bytes, which the store has lost. Only that one is replaced. */
   replaces: optional(token),
-  /** The person who has uploaded it with the right `chat`. */
+  /** The user who has uploaded the file with the permission `chat`. */
   user: optional(text(limits.NAME_LENGTH_MAX)),
   made: optional(z.object({ task: id, attach: z.boolean(), atCommit: optional(z.literal(true)) })),
 });
-/** The object is whole. */
+/** Makes an object a file, once the object has been written completely. */
 export interface AddFile extends Shape<typeof addFile> {}
 
 export const dropObjects = z.object({
@@ -59,8 +60,8 @@ export const dropObjects = z.object({
   abandoned: z.boolean(),
 });
 /**
- * With `abandoned`, these uploads have failed, and their objects are garbage. Otherwise the store
- * no longer has this garbage.
+ * With `abandoned`, the uploads of these objects have failed, so the objects become garbage.
+ * Without it, the command confirms that these garbage objects were deleted from the store.
  */
 export interface DropObjects extends Shape<typeof dropObjects> {}
 
@@ -81,7 +82,10 @@ export const filePart = z.object({
   total: whole,
 });
 
-/** A step stores a file in parts, all at one coordinator. `at` names it from the second part on. */
+/**
+ * A step stores a file in parts, which must all go to the same coordinator. From the second part
+ * on, `at` names that coordinator.
+ */
 export const writeFile = z.object({
   kind: z.literal("writeFile"),
   task: id,

@@ -1,4 +1,6 @@
-/** The staff lets the repeat of a failed call have a new idempotency key. */
+/**
+ * The command with which an operator lets the retry of a failed call have a new idempotency key.
+ */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
 import { place } from "../tasks/effects.ts";
@@ -10,7 +12,7 @@ export const freeKey = z.object({
   step: whole,
   member: whole.max(ENSEMBLE_MAX),
   n: place,
-  /** The start that made the try which the person has seen. After another try, nothing is freed. */
+  /** The fence of the try that the operator has seen. After a newer try, the key is not freed. */
   fence: whole,
   who: text(512),
 });

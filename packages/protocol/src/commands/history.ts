@@ -1,4 +1,7 @@
-/** The command with which the leader tells the history what only it can see. */
+/**
+ * The command with which the leader writes changes of the coordinators into the cluster's history.
+ * Only the leader sees that a coordinator has started, crashed or stopped responding.
+ */
 import { z } from "zod";
 import { COORDINATORS_MAX } from "../limits.ts";
 import { list, optional, type Shape, token, whole } from "../wire/schema-parts.ts";
@@ -14,7 +17,7 @@ const seenCoordinator = z.object({
   downSince: optional(whole),
 });
 
-/** Coordinators that replace others are members beside them for a while. */
+/** The list has room for twice the limit, because a replacement joins before the old one leaves. */
 export const noteCluster = z.object({
   type: z.literal("NoteCluster"),
   leader: token,
@@ -22,7 +25,7 @@ export const noteCluster = z.object({
   coordinators: list(seenCoordinator, 2 * COORDINATORS_MAX),
 });
 /**
- * The coordinators as the leader sees them. What differs from the last such command enters the
- * history.
+ * The coordinators as the leader sees them. The differences from the previous `NoteCluster` are
+ * added to the history.
  */
 export interface NoteCluster extends Shape<typeof noteCluster> {}

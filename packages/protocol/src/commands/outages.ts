@@ -1,4 +1,11 @@
-/** What a step and its cluster tell each other about a service that is away. */
+/**
+ * What a worker and the coordinators tell each other about an outage of a service. A step whose
+ * model, MCP server or file store is unavailable gives up its worker and waits, instead of using up
+ * its attempts (coordinator/src/rules/state/tasks/failures/outages.ts).
+ *
+ * A failure may also be caused by the request itself. To find out, the worker sends the service a
+ * probe. If the request fails but the probe succeeds, that is a *strike* against the request.
+ */
 import { z } from "zod";
 import { TriadError } from "../errors.ts";
 import {
@@ -13,60 +20,62 @@ import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts
 export const serviceSchema = text(SERVICE_LENGTH_MAX);
 
 /**
- * A request is at fault after so many failures in a row, each with an answered control. Whatever
- * share of all requests fails at random, such a run has a chance of at most 1 in 65,536.
+ * After this many strikes in a row, the request is blamed instead of the service. Whatever share of
+ * all requests fails at random, such a run has a chance of at most 1 in 65,536.
  */
 export const STRIKES_TO_BLAME = 8;
 
 const suspicion = z.object({
   service: serviceSchema,
   strikes: whole,
-  /** Of the last strike. */
+  /** Whether the last strike was an overload error. */
   isOverload: z.boolean(),
   paidUsd: z.number().min(0),
 });
-/** The failures of a request since its last failed control, and their cost. */
+/** The strikes against a request since the last probe that failed, and what its tries have cost. */
 export interface Suspicion extends Shape<typeof suspicion> {}
 
 export const outageSchema = z.object({
   kind: z.enum(["model", "mcp", "files"]),
-  /** The step can go on when any of them is back. */
+  /** The step can continue as soon as any one of these services is available again. */
   services: list(serviceSchema, SERVICES_MAX, 1),
-  /** Those of them whose failure proves that their address is right. */
+  /** Those of the `services` whose failure proves that their address is right. */
   reached: optional(list(serviceSchema, SERVICES_MAX)),
   reason: text(OUTAGE_REASON_LENGTH_MAX),
-  /** How long the agent waits in all. */
+  /** The longest total time that the agent waits. */
   waitMs: whole.max(OUTAGE_WAIT_MS_MAX),
-  /** The pause that the service has asked for. */
+  /** The backoff that the service has asked for. */
   retryAfterMs: optional(whole),
-  /** The stream of this model broke after its first text. The next start begins with another. */
+  /**
+   * This model's stream broke after its first text, so the next start begins with another model.
+   */
   brokenModel: optional(serviceSchema),
   suspicions: optional(list(suspicion, SERVICES_MAX)),
-  /** The service refuses the key, the credit or the model. */
+  /** The service has rejected the API key, the credit or the model, so an operator must act. */
   needsOperator: optional(z.literal(true)),
-  /** Only a customer's own key is at its limit. Levels before 8 ignore this. */
+  /** Only a customer's own API key is at its limit. Feature levels before 8 ignore this field. */
   isCustomersFault: optional(z.literal(true)),
 });
-/** Why a step gives its worker back. */
+/** The outage for which a step gives up its worker. */
 export interface Outage extends Shape<typeof outageSchema> {}
 
 const endedWait = z.object({ service: serviceSchema, why: z.enum(["declined", "expired"]) });
 /**
- * A service for which the step does not wait any more. `declined`: it has never been reached, or
- * another agent can take the step. `expired`: the agent's time for waiting is over.
+ * A service for which the step no longer waits. `declined`: the service has never been reached, or
+ * another agent can take the step. `expired`: the agent's `waitMs` is used up.
  */
 export interface EndedWait extends Shape<typeof endedWait> {}
 
 /** What a dispatch says about the step's earlier waits. */
 export const pastWaitsSchema = z.object({
-  /** This start tries whether a service is back. */
+  /** This start is a probe that tests whether a service is available again. */
   isProbe: z.boolean(),
   brokenModel: optional(serviceSchema),
   suspicions: optional(list(suspicion, SERVICES_MAX)),
   ended: list(endedWait, SERVICES_MAX),
 });
 
-/** Whether a coordinator has said that its file store is away, and may come back. */
+/** Whether a coordinator has reported that its file store is temporarily unavailable. */
 export function isStoreOutage(error: unknown): error is TriadError {
   return error instanceof TriadError && Object(error.details).isOutage === true;
 }

@@ -1,4 +1,7 @@
-/** Commands about the outbox of the webhooks. */
+/**
+ * The commands that set webhook addresses, and record which messages of the outbox an address has
+ * accepted. The commands' names call a webhook message a *notice*.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import { WEBHOOK_URL_LENGTH_MAX, WEBHOOKS_MAX } from "../limits.ts";
@@ -11,7 +14,7 @@ export const setNoticeAddresses = z.object({
   type: z.literal("SetNoticeAddresses"),
   addresses: list(digest, WEBHOOKS_MAX),
 });
-/** Where other systems are notified of tasks: digests of the addresses. */
+/** Sets the cluster's webhook addresses. The command has only their digests. */
 export interface SetNoticeAddresses extends Shape<typeof setNoticeAddresses> {}
 
 export const noticesSent = z.object({
@@ -32,5 +35,5 @@ export const setSpaceWebhook = z.object({
   webhook: optional(webhook),
   who,
 });
-/** Sets the space's own address, or removes it. */
+/** Sets a tenant's own webhook address. Without `webhook`, it removes the address. */
 export interface SetSpaceWebhook extends Shape<typeof setSpaceWebhook> {}

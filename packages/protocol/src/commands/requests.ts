@@ -18,8 +18,7 @@ export const sender = z.object({
   /** Digest of the whole request and its sender. */
   digest,
   /**
-   * Digest of the sender and what was said so far. The next message of the chat finds this task by
-   * it.
+   * Digest of the sender and the messages so far. The chat's next message finds this task by it.
    */
   chat: digest,
   /**
@@ -27,7 +26,7 @@ export const sender = z.object({
    */
   repeats: optional(z.literal(true)),
   /**
-   * The task must come right after this one in its conversation. Otherwise it is refused with
+   * The new task must directly follow this task in its conversation. Otherwise it is rejected with
    * TRIAD_TASK_CONFLICT.
    */
   follows: optional(id),
@@ -38,9 +37,9 @@ export const sender = z.object({
   /** Tasks of other versions of the chat. */
   otherVersions: optional(
     z.object({
-      /** The message replaces these. They are cancelled in this order. */
+      /** The new message replaces these tasks. They are cancelled in this order. */
       replaced: list(id, OTHER_VERSIONS_MAX),
-      /** The model is told of the calls of these. The newest comes first. */
+      /** The model is told which calls these tasks have made. The newest task comes first. */
       reported: list(id, OTHER_VERSIONS_MAX),
     }),
   ),
@@ -57,7 +56,7 @@ export const noteRequest = z.object({
   task: id,
   /** The connection broke before the answer was complete. */
   isLeft: z.boolean(),
-  /** Text that the request got, for a next one that brings no history. */
+  /** The text that the client has received. It is used if the next request brings no history. */
   shown: optional(text(SHOWN_LENGTH_MAX)),
 });
 /** Notes the task that a request got. See RequestSender. */

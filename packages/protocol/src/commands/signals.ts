@@ -1,4 +1,7 @@
-/** Signals: what other systems tell the tasks that wait for them. */
+/**
+ * The commands and types of signals. A signal is a named event that another system sends to the
+ * tasks that wait for it with `turn.waitFor`.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -25,9 +28,9 @@ export const sendSignal = z.object({
   name,
   /** JSON text. */
   data: text(limits.SIGNAL_BYTES_MAX),
-  /** In place of large `data`. */
+  /** Replaces `data` if that is too large for the log. */
   body: optional(bodyRefSchema),
-  /** Of the data, whatever the order of its fields. A repetition has the same. */
+  /** A digest of the data that ignores the order of its fields. It identifies a repeated signal. */
   digest: text(64),
   who,
 });
@@ -37,19 +40,19 @@ export const removeSignals = z.object({ type: z.literal("RemoveSignals"), space,
 
 export const signalWaitSchema = z.object({
   name,
-  /** The `seq` of the last signal that did not fit, or 0. Only later ones count. */
+  /** The `seq` of the last signal that the step has rejected, or 0. Only later signals count. */
   after: whole,
-  /** Why that signal did not fit. */
+  /** Why the step has rejected that signal. */
   misfit: optional(text(limits.SIGNAL_MISFIT_LENGTH_MAX)),
-  /** After a misfit: the log time at which the first wait would have ended. */
+  /** After a rejected signal: the log time at which the first wait would have ended. */
   until: optional(whole),
 });
 /** What an effect of `turn.waitFor` waits for. */
 export interface SignalWait extends Shape<typeof signalWaitSchema> {}
 
-/** The result of that effect. */
+/** The result of an effect of `turn.waitFor`. */
 export interface ReceivedSignal {
-  /** The number of the command that brought it. */
+  /** The `seq` of the command that has delivered the signal. */
   readonly seq: number;
   /** The end of the wait, if it has a deadline. */
   readonly until?: number;

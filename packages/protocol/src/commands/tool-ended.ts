@@ -1,4 +1,7 @@
-/** The end of a tool's call that no effect records. */
+/**
+ * The command that records the outcome of a tool call that is not an effect itself, and so has no
+ * record of its own.
+ */
 import { z } from "zod";
 import { ENSEMBLE_MAX } from "../limits.ts";
 import { outcomeSchema, place } from "../tasks/effects.ts";
@@ -10,7 +13,7 @@ export const toolEnded = z.object({
   step: whole,
   member: whole.max(ENSEMBLE_MAX),
   fence: whole,
-  /** The call's last record: its approval, or an effect inside the tool. */
+  /** The position of the call's last record: its approval, or an effect inside the tool. */
   n: place,
   outcome: outcomeSchema,
 });

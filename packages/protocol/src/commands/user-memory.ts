@@ -1,4 +1,9 @@
-/** Commands and messages about what a team remembers of its users. */
+/**
+ * The commands and messages for a team's memory of its users: the facts about each user, and their
+ * earlier messages with the answers (*exchanges*).
+ *
+ * A step also uses the request `readMemory` for several other reads of the state.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import {
@@ -40,7 +45,7 @@ export const forgetUploads = z.object({
   ...person,
   files: list(id, limits.FILE_PAGE_MAX),
 });
-/** Removes uploads of a user that no task has taken. */
+/** Removes those of a user's uploads that no task has used. */
 export interface ForgetUploads extends Shape<typeof forgetUploads> {}
 
 const said = text(limits.REMEMBERED_LENGTH_MAX);
@@ -57,26 +62,29 @@ const exchange = z.object({
 /** A user's message and the answer to it. */
 export interface Exchange extends Shape<typeof exchange> {}
 
-/** A step reads the exchanges of its task's user, newest first, below the number `before`. */
+/**
+ * A step reads the exchanges of its task's user, newest first, below the number `before`. If one of
+ * the optional fields is set, the request reads what that field describes instead of exchanges.
+ */
 export const readMemory = z.object({
   kind: z.literal("readMemory"),
   task: id,
   before: whole,
   most: whole,
-  /** In place of exchanges: the result of an equal call outside this step. */
+  /** Reads the result of an equal call outside this step. */
   equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
-  /** In place of exchanges: what the router has learned. */
+  /** Reads the routing feedback (`lessons`) that the router has collected. */
   lessons: optional(lessonQuerySchema),
-  /** In place of exchanges: whether the task has ended. */
+  /** Reads whether the task has ended. */
   taskEnd: optional(z.literal(true)),
-  /** In place of exchanges: the calls that a shorter history leaves out. */
+  /** Reads the calls that a shortened history leaves out. */
   omittedCalls: optional(omittedCallsQuerySchema),
-  /** In place of exchanges: what became of these calls of a chat agent. */
+  /** Reads what became of these tool calls of a chat agent. */
   openCalls: optional(list(openCallSchema, OPEN_CALLS_MAX)),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
-/** Empty if there are no more. */
+/** The reply to `readMemory`. `exchanges` is empty if there are no more. */
 export const memoryPage = z.object({
   kind: z.literal("memory"),
   exchanges: list(exchange, limits.EXCHANGES_MAX),

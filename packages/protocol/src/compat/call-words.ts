@@ -1,4 +1,7 @@
-/** The form in which releases have described a call of a model. */
+/**
+ * Describes a recorded model call for people, in the form that earlier releases have exported. It
+ * is kept for programs that import it. The work is done by display/message-words.ts.
+ */
 
 import type { CallMessage } from "../conversation/model-response.ts";
 import {

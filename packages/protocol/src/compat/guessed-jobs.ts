@@ -1,4 +1,8 @@
-/** In teams with `defaults` before "0.8", agents with equal texts have the same job. */
+/**
+ * Guesses which agents can replace each other (have the same *job*), for teams with `defaults`
+ * before "0.8". In those teams, agents with equal descriptions, examples, tools and capabilities
+ * count as having the same job.
+ */
 import { type Described, declaresJob, groupByJob, type SharedJobs } from "../meaning/purposes.ts";
 
 function describeJob(agent: Described): string | undefined {

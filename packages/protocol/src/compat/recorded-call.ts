@@ -1,7 +1,8 @@
 /**
- * Decodes a recorded call of a model, whether a round made it, `turn.generate`, or the AI SDK and
- * the frameworks that build on it. The log shortens a long request: a text then stands for what is
- * missing, in any list.
+ * Decodes the record of a model call into messages, so that it can be shown. The call may have been
+ * made by an agent's round, by `turn.generate`, or by the AI SDK and the frameworks that build on
+ * it. The log shortens a long request, so any list in the record may contain a string in place of
+ * the items that were left out.
  */
 import type { EffectView } from "../api/api-types.ts";
 import { createToolOutput, type MessagePart } from "../conversation/message.ts";
@@ -18,8 +19,8 @@ const toFields = (value: Value): Fields =>
 const toList = (value: Value): readonly Json[] => (Array.isArray(value) ? value : []);
 
 /**
- * Undefined if the record has no prompt, as when an agent's own call of an earlier release has the
- * name of a model call.
+ * Returns undefined if the record has no prompt. That happens if an agent's own effect, recorded by
+ * an earlier release, has the name of a model call.
  */
 export function decodeModelCall({
   input = "",

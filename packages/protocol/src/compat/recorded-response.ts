@@ -1,7 +1,7 @@
 /**
- * The forms in which the log stores a model's response. Rounds and `turn.generate` store a
- * `ModelAnswer`, and `turn.model` stores the AI SDK's result. Earlier releases read both, so they
- * stay.
+ * Converts between a `ModelResponse` and the two forms in which the log stores it. Rounds and
+ * `turn.generate` store a `ModelAnswer`, and `turn.model` stores the AI SDK's result. Neither form
+ * can be changed, because earlier releases read both.
  */
 
 import type { FileView } from "../api/api-types.ts";
@@ -23,7 +23,7 @@ import type { Json } from "../text/json.ts";
 import { parsedJson } from "../text/json-beginning.ts";
 import { restoreParts } from "./released-round.ts";
 
-/** The scripts of tests return this form too. */
+/** A model's response as the log stores it. The scripted models of tests return this form too. */
 export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {
   /** What the model has written, without its thoughts. Empty if it only calls tools. */
   readonly text: string;
@@ -38,11 +38,11 @@ export interface ModelAnswer extends Omit<ModelUsage, "costUsd"> {
   readonly answeredBy?: string;
   /** The pages and documents that the model has used. */
   readonly sources?: readonly Json[];
-  /** The provider is still at work with its own tools. It goes on when it gets this answer back. */
+  /** The provider is still running its own tools. It continues when it gets this answer back. */
   readonly isPaused?: true;
   /** Absent if the model finished its answer. */
   readonly cutShort?: "length" | "filter";
-  /** Set if it calls Triad's own `read_file`: the files of its request. */
+  /** Set if the model calls Triad's own tool `read_file`: the files of the model's request. */
   readonly readable?: readonly FileView[];
 }
 
@@ -51,7 +51,7 @@ type SdkPart = MessagePart & { readonly result?: Json; readonly isError?: boolea
 /** A view may have only the beginning of a record, so any field may be missing. */
 interface RecordedResponse extends Partial<ModelAnswer> {
   readonly costUsd?: number;
-  /** Of `turn.model`, like the next three. */
+  /** Only records of `turn.model` have this field and the next three. */
   readonly content?: readonly SdkPart[];
   readonly finishReason?: { readonly unified?: string };
   readonly usage?: { readonly outputTokens?: { readonly reasoning?: number } };
@@ -106,7 +106,7 @@ export function encodeModelResponse(response: ModelResponse): ModelAnswer & Mode
   };
 }
 
-/** A record has the parsed input in its `calls`. */
+/** Removes the parsed input (`used`), because the record already has it in `calls`. */
 function omitParsedInput(part: MessagePart): MessagePart {
   if (part.type !== "tool-call") return part;
   const { used: _, ...call } = part;

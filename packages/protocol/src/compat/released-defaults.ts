@@ -1,6 +1,9 @@
 import type { Defaults } from "../team/defaults.ts";
 
-/** The settings of 0.8.0. A function that it has released with them must not ask for more. */
+/**
+ * The fields that `Defaults` had in release 0.8.0. A function that was exported with that type must
+ * not require newer fields, or its callers would no longer compile.
+ */
 export type ReleasedDefaults = Omit<
   Defaults,
   | "checksNewModels"

@@ -1,4 +1,4 @@
-/** The names under which releases have exported these functions and types. */
+/** Re-exports renamed functions and types under the names that earlier releases have exported. */
 
 export { encodeRound as roundText } from "../compat/stored-round.ts";
 export {

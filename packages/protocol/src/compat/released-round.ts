@@ -1,6 +1,7 @@
 /**
- * The form in which feature level 3 stores a round, and its conversion from and to messages. A
- * model's recorded answer and the rounds of `turn.generate` have the same lists.
+ * Converts between messages and the older form in which feature level 3 stores a round (one model
+ * response, with the results of its tool calls). A model's recorded answer and the rounds of
+ * `turn.generate` use the same lists of calls and results.
  */
 
 import {
@@ -45,7 +46,10 @@ export interface ReleasedRound {
 
 export type ReleasedText = ReleasedRound | { readonly from: number; readonly summary: string };
 
-/** @param round an event's text may be only the beginning, so any field may be missing */
+/**
+ * Converts a round of the older form into messages.
+ * @param round may lack any field, because an event's text may be only the beginning of the JSON
+ */
 export function messagesOfRound(
   by: string,
   round: Partial<ReleasedRound>,
@@ -111,8 +115,8 @@ export function releasedSummary({ text, request }: SummaryPart): string {
 }
 
 /**
- * For a cluster at level 3, and for requests that must stay as they were. Sources have no place in
- * it.
+ * Converts messages into the older form, which has no field for sources. It is needed for a cluster
+ * at feature level 3, and for requests that must stay as they were.
  */
 export function releasedRound(messages: readonly ConversationMessage[]): ReleasedText {
   const [summary] = findParts(messages, "summary");

@@ -1,4 +1,7 @@
-/** The `text` of a round in the API, which keeps the form of feature level 3. */
+/**
+ * Converts the `text` of a `round` event for the API. The log now stores a round as messages, but
+ * the API keeps the form of feature level 3 (released-round.ts), because clients parse it.
+ */
 import type { TranscriptEvent } from "../api/api-types.ts";
 import { decodeEvent } from "../conversation/event-messages.ts";
 import type { ConversationMessage, MessagePart } from "../conversation/message.ts";
@@ -13,12 +16,12 @@ export const releasedText = (text: string): string =>
     ? JSON.stringify(releasedRound(decodeEvent({ type: "round", by: "", text })))
     : text;
 
-/** The released form of a round has no place for these parts. */
+/** The types of parts for which the older form has no field. */
 const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", "note"];
 
 /**
- * The text of a `round` event in the API: its released form, with the parts that this lacks in
- * `beside`.
+ * Returns the text of a `round` event for the API: the older form, and in `beside` the parts for
+ * which that form has no field.
  */
 export function shownRoundText(text: string): string {
   if (!holdsMessages(text)) return text;

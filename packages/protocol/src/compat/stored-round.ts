@@ -1,4 +1,7 @@
-/** The text of a `round` event: messages, or the form of feature level 3. */
+/**
+ * Encodes and decodes the text of a `round` event in the transcript. From feature level 4 on, the
+ * text is a list of messages as JSON. Before, it has the form of released-round.ts.
+ */
 import { type ConversationMessage, findParts, TRANSFER } from "../conversation/message.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
 import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
@@ -14,7 +17,10 @@ export function encodeRound(
   return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));
 }
 
-/** Whether a worker of level 3 could not read this round. @param text its beginning is enough */
+/**
+ * Whether the round is stored as messages, which a worker of feature level 3 can't read.
+ * @param text the event's text, or only its beginning
+ */
 export const holdsMessages = (text: string): boolean => text.startsWith('{"messages":');
 
 export function decodeRound(by: string, text: string): readonly ConversationMessage[] {

@@ -1,11 +1,19 @@
-/** Behind `client.streamChat`, a call has one id for the model, the tool and the page. */
+/**
+ * Creates and checks the ids of tool calls. With `client.streamChat`, the model, the tool and the
+ * browser all see the same id for a call, so the id must be unique and valid for every provider.
+ */
 
-/** Nine letters and digits, which all providers take. @param digest in hex */
+/**
+ * Returns an id of nine letters and digits, a form that all providers accept.
+ * @param digest in hex
+ */
 export const createCallId = (digest: string): string =>
   `T${BigInt(`0x${digest}`).toString(36).slice(-8).padStart(8, "0")}`;
 
 export const isCreatedCallId = (id: string): boolean => /^T[0-9a-z]{8}$/.test(id);
 
-/** Some servers count their calls, as in `call_0`. Such an id comes again in a later answer. */
+/**
+ * Some model servers just number their calls, as in `call_0`, and reuse the id in later answers.
+ */
 export const isUniqueCallId = (id: string): boolean =>
   isCreatedCallId(id) || (/^[\w-]{20,128}$/.test(id) && !/_(?:\d{1,4}|[0-9a-f]{8})$/.test(id));

@@ -1,6 +1,9 @@
 /** Titles of stored chats. */
 
-/** The scoring agent's task with this name writes a title. No score may have it. */
+/**
+ * A title that a model writes is a task of the scoring agent with this name, so no score may have
+ * the name.
+ */
 export const TITLE_TASK = "triad-title";
 
 const WORDS_LENGTH_MAX = 60;

@@ -1,6 +1,7 @@
 /**
- * The chunks of a chat agent's answer as lines of JSON. Most chunks differ from the one before only
- * in their text. The line of such a chunk is just that text.
+ * Encodes the chunks of a chat agent's answer compactly, as lines of JSON. Most chunks differ from
+ * the previous chunk only in their text. The line of such a chunk is just that text, as a JSON
+ * string.
  */
 
 /** A `UIMessageChunk` of any version of the AI SDK. */
@@ -21,7 +22,7 @@ const TEXT_FIELDS: ReadonlyMap<string, string> = new Map([
 /** Undefined if the chunk is no delta. */
 export const getDeltaField = ({ type }: UiChunk): string | undefined => TEXT_FIELDS.get(type);
 
-/** One object either writes or reads one answer, from its beginning. */
+/** An encoder or decoder with state. Use one instance for one answer, from its first chunk on. */
 export class ChunkLines {
   private last: UiChunk = { type: "" };
 

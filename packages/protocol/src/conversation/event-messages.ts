@@ -1,6 +1,7 @@
 /**
- * The messages of an event. This is the one function that knows all stored forms, also those of
- * earlier releases. The events themselves never change, because they are a hash chain.
+ * Converts an event of the transcript into messages. `decodeEvent` is the only function that knows
+ * all stored forms, including those of earlier releases. Old events can't be migrated, because they
+ * are part of a hash chain.
  */
 import type { FileView } from "../api/api-types.ts";
 import { decodeRound } from "../compat/stored-round.ts";
@@ -8,14 +9,14 @@ import { parsedJson } from "../text/json-beginning.ts";
 import type { ConversationMessage, MessagePart, TriadPart } from "./message.ts";
 
 /**
- * The author of what the cluster itself tells a conversation, in an `observed` event with a step.
- * No agent can have this name.
+ * The author of the notes that the cluster itself adds to a conversation, as `observed` events with
+ * a step number. No agent can have this name.
  */
 export const CLUSTER_VOICE = "[triad]";
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
 
-/** The `messages` of an event that has them in its body. */
+/** The value of an event's `messages` if the real messages are stored in the event's body. */
 export const MESSAGES_IN_BODY = "in body";
 
 export interface StoredEvent {
@@ -45,7 +46,7 @@ export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] 
       ...(stored ?? []),
       { role: "triad", by, parts: [{ type, how: classifyEnd(text), text }] },
     ];
-  // Of a user's message, only the files with an address are stored so.
+  // For a user's message, `messages` has only the files that are given by a URL.
   const linked = stored?.[0]?.role === "user" ? stored[0].parts : [];
   if (stored !== undefined && linked.length === 0) return stored;
   if (by === CLUSTER_VOICE) return [{ role: "triad", by, parts: [{ type: "note", text }] }];

@@ -1,6 +1,7 @@
 /**
- * A file in a prompt is a line that names it. Its bytes are added only when a model is called, so
- * prompts, their digests and the log stay small.
+ * Represents a file in a prompt by one line of text, such as
+ * `<triad-file>{"name":"a.pdf",…}</triad-file>`. The file's bytes are added only when a model is
+ * called, so prompts, their digests and the log stay small.
  */
 import type { FileView } from "../api/api-types.ts";
 import { isFile } from "../tasks/file.ts";
@@ -18,7 +19,7 @@ export function withFileLines(text: string, files: readonly FileView[] = []): st
   return files.length === 0 ? text : [text, ...files.map(fileLine)].join("\n");
 }
 
-/** For the files that have only an address. The worker's linked-files.ts reads these lines. */
+/** Returns the lines for files that have only a URL. The worker's linked-files.ts reads them. */
 export function createLinkLines(files: readonly FilePart[]): string {
   return files
     .filter(({ url }) => url !== undefined)
@@ -27,7 +28,7 @@ export function createLinkLines(files: readonly FilePart[]): string {
     .join("");
 }
 
-/** The text in pieces, with each file after its line. */
+/** Splits a text at its file lines, and inserts each file after the line that names it. */
 export function splitAtFiles(text: string): readonly (string | FileView)[] {
   if (!text.includes(TAG)) return [text];
   return text.split(LINE).flatMap((piece, i): (string | FileView)[] => {

@@ -1,7 +1,8 @@
 /**
- * A route may prune, cut or summarize the history that it passes to `client.streamChat`. Events
- * never change, so a marker event lists the earlier ones that no longer count. Whoever reads a
- * conversation from its end meets the marker before them.
+ * Hides events of a transcript from models. An application's route may prune, cut or summarize the
+ * history that it passes to `client.streamChat`, but stored events can never be changed. So a
+ * *marker* event is appended, which lists the earlier events that are now hidden. A reader that
+ * goes from the newest event to the oldest meets each marker before the events that it hides.
  */
 import { z } from "zod";
 import { SHAPED_EVENTS_MAX } from "../limits.ts";
@@ -14,15 +15,18 @@ export const historyShapeSchema = z.object({
   /** The last event that the sender has compared with the route's messages. */
   upTo: whole,
   hidden: list(frozen(z.tuple([whole, whole])), SHAPED_EVENTS_MAX),
-  /** What follows the events that stay: the copy of an event, or the next of `imported`. */
+  /**
+   * What to append after the remaining events. A number appends a copy of that event, and
+   * "imported" appends the next of the request's imported messages.
+   */
   appended: list(z.union([whole, z.literal("imported")]), SHAPED_EVENTS_MAX),
-  /** The tasks for which `removed` of their chat message changes. */
+  /** The tasks whose chat message gets a new value for `removed`. */
   tasks: list(
     z.object({ task: id, removed: list(z.enum(["message", "answer"]), 2) }),
     SHAPED_EVENTS_MAX,
   ),
 });
-/** What turns a conversation into the history that a route has passed. */
+/** The changes that turn a stored conversation into the history that a route has passed. */
 export interface HistoryShape extends Shape<typeof historyShapeSchema> {}
 
 interface Event {
@@ -33,7 +37,7 @@ interface Event {
   readonly messages?: string | undefined;
 }
 
-/** No request can set the `messages` of an event to this. */
+/** How a marker's `messages` begin. No request can give an event such `messages`. */
 const MARKER_START = '[{"role":"triad","by":"[triad]","parts":[{"type":"hidden","events":';
 const MARKER_END = "}]}]";
 
@@ -41,7 +45,7 @@ const MARKER_END = "}]}]";
 export const encodeMarker = (ranges: readonly EventRange[]): string =>
   MARKER_START + JSON.stringify(ranges) + MARKER_END;
 
-/** Undefined for any other event. */
+/** Returns the ranges that a marker hides, or undefined if the event is no marker. */
 export function readMarker({
   messages,
 }: Pick<Event, "messages">): readonly EventRange[] | undefined {
@@ -50,9 +54,9 @@ export function readMarker({
     : undefined;
 }
 
-/** Tells which events count. It must get them from the newest to the oldest. */
+/** Decides which events are visible. Pass the events to `shows` from the newest to the oldest. */
 export class HiddenEvents {
-  /** No event up to this one counts, unless it is the reader's own. */
+  /** All events up to this number are hidden, except those of the reading task. */
   allUpTo = 0;
   hasMarker = false;
   /** Sorted by their ends. */
@@ -61,7 +65,10 @@ export class HiddenEvents {
   private readonly ownSteps = new Set<string>();
   private readonly reader: string | undefined;
 
-  /** @param reader a task that has waited still gets its own message and rounds, once */
+  /**
+   * @param reader the task that reads. Even if its own message and rounds were hidden while it
+   * waited, it gets each of them once.
+   */
   constructor(reader?: string) {
     this.reader = reader;
   }

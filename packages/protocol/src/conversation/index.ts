@@ -1,4 +1,4 @@
-/** A conversation as a list of messages, and what a model gets of it. */
+/** The exports that represent a conversation as messages, and build a model's prompt from them. */
 
 export {
   decodeModelResponse,

@@ -1,10 +1,13 @@
-/** A chat agent asks what became of the tool calls that have no result in its request's messages. */
+/**
+ * The query with which a chat agent asks what became of the tool calls that have no result in the
+ * messages of its request, for example because the answer was stopped while a tool ran.
+ */
 import { z } from "zod";
 import * as limits from "../limits.ts";
 import { outcomeSchema } from "../tasks/effects.ts";
 import { list, optional, type Shape, text } from "../wire/schema-parts.ts";
 
-/** In one request. */
+/** The most calls in one query. */
 export const OPEN_CALLS_MAX = 256;
 
 export const openCallSchema = z.object({

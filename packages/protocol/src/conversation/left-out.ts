@@ -1,11 +1,12 @@
 /**
- * Applies what a conversation has learned from refused requests: which events a model does not get,
- * or gets only in part.
+ * Leaves parts of a history out of a model's prompt. If a provider rejects a request because of
+ * some of its events, the conversation stores a *mark* (a `left-out` part). The mark says which
+ * events that model no longer gets, or gets without their files or contents. Two rules limit this:
  *
- * - L1: The message of the running task always stays, and so do its calls. A note names the
- *   calls that are left out (omitted-calls.ts). So a model pays nothing twice.
- * - L2: That also holds later for the task that made the mark, because its request was accepted
- *   with them.
+ * - L1: The message of the running task always stays, and so do its calls. A note names the calls
+ *   that are left out (omitted-calls.ts). So a model does not repeat a call such as a payment.
+ * - L2: L1 also keeps applying to the task that made the mark, because the provider has accepted
+ *   that task's request with its message and its calls.
  */
 import { CLUSTER_VOICE, type DecodedEvent } from "./event-messages.ts";
 import { filesIn } from "./file-lines.ts";
@@ -29,12 +30,12 @@ export interface LeftOutReader {
 }
 
 interface Mark extends LeftOut {
-  /** The event and the task that made it. */
+  /** The event and the task that made the mark. */
   readonly seq: number;
   readonly task: string | undefined;
 }
 
-/** These parts stand first in their round. */
+/** Finds the stored marks. They are always in the first message of a round. */
 export function* findLeftOutParts(entries: readonly DecodedEvent[]): Generator<{
   readonly entry: DecodedEvent;
   readonly model: string | undefined;
@@ -62,7 +63,7 @@ export function findOmissions(
 }
 
 const LEVELS = [undefined, "files", "contents", "all"] as const;
-/** For the requests that 0.7.0 has made, which knew no states. */
+/** The placeholder that release 0.7.0 has sent, which did not know the states of calls. */
 const NO_RESULT = "[This call was made, so don't repeat it. Its result could not be sent to you.]";
 const NO_FILE =
   "[A picture or file could not be sent to you. Say so if the user needs its content.]";
@@ -79,7 +80,7 @@ const NO_MESSAGES: readonly ConversationMessage[] = [
   },
 ];
 
-/** Each entry stays the same object as long as the same is left out of it. */
+/** A cache, so that a reduced entry stays the same object while the same parts are left out. */
 const lessened = new WeakMap<
   DecodedEvent,
   { readonly level: number; readonly calls: OmittedCalls | undefined; readonly entry: DecodedEvent }
@@ -105,7 +106,7 @@ export function applyOmissions(
   });
 }
 
-/** L1, L2 */
+/** Returns how much a mark leaves out of an event, as an index of `LEVELS`. Applies L1 and L2. */
 function levelOf(
   { seq, type, task }: DecodedEvent,
   mark: Mark,
@@ -118,8 +119,9 @@ function levelOf(
 }
 
 /**
- * A changed message has no `model`. So it is sent like that of another model, without thoughts that
- * were signed for the whole one.
+ * Returns the event without the parts that `what` names. A changed message loses its `model`, so it
+ * is sent like a message of another model: without reasoning, whose signature is valid only for the
+ * unchanged message.
  */
 function less(
   entry: DecodedEvent,

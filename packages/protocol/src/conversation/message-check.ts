@@ -14,7 +14,8 @@ import { type StoredBody, storedBodySchema } from "../wire/body.ts";
 import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
 /**
- * The check has attempts and effects like a step, under this number. It is never committed as one.
+ * The check has attempts and effects like a step, and uses this step number. It is never committed
+ * as a step.
  */
 export const CHECK_STEP = 0;
 
@@ -26,17 +27,19 @@ const earlierMessage = z.object({
   files: list(whole.max(FILES_MAX), FILES_MAX),
 });
 /**
- * A message of the user in the history that a chat client has sent. The numbers are places in the
- * request's `observations` and `files`.
+ * A message of the user in the history that a chat client has sent. The numbers are positions in
+ * the request's `observations` and `files`.
  */
 export interface EarlierMessage extends Shape<typeof earlierMessage> {}
 
 export const earlierMessagesSchema = list(earlierMessage, PLACES_MAX);
 
-/** Places in the request's `observations`. */
+/** The messages that the check has dropped, as positions in the request's `observations`. */
 export const droppedSchema = list(whole.max(PLACES_MAX), PLACES_MAX);
 
-/** Without `observation`, it is the task's own message. */
+/**
+ * The messages that the check has rewritten. One without `observation` is the task's own message.
+ */
 export const rewrittenSchema = list(
   z.object({
     observation: optional(whole.max(PLACES_MAX)),

@@ -1,8 +1,8 @@
 /**
  * A conversation is a list of messages, and a message is a list of parts. This is a stored format,
- * so it only grows. The parts of a model have the field names of the AI SDK 7, but they don't
- * follow later versions of it. A reader keeps the parts whose type it does not know, and passes
- * over them.
+ * so fields and types may be added, but never removed. The parts that a model writes have the field
+ * names of the AI SDK 7, but they don't follow later versions of it. A reader keeps the parts whose
+ * type it does not know, and passes over them.
  */
 import type { Json } from "../text/json.ts";
 
@@ -82,8 +82,8 @@ interface CustomPart extends FromProvider {
 }
 
 /**
- * The events with these numbers. 0 stands for the summary and for what is remembered about the
- * user.
+ * A range of events that a model does not get in full. The number 0 stands for the summary and for
+ * what is remembered about the user.
  */
 export interface LeftOut {
   readonly from: number;
@@ -111,12 +111,12 @@ export interface SummaryPart {
   readonly foundTools?: readonly string[];
 }
 
-/** What Triad itself says. */
+/** The parts that Triad itself adds to a conversation. */
 export type TriadPart =
   | SummaryPart
   /**
-   * The model of this message has refused a request, for the reason `why`. It takes one without
-   * these events, and of at most so many tokens.
+   * The model of this message has rejected a request, for the reason `why`. The model accepts a
+   * request that leaves out `events` and has at most `tokens` tokens.
    */
   | {
       readonly type: "left-out";
@@ -127,7 +127,7 @@ export type TriadPart =
       readonly why?: string;
     }
   /**
-   * So many rounds in a row have made no progress. `text` is what the model is told, if anything.
+   * `count` rounds in a row have made no progress. `text` is what the model is told, if anything.
    */
   | {
       readonly type: "repeated";
@@ -136,13 +136,13 @@ export type TriadPart =
       readonly text?: string;
     }
   /**
-   * The agent's guardrails have read the task's message after a hand-off. With `text`, the agent
-   * gets that in its place.
+   * The agent's guardrails have checked the task's message after a hand-off. If `text` is set, the
+   * agent gets that text instead of the message.
    */
   | { readonly type: "checked"; readonly text?: string }
-  /** The answer before it could not be used, and the model was told this. */
+  /** The previous answer could not be used, and the model was asked again with this text. */
   | { readonly type: "again"; readonly text: string }
-  /** If `to` stands for a job, `agents` are those that may get it. */
+  /** If `to` names a job that several agents share, `agents` are those that may get the task. */
   | { readonly type: "handoff"; readonly to: string; readonly agents?: readonly string[] }
   /** A task has ended. `text` is its status, with the code of its error. */
   | {
@@ -180,7 +180,8 @@ export interface ConversationMessage {
   /** The person who wrote it, if the request has named one. */
   readonly user?: string;
   /**
-   * Its task had the memory of this user. The tasks of others get less of it (private-parts.ts).
+   * The message's task had this user's memory. Other users' tasks get the message without its
+   * private parts (private-parts.ts).
    */
   readonly memoryOf?: string;
   /**
@@ -227,7 +228,8 @@ export function createToolOutput(value: Json, hasFailed: boolean): ToolOutput {
 }
 
 /**
- * A text or a call, without data of its provider. `triad` is the provider of Triad's own models.
+ * Whether a part is a text or a tool call without provider data. Data of the provider `triad`,
+ * which stands for Triad's own models, is ignored.
  */
 export function isPlainPart(part: MessagePart): boolean {
   if (part.type !== "text" && part.type !== "tool-call") return false;
@@ -235,7 +237,7 @@ export function isPlainPart(part: MessagePart): boolean {
   return Object.keys(part.providerOptions ?? {}).every((provider) => provider === "triad");
 }
 
-/** The model hands off with a tool of this name, followed by the agent's. */
+/** The prefix of the tool with which a model hands off. The agent's name follows. */
 export const TRANSFER = "transfer_to_";
-/** The same for a call of another agent. */
+/** The prefix of the tool with which a model calls a subagent. */
 export const ASK = "ask_";

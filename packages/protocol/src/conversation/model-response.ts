@@ -1,8 +1,11 @@
-/** What one call of a model has returned: a message, why it ends, and what it has used. */
+/**
+ * The types for what one call of a model has returned: a message, the reason why the message ends,
+ * and the tokens and cost.
+ */
 import type { Json } from "../text/json.ts";
 import type { ConversationMessage, MessagePart } from "./message.ts";
 
-/** `paused`: the provider's own tools are at work. It goes on when it gets the message back. */
+/** `paused`: the provider is running its own tools, and continues when it gets the message back. */
 export type FinishReason =
   | "stop"
   | "tool-calls"

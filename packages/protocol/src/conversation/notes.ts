@@ -1,4 +1,7 @@
-/** Triad speaks to a model in notes, which have a tag. Nobody else may write that tag. */
+/**
+ * Creates the notes in which Triad itself speaks to a model: `<triad>…</triad>`. The tag is escaped
+ * in all other text, so that no user, tool or model can forge a note.
+ */
 import type { Json } from "../text/json.ts";
 
 /** A message for a model, in the AI SDK's format. */
@@ -20,7 +23,7 @@ const TAG_BEGIN = /<(?=[\s\p{Cf}]*(?:\/[\s\p{Cf}]*)?triad)/giu;
 
 export const escapeNoteTags = (text: string): string => text.replace(TAG_BEGIN, "&lt;");
 
-/** Also in the names of fields. Returns the same value if it has no tag. */
+/** Escapes the tag in all strings and field names. Returns the same value if it has no tag. */
 export function escapeNoteTagsInJson<T>(value: T): T {
   if (typeof value === "string") return escapeNoteTags(value) as T;
   if (typeof value !== "object" || value === null) return value;

@@ -1,6 +1,7 @@
 /**
- * What a model is told of the calls that a shorter history leaves out. It has only names and
- * states, because a provider may have rejected a call's input or result.
+ * When a history is shortened, the model is still told which tool calls were left out, so that it
+ * does not repeat them. These are the schemas of that report and of the query for it. The report
+ * has only names and states, because a provider may have rejected a call's input or result.
  */
 import { z } from "zod";
 import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
@@ -14,7 +15,7 @@ export const omittedCallsQuerySchema = z.object({
   ranges: list(z.object({ from: whole, to: whole, keepsCalls: z.boolean() }), OMITTED_RANGES_MAX),
   /** This member of an ensemble leaves out rounds of its own, which are no events yet. */
   member: optional(whole),
-  /** Also the events from this one on that a route has removed. */
+  /** Also report the events from this number on that a route has hidden (hidden-events.ts). */
   hiddenFrom: optional(whole),
 });
 export interface OmittedCallsQuery extends Shape<typeof omittedCallsQuerySchema> {}

@@ -1,4 +1,4 @@
-/** Finds the approvals in the `UIMessage`s of a page. */
+/** Finds the tool approvals, and their states, in the `UIMessage`s that a chat UI has sent. */
 
 export interface PageApproval {
   readonly approvalId: string;

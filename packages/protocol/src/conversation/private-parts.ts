@@ -1,10 +1,10 @@
 /**
- * Keeps the memory of one user from the tasks of the others in a conversation. Those get what was
- * said, and the calls of ordinary tools. They don't get:
+ * Keeps one user's memory private when several users share a conversation. The tasks of the other
+ * users get the texts, and the calls of ordinary tools. They don't get:
  *
  * - the input and the result of a call that has used the memory,
- * - the thoughts of a model that had it,
- * - a summary of such calls.
+ * - the reasoning of a model that had the memory in its prompt,
+ * - a summary that covers such calls.
  */
 import type { DecodedEvent } from "./event-messages.ts";
 import { type ConversationMessage, findParts, type MessagePart } from "./message.ts";
@@ -14,7 +14,7 @@ const PRIVATE_ERROR = "[This call for another user has ended with an error, and 
 const NO_SUMMARY = "Earlier messages are not shown.";
 
 /**
- * Marks the messages that have something to keep from others.
+ * Marks the messages that have parts which other users must not get.
  * @param calls the ids of the private calls
  */
 export function markPrivateParts(
@@ -43,7 +43,7 @@ export const hasPrivateCalls = (entries: readonly DecodedEvent[]): boolean =>
     messages.some(({ memoryOf, role }) => memoryOf !== undefined && role !== "assistant"),
   );
 
-/** An entry is the same object for all other users, so that its forms stay cached. */
+/** The redacted entries. All other users get the same object, so its rendering stays cached. */
 const forOthers = new WeakMap<DecodedEvent, DecodedEvent>();
 
 /** The events as a task of this user gets them. */
@@ -59,7 +59,7 @@ export function redactForUser<E extends DecodedEvent>(
   });
 }
 
-/** A changed answer has no `model`, so it is sent like that of another model. */
+/** A redacted answer loses its `model`, so it is sent like an answer of another model. */
 function redactMessages(messages: readonly ConversationMessage[]): readonly ConversationMessage[] {
   const calls = new Set(
     findParts(messages, "tool-result").flatMap(({ toolCallId, isPrivate }) =>

@@ -1,12 +1,13 @@
 /**
- * Decides what a model gets of a conversation. Pure: a worker calls it for a request, and a
- * coordinator to show that request later.
+ * Renders the events of a conversation as the messages that a model gets. The code is pure: a
+ * worker calls it to build a request, and a coordinator calls it to show the same request later. A
+ * *reader* is the agent and the model for which the events are rendered. Three rules hold:
  *
- * - M1: An event always gives one reader the same messages. So the prompt only grows between two
- *   summaries, and the provider's cache serves it.
- * - M2: The agent and the model that made a round get it back unchanged. All others get it without
- *   what only that provider can read.
- * - M3: Nobody but Triad can write the tag of a note.
+ * - M1: An event always gives the same reader the same messages. So between two summaries the
+ *   prompt only grows at its end, and the provider's prompt cache stays valid.
+ * - M2: The agent and the model that made a round get it back unchanged. All other readers get it
+ *   without the data that only the original provider can read.
+ * - M3: Only Triad can write the tag of a note (notes.ts).
  */
 import { CLUSTER_VOICE, type DecodedEvent } from "./event-messages.ts";
 import { createLinkLines, withFileLines } from "./file-lines.ts";
@@ -67,13 +68,15 @@ export function renderEvents(all: readonly DecodedEvent[], reader: Reader): read
       ? []
       : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
   });
-  // A retried task comes after the answer to a later message. Providers refuse a history that ends
+  // A retried task comes after the answer to a later message. Providers reject a history that ends
   // with an answer, or continue it.
   const last = entries.at(-1);
   return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [GOES_ON] }] : pieces;
 }
 
-/** With the messages as this agent's own guardrails have rewritten them. */
+/**
+ * Replaces the users' messages with the texts that this agent's own guardrails have made of them.
+ */
 function applyRewrites(
   entries: readonly DecodedEvent[],
   { agent }: Reader,
@@ -147,7 +150,7 @@ const isSameStep = (round: DecodedEvent | undefined, output: DecodedEvent | unde
   round.task === output.task &&
   round.step === output.step;
 
-/** M1: each form of an event is made once. So its digest and its size can be cached too. */
+/** Caches the rendering of each event (M1), so that its digest and its size can be cached too. */
 const forms = new WeakMap<
   DecodedEvent,
   { readonly key: string; readonly messages: readonly PromptMessage[] }
@@ -209,7 +212,9 @@ const withEmptyReasoning = (message: PromptMessage): PromptMessage =>
 
 type Cut = (text: string) => string;
 
-/** M2 */
+/**
+ * Renders a round unchanged for the reader that made it, and in a portable form for others (M2).
+ */
 function renderRound(
   entry: DecodedEvent,
   before: DecodedEvent | undefined,
@@ -295,6 +300,6 @@ function renderPlainEvent(
   return [createNote(`${by} said: ${JSON.stringify(text)}`)];
 }
 
-/** After an interruption, the newer message speaks for itself. */
+/** Only an early end gets a note. After an interruption, the newer message explains it. */
 const describeEnding = ({ how, text }: Extract<TriadPart, { type: "ended" }>): readonly string[] =>
   how === "early" ? [`The work on a message above ended early (${text}).`] : [];

@@ -1,6 +1,7 @@
 /**
- * Leaves out the thoughts that a model has refused. A provider may bind them to an account, so a
- * customer's new key can't send them back.
+ * Leaves out the reasoning (*thoughts*) of earlier answers after a model has rejected it. A
+ * provider may bind reasoning to an account, so it can't be sent back with a customer's new API
+ * key.
  */
 import type { DecodedEvent } from "./event-messages.ts";
 import { findLeftOutParts, type LeftOutReader } from "./left-out.ts";
@@ -15,7 +16,7 @@ function isThought(part: MessagePart): boolean {
 export const hasThoughts = ({ messages }: DecodedEvent): boolean =>
   messages.some(({ parts }) => parts.some(isThought));
 
-/** @param all has the events that remember earlier refusals */
+/** @param all includes the events whose `left-out` parts record earlier rejections */
 export function omitRefusedThoughts(
   entries: readonly DecodedEvent[],
   all: readonly DecodedEvent[],
@@ -32,7 +33,7 @@ export function omitRefusedThoughts(
 /** Each entry stays the same object, because its rendering is cached. */
 const changedEntries = new WeakMap<DecodedEvent, DecodedEvent>();
 
-/** Such a message is sent like that of another model. */
+/** Removes `model`, so that the message is sent like one of another model: without reasoning. */
 function withoutModel(entry: DecodedEvent): DecodedEvent {
   const changed = changedEntries.get(entry) ?? {
     ...entry,

@@ -1,6 +1,8 @@
 /**
- * The two forms in which a model gets the messages of a round: as its own, or as those of somebody
- * else. A call is a call in both, because models imitate what they see.
+ * Renders a round (one model response, with the results of its tool calls) for a prompt. The agent
+ * and model that made the round get the *own* form, with all provider data. Every other reader gets
+ * the *foreign* form, which any provider accepts. Both forms show a tool call as a real tool call,
+ * because a model that sees calls described in text would imitate that.
  */
 
 import type { Json } from "../text/json.ts";
@@ -22,7 +24,9 @@ import {
   type PromptPart,
 } from "./notes.ts";
 
-/** Sources are for people, and a part of a later version may mean anything. */
+/**
+ * The part types that a model gets. Sources are only for people, and unknown types are not sent.
+ */
 const SENT: ReadonlySet<string> = new Set([
   "text",
   "reasoning",
@@ -69,7 +73,7 @@ function renderOwnPart(part: MessagePart, calls: readonly CallPart[]): PromptPar
 export interface Foreign {
   /** The number of the round's event. */
   readonly seq: number;
-  /** False if the round's words are not to be shown, or follow in an event of their own. */
+  /** False if the round's text must not be shown, or follows in an event of its own. */
   readonly hasWords: boolean;
   /** The calls of a provider's tools whose results begin this round. */
   readonly open: readonly CallPart[];
@@ -147,9 +151,7 @@ export const isCompaction = (
   data: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined,
 ): boolean => data?.["anthropic"]?.["type"] === "compaction";
 
-/**
- * Nine letters and digits, and unique in the conversation. No other form is taken by all providers.
- */
+/** Nine letters and digits, unique in the conversation. All providers accept only this form. */
 const createPortableId = (seq: number, n: number): string =>
   `c${seq.toString(36).padStart(5, "0")}${n.toString(36).padStart(3, "0")}`;
 

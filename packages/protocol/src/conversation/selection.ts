@@ -1,6 +1,7 @@
 /**
- * Joins the pieces of a history to the messages of one request. A worker selects what fits, and
- * records that selection. So the request can be shown later.
+ * Joins the rendered events of a history (prompt.ts) into the messages of one model request. A
+ * worker selects the events that fit into the request, and records that selection. With it, the
+ * same request can be rebuilt and shown later.
  */
 import type { DecodedEvent } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
@@ -9,12 +10,12 @@ import type { SummaryPart } from "./message.ts";
 import { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
 import { getSummary, type Piece, type Reader, truncateText } from "./prompt.ts";
 
-/** What a request has of a conversation. */
+/** Which part of a conversation a request contains. */
 export interface Selection extends Reader {
   /** The first and the last event of the history. */
   readonly from: number;
   readonly to: number;
-  /** The user whose private parts it has. */
+  /** The user whose private parts the request contains. */
   readonly user?: string | undefined;
   /** Earlier events are missing, and no summary covers them. */
   readonly isCut?: true | undefined;
@@ -42,7 +43,10 @@ export function findNewestSummary(
   return part && { ...part, seq: entry.seq, task: entry.task };
 }
 
-/** What stands before the events. @param known what is remembered about the user, in words */
+/**
+ * Returns the messages that come before the events, such as the summary.
+ * @param known what is remembered about the user, as text
+ */
 export function renderOpening(
   known: string | undefined,
   entries: readonly DecodedEvent[],
@@ -73,7 +77,10 @@ export function renderOpening(
   ];
 }
 
-/** A summary's request is the beginning of the last one, so the provider has cached it. */
+/**
+ * Returns the messages of a request. A request for a summary begins like the previous request, so
+ * that the provider's prompt cache serves it.
+ */
 export function buildPrompt(
   opening: readonly PromptMessage[],
   pieces: readonly Piece[],
@@ -87,7 +94,7 @@ export function buildPrompt(
   );
 }
 
-/** Some providers refuse two user messages in a row, or a history that the user does not begin. */
+/** Some providers reject two user messages in a row, or a history that the user does not begin. */
 function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] {
   const all: PromptMessage[] = [];
   for (const message of messages) {
@@ -112,8 +119,9 @@ function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] 
 }
 
 /**
- * A call of a provider's tool may lack its result only while its turn goes on, and a result needs
- * its call. Steering, a cancellation or a summary may come between the two.
+ * Removes calls of a provider's own tools that lack their result, and results that lack their call.
+ * Such a call may be without a result only while the model's turn continues. Steering, a
+ * cancellation or a summary can separate the two.
  */
 function dropUnmatchedCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
   const open = new Map<string | undefined, object>();

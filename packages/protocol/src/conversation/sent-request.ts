@@ -1,6 +1,6 @@
 /**
- * What is recorded about the request of a round, so that it can be shown. Its messages follow from
- * the transcript.
+ * What is recorded about the model request of a round, so that the request can be shown later. Its
+ * messages are usually not recorded, because they can be rebuilt from the transcript.
  */
 import { z } from "zod";
 import { list, type Shape, text } from "../wire/schema-parts.ts";

@@ -1,10 +1,13 @@
-/** What a step shows beside its text, as its worker sends and records it. */
+/**
+ * The types for what a step streams to the chat UI besides its text: reasoning, data parts, and the
+ * input and progress of tool calls. The worker sends and records them in these forms.
+ */
 
 import type { DataPart } from "../api/parts.ts";
 import type { Json } from "../text/json.ts";
 import type { MessagePart } from "./message.ts";
 
-/** What a page gets beside an agent's text and tool calls. */
+/** What a chat UI gets besides an agent's text and tool calls. */
 export interface Show {
   /** The thoughts of its model. Default: false. */
   readonly reasoning?: boolean;
@@ -36,7 +39,10 @@ export interface InputPiece {
   readonly text: string;
 }
 
-/** Or this: a provider has run a tool of its own. `toolCall` is the provider's id. */
+/**
+ * A live part of any type. `providerCall`: a provider has run one of its own tools, and `toolCall`
+ * is the provider's id for the call.
+ */
 export type AnyLivePart =
   | LivePart
   | InputPiece

@@ -60,20 +60,22 @@ export const eventSchema = z.object({
    */
   user: optional(text(NAME_LENGTH_MAX)),
   /**
-   * What the cluster tells models in place of `text`, as JSON: calls that no round has, and an
-   * answer that was stopped. Read it with `decodeEvent`.
+   * What models get instead of `text`, as JSON: calls that belong to no round, and an answer that
+   * was stopped. Read it with `decodeEvent`.
    */
   messages: optional(text(INLINE_BODY_BYTES_MAX)),
 });
 export interface TranscriptEvent extends Shape<typeof eventSchema> {}
 
 /**
- * A message that a task brings along. One from the conversation of its caller keeps its author, its
- * files and its calls.
+ * An earlier message that a new task brings along. If it comes from the conversation of the calling
+ * task, it keeps its author, its files and its calls.
  */
 export type Heard = Pick<TranscriptEvent, "by" | "text" | "body" | "user" | "files" | "messages">;
 
-/** Of a stopped answer. As JSON, it fits an event in any script. */
+/**
+ * The most characters kept of a stopped answer. As JSON, they fit an event in any writing system.
+ */
 export const SHOWN_LENGTH_MAX = 20_000;
 
 export const noteShown = z.object({
@@ -89,8 +91,8 @@ export const noteShown = z.object({
 export interface NoteShown extends Shape<typeof noteShown> {}
 
 /**
- * The events that are part of the talk: no rounds of models, and nothing of a task whose message a
- * guardrail has refused, or that a route has removed.
+ * Returns the events that make up the visible conversation. It leaves out the rounds of models, the
+ * tasks whose message a guardrail has refused, and the events that a route has hidden.
  */
 export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(
   all: readonly E[],

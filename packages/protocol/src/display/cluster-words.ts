@@ -1,7 +1,7 @@
 /**
- * Judges a cluster by one coordinator's view of it. Says for each fault what is wrong, since when,
- * and what to do next. The dashboard and `triad status` show the same words. Pure: `now` is the
- * time of the view, in milliseconds since the epoch.
+ * Finds the faults of a cluster in one coordinator's view of it. Each fault has a message that says
+ * what is wrong, since when, and what to do next. The dashboard and `triad status` show the same
+ * messages. The code is pure: `now` is the time of the view, in milliseconds since the epoch.
  */
 import type { ClusterView, CoordinatorView } from "../api/api-types.ts";
 import { plural } from "./figures.ts";
@@ -62,8 +62,8 @@ function logsOf(coordinators: readonly CoordinatorView[]): string {
 }
 
 /**
- * A command that works in any folder. `triad up` keeps the logs in the data directory, so their
- * paths name it.
+ * Formats a `triad` command that works from any folder, by adding `--data-dir`. `triad up` keeps
+ * the logs in the data directory, so that directory can be read from their paths.
  */
 function command({ coordinators }: ClusterView, words: string): string {
   const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
@@ -122,8 +122,8 @@ function crashFault({ coordinators }: ClusterView, now: number): ClusterFault | 
 }
 
 /**
- * A coordinator that was away for longer than the leader's log reaches back needs a copy of the
- * state.
+ * A coordinator that was down for longer than the leader's log reaches back needs a snapshot of the
+ * state. Reports a coordinator that can't make that snapshot.
  */
 function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
   const one = coordinators.find(({ copyProblem }) => copyProblem !== undefined);
@@ -139,7 +139,7 @@ function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
 }
 
 /**
- * New work is refused when the cluster could not go on without the coordinators whose disks are
+ * New work is rejected when the cluster could not go on without the coordinators whose disks are
  * full.
  */
 export function isDiskFull(view: ClusterView): boolean {
@@ -210,7 +210,8 @@ function findEmptyPools(view: ClusterView): ClusterFault | undefined {
 }
 
 /**
- * Another worker may have taken its place under another name, so it is reported only for a while.
+ * A lost worker is reported only for a while, because a worker with another name may have replaced
+ * it.
  */
 function lostWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
   const lost = view.workers.filter(

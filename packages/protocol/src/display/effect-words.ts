@@ -1,4 +1,4 @@
-/** Describes a step's effects for people. The page and the terminal use the same words. */
+/** Describes a step's effects for people. The dashboard and the CLI show the same texts. */
 import type { AttemptView, EffectView, WaitingView } from "../api/api-types.ts";
 import { effectKind, textOf } from "../tasks/effect-kinds.ts";
 
@@ -30,7 +30,7 @@ export function answererOf({
   return sentBy === undefined || sentBy === answeredBy ? answeredBy : `${answeredBy} (${sentBy})`;
 }
 
-/** The same in plainer words. In a cluster without a token, anybody can send any name. */
+/** Like `answererOf`, but marks an unverified name. Without a token, anybody can send any name. */
 export function answererWords(
   effect: Pick<EffectView, "answeredBy" | "sentBy">,
 ): string | undefined {
@@ -40,7 +40,7 @@ export function answererWords(
     : answererOf(effect);
 }
 
-/** The question for a person. For a call in doubt, asks what happened. */
+/** The question for a person. For a call whose outcome is unknown, it asks what happened. */
 export function questionWords({
   question,
   name,

@@ -8,7 +8,7 @@ import { plural, whole } from "./figures.ts";
 export const FAILED_CALL_FILTER: RegExp = /^(?:any|(?:tool|model)(?::.+)?)$/;
 
 /**
- * Returns the latest one that fits.
+ * Returns the task's latest failed call that matches the filter.
  * @param filter such as `any`, `model` or `tool:findOrder`
  * @param agent empty for any agent
  */
@@ -24,7 +24,7 @@ export function findFailedCall(
   );
 }
 
-/** Whether each of its failures was retried. In a task that has completed, none then remains. */
+/** Whether every failure of the call was retried. If the task has completed, the call succeeded. */
 export const isRetriedCall = ({ count, retries }: FailedCallView): boolean => retries === count;
 
 export function describeFailedCall(call: FailedCallView): string {

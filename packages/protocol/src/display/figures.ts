@@ -1,4 +1,4 @@
-/** Formats numbers for people, always with their unit. Used by the page and the terminal. */
+/** Formats numbers for people, always with their unit. Used by the dashboard and the CLI. */
 import type { Usage } from "../api/api-types.ts";
 
 const SECOND = 1_000;
@@ -30,7 +30,10 @@ export function isCostUnknown({ tokensIn, tokensOut, costUsd }: Usage): boolean 
   return costUsd === 0 && tokensIn + tokensOut > 0;
 }
 
-/** The mark of a sum of both that has a cost, but not for all its tokens. */
+/**
+ * Sets `lacksPrices` for the sum of `a` and `b` if the sum has a cost, but that cost leaves out
+ * tokens without a price.
+ */
 function markLackingPrices(a: Usage, b: Usage): Pick<Usage, "lacksPrices"> {
   const lacksAny = a.lacksPrices || b.lacksPrices || isCostUnknown(a) || isCostUnknown(b);
   return lacksAny && a.costUsd + b.costUsd > 0 ? { lacksPrices: true } : {};

@@ -1,6 +1,6 @@
 /**
- * The kinds of entries in a cluster's history, each with its words. The page and the terminal show
- * the same ones.
+ * The kinds of entries in a cluster's history, each with its severity and its message. The
+ * dashboard and the CLI show the same messages.
  */
 import type { HistoryEntry } from "../api/api-types.ts";
 import type { HealthState } from "./cluster-words.ts";
@@ -36,7 +36,9 @@ const ALL_KINDS = {
 
 export type AnyHistoryKind = keyof typeof ALL_KINDS;
 export const ALL_HISTORY_KINDS = Object.keys(ALL_KINDS) as readonly AnyHistoryKind[];
-/** Those up to feature level 2. This type and its list are released. */
+/**
+ * The kinds up to feature level 2. Earlier releases export this type and its list, so both stay.
+ */
 export type HistoryKind = keyof typeof KINDS;
 export const HISTORY_KINDS = Object.keys(KINDS) as readonly HistoryKind[];
 

@@ -1,10 +1,10 @@
-/** How busy a cluster is, in the same words for the dashboard and `triad status`. */
+/** Describes how busy a cluster is and what limits it, for the dashboard and `triad status`. */
 import type { ClusterView } from "../api/api-types.ts";
 
 export const describeBusyRatio = (ratio: number | undefined): string =>
   ratio === undefined ? "—" : `${Math.round(ratio * 100)}%`;
 
-/** Follows the words "limited by". */
+/** Returns the rest of a sentence that begins with "limited by". */
 export function describeBottleneck({ bottleneck, leader, coordinators }: ClusterView): string {
   const names = bottleneck?.names.join(", ");
   switch (bottleneck?.kind) {

@@ -1,4 +1,4 @@
-/** Why the router chose an agent. The page and the terminal use the same words. */
+/** Explains in a short phrase why the router chose an agent, for the dashboard and the CLI. */
 import type { RouteReason } from "../tasks/enums.ts";
 import type { RoutingDecision } from "../tasks/task.ts";
 
@@ -25,7 +25,10 @@ export function reasonInWords(reason: string): string {
   return Object.hasOwn(REASONS, reason) ? REASONS[reason as Reason] : reason;
 }
 
-/** An entry that names a skill leaves a choice, so its decision has both a rule and a reason. */
+/**
+ * Explains a routing decision. If the team's `entry` names a skill, the router still chooses among
+ * the agents with that skill, so the decision has both a rule and a reason.
+ */
 export function describeDecision({
   rule,
   reason,

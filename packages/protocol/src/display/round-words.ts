@@ -1,4 +1,7 @@
-/** Describes the rounds of a model for people. The page and the terminal use the same words. */
+/**
+ * Describes the rounds of a model for people, for the dashboard and the CLI. A round is one model
+ * response, with the results of its tool calls.
+ */
 import type { StepView } from "../api/api-types.ts";
 import { findParts, joinTextParts, type MessagePart } from "../conversation/index.ts";
 import type { ConversationMessage } from "../conversation/message.ts";
@@ -22,8 +25,8 @@ export interface RoundWords {
   /** Why the model had to answer again. */
   readonly reply: string | undefined;
   /**
-   * What Triad did about a refused request, about rounds that repeat, and about a message that a
-   * guardrail has rewritten.
+   * What Triad did about a request that the provider rejected, about rounds that repeat, and about
+   * a message that a guardrail has rewritten.
    */
   readonly remarks?: readonly string[];
   readonly thoughts?: string;

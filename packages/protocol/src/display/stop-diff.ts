@@ -1,4 +1,8 @@
-/** Shows what has changed at a stop as a diff. The dashboard and `triad stops` share this. Pure. */
+/**
+ * Builds the diff that explains why a task has stopped. A task *stops* and asks an operator when
+ * its code has changed and now makes another call than the recorded one. The diff compares the two
+ * calls, field by field. The dashboard and `triad stops` share this pure code.
+ */
 import type { WaitingView } from "../api/api-types.ts";
 import type { Json } from "../text/json.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
@@ -32,7 +36,9 @@ export type DiffArrays = <T>(
 interface SourceLine {
   readonly field: string;
   readonly text: string;
-  /** Without list indexes, so that a new item does not change all the items after it. */
+  /**
+   * What the diff compares. It has no list indexes, so a new item does not change all later ones.
+   */
   readonly key: string;
 }
 
@@ -154,7 +160,7 @@ function shorten(text: string, keepsStart: boolean, keepsEnd: boolean): string {
 export interface StopWords {
   /** Why the task has stopped. */
   readonly reason: string;
-  /** That nothing is undone, and then what each answer does. */
+  /** The sentence "Nothing is undone.", and then one sentence for each possible answer. */
   readonly advice: readonly string[];
 }
 

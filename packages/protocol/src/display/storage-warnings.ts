@@ -1,6 +1,6 @@
 /**
  * Warns of what will happen to the disks and the stored chats, while the cluster is still healthy.
- * The dashboard, `triad status` and `triad doctor` show the same words.
+ * The dashboard, `triad status` and `triad doctor` show the same messages.
  */
 import type { ClusterView } from "../api/api-types.ts";
 import { type ClusterFault, MAKE_ROOM } from "./cluster-words.ts";

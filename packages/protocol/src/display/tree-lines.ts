@@ -1,7 +1,7 @@
 /**
- * Chooses the rows of a run's tree that a reader sees at first. Of 500 equal calls, those are the
- * first ones, the last one, and each that failed, waits or crashed. The page and the terminal share
- * this. Pure.
+ * Chooses which rows of a run's tree are shown at first, and folds the others. Of 500 equal calls,
+ * it shows the first few, the last one, and each call that failed, waits or crashed. The dashboard
+ * and the CLI share this pure code.
  */
 import type { TreeRow } from "../api/api-types.ts";
 import { plural, sumUsage, whole } from "./figures.ts";
@@ -19,14 +19,16 @@ export interface Branch {
   readonly row: TreeRow;
   readonly parent: Branch | undefined;
   readonly children: Branch[];
-  /** With all below it. */
+  /** The number of rows in this branch, including its own. */
   size: number;
-  /** It or a row below it has more to say than that a call has run. */
+  /**
+   * This row or one below it needs attention, such as a failure, a crash, a question or an undo.
+   */
   isRemarkable: boolean;
-  /** The failures in it and below it that were retried, and those that were not. */
+  /** The failures in this branch that were retried (`retries`), and those that were not. */
   retries: number;
   failures: number;
-  /** It is an open question, or has one below it. */
+  /** This row is an open question, or has one below it. */
   waitsForPerson: boolean;
 }
 
@@ -222,7 +224,7 @@ const CRASH_MARKS = {
 const RETRIED: RowMark = { tone: "off", words: "retried" };
 const WAITS_FOR_PERSON: RowMark = { tone: "warn", words: "waiting for a person" };
 
-/** The few words that stand beside a row's name. Only a row that has itself failed for good is red. */
+/** The labels beside a row's name. Only a row that has itself failed permanently is red. */
 export function listMarks({
   row: { kind, state, isRetried, afterCrash },
   retries,

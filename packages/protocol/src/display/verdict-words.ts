@@ -1,4 +1,4 @@
-/** Describes an ensemble's verdict for people. The page and the terminal use the same words. */
+/** Describes how an ensemble has chosen its answer, for the dashboard and the CLI. */
 import type { Verdict } from "../api/api-types.ts";
 
 export function verdictWords({

@@ -1,4 +1,4 @@
-/** The faults of a deployment in words, with what to do. */
+/** Describes the faults of a deployment, each with what the operator should do next. */
 import type { ClusterView } from "../api/api-types.ts";
 
 export type VersionFault = NonNullable<ClusterView["versionFaults"]>[number];

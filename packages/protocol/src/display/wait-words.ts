@@ -1,4 +1,4 @@
-/** Says why a task waits, in the same words in the terminal and in the dashboard. */
+/** Says why a task waits. The CLI and the dashboard show the same texts. */
 import type { GoesOnView, TaskWait } from "../api/api-types.ts";
 import { describeOutage } from "./outage-words.ts";
 

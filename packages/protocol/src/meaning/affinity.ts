@@ -1,6 +1,8 @@
 /**
- * How well a text fits one agent: about 0 for an unrelated text, and above 1 for one of its own
- * examples. docs/internals/theory.md has the formula.
+ * Computes the *affinity*: how well a text fits one agent. The router compares the affinities of
+ * the agents to choose one. The value is about 0 for an unrelated text, and above 1 for one of the
+ * agent's own examples. It comes from the cosines between the text's vector and the vectors of the
+ * agent's examples, corrections and rated texts. docs/internals/theory.md has the formula.
  */
 import { addTo, dot } from "./vectors.ts";
 
@@ -13,7 +15,7 @@ export interface Known {
 
 /** A cosine that is higher by this much counts e times as much. */
 const SOFTNESS = 0.18;
-/** A text is put together from this many of the nearest vectors, in this many passes. */
+/** `covered` approximates a text by this many of the nearest vectors, in this many passes. */
 const PARTS = 8;
 const PASSES = 2;
 /** Prefers several small parts to one large part. */
@@ -22,15 +24,16 @@ const RIDGE = 0.3;
 /** From this cosine on, two texts count as the same. */
 const SAME_FROM = 0.99;
 /**
- * The least lead of a text that was itself corrected, even if it is one of the agent's examples.
+ * The smallest `misfitLead` of a text that was itself marked as wrong for the agent. It applies
+ * even if the text is one of the agent's examples.
  */
 const CORRECTED_LEAD = 0.5;
-/** What the ratings of one user, and of all users, add to an affinity or take from it at most. */
+/** The most that the ratings of one user, and of all users together, can change an affinity. */
 const RATER_EFFECT_MAX = 0.15;
 const RATINGS_EFFECT_MAX = 0.7;
-/** A user with whom nobody agrees decides no more than a near tie. */
+/** The limit for the first user who has rated. One user alone can only decide a near tie. */
 const LONE_EFFECT_MAX = 0.02;
-/** A badly rated text counts from this share of the cosine of the nearest right text. */
+/** A badly rated text counts only if its cosine exceeds this share of the nearest right text's. */
 const COMPLAINT_FROM = 0.6;
 
 export interface Rated extends Known {
@@ -41,7 +44,7 @@ export interface Rated extends Known {
 /** All that is known about the texts of one agent. */
 export interface Evidence {
   readonly fits: readonly Known[];
-  /** Texts that were wrong for it. One counts if it is nearer than all that are right. */
+  /** Texts that were wrong for the agent. One counts if it is nearer than every right text. */
   readonly misfits: readonly Known[];
   readonly ratings: readonly Rated[];
   /** The number of further right texts, which were left out because they are far from this one. */
@@ -77,8 +80,9 @@ export function computeAffinity(text: Float32Array, evidence: Evidence): number 
 }
 
 /**
- * Texts with a good rating count like examples, within two bounds. The user with the nearest text
- * changes little of what the others say. And all together add only as much as their number allows.
+ * Texts with a good rating count like examples, within two bounds. First, the user with the nearest
+ * text can change the result of the other users only a little. Second, the total gain is limited by
+ * the number of users who have rated.
  */
 function addGoodRatings(
   good: readonly Neighbour<Rated>[],

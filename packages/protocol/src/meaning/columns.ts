@@ -1,6 +1,7 @@
 /**
- * Thousands of vectors, stored by dimension. A rough search reads only the dimensions in which a
- * text is strongest.
+ * A fast, approximate search among thousands of vectors, for teams with many agents. The vectors
+ * are stored by dimension (in columns), so a search can read only the dimensions in which the
+ * text's vector is largest.
  */
 
 const DIMENSIONS_READ = 64;
@@ -19,7 +20,9 @@ export class Columns {
     for (let i = 0; i < vector.length; i++) this.values[i * this.rows + row] = 127 * vector[i]!;
   }
 
-  /** One for each row. Only their order has a meaning. */
+  /**
+   * Returns one approximate cosine for each row. They are not scaled, so only their order counts.
+   */
   roughCosines(text: Float32Array): Int32Array {
     const { rows, values } = this;
     const sums = new Int32Array(rows);

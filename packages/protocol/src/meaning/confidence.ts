@@ -1,28 +1,29 @@
 /**
- * How sure the choice of an agent is. It is low if the best agent hardly leads, and if the text
- * hardly fits even this one.
+ * Computes how confident the router is in its choice of an agent. The confidence is low if the best
+ * agent's affinity (affinity.ts) is hardly above the others, or if the text hardly fits even the
+ * best agent. Teams without `defaults` use `confidenceOf`, and the others use a probability.
  */
 import { scaleToUnit } from "./vectors.ts";
 
-/** The confidence of a text that is as clear as chance can make one. Below it, no agent fits. */
+/** The confidence that a text can reach by chance. Below it, no agent fits. */
 export const CONFIDENCE_OF_CHANCE = 0.5;
 
 /**
- * The more texts a team has, the nearer one of them is by chance. So the bar rises with the root of
- * their number, within these bounds.
+ * The more texts a team has, the nearer one of them is to any message by chance. So the threshold
+ * (`bar`) rises with the square root of their number, within these bounds.
  */
 const BAR_PER_ROOT = 0.0094;
 const TEXTS_MIN = 60;
 const TEXTS_MAX = 2_000;
 /**
- * What a good fit adds at most, in bars. Two agents that fit equally well thus give a confidence of
- * 0.6.
+ * The most that a good fit adds, as a multiple of the threshold. Two agents that fit equally well
+ * thus give a confidence of 0.6.
  */
 const FIT_BARS_MAX = 1.5;
 
 /**
  * The confidence of a team without `defaults`.
- * @param texts the number of the team's texts, lessons included
+ * @param texts the number of the team's texts, including those of routing feedback
  * @returns a number in [0, 1). It is no probability.
  */
 export function confidenceOf(affinities: readonly number[], texts: number): number {
@@ -35,8 +36,9 @@ export function confidenceOf(affinities: readonly number[], texts: number): numb
 /** An agent whose affinity is higher by this much is e times as likely. */
 const TEMPERATURE = 0.08;
 /**
- * "No agent fits" competes with the affinity that chance gives. That grows from 0 to this value
- * with the team's declared texts. Lessons don't count, so that learning never raises the bar.
+ * "No agent fits" competes with the agents, and has the affinity that a text can reach by chance.
+ * That affinity grows from 0 to this value with the number of the team's declared texts. Routing
+ * feedback is not counted, so that learning never raises the threshold.
  */
 const NONE_AFFINITY_MAX = 0.2;
 const LOG_TEXTS = [Math.log(8), Math.log(96)] as const;

@@ -1,9 +1,11 @@
 /**
- * A message chooses a job, such as billing, and the capability matrix then chooses an agent for it.
- * This finds a team's jobs, and the texts (purposes) that the message is compared with.
+ * Finds a team's jobs. A *job*, such as billing, is work that several agents may be able to do.
+ * Routing has two stages: the message's text selects a job, and the capability matrix then selects
+ * one of the job's agents. This file also finds the texts (*purposes*) with which a message is
+ * compared. Two rules hold:
  *
- * - J1: A second agent for a job changes no choice between jobs.
- * - J2: Agents with one description, but not one job, are told apart by their instructions.
+ * - J1: Adding a second agent for a job does not change which job a message gets.
+ * - J2: Agents with the same description but different jobs are told apart by their instructions.
  */
 import { guessSharedJobs } from "../compat/guessed-jobs.ts";
 import type { ReleasedDefaults } from "../compat/released-defaults.ts";
@@ -21,7 +23,7 @@ import {
 export interface TeamJobs {
   readonly shared: SharedJobs;
   readonly purposes: Purposes;
-  /** The further agents of each job. Their texts don't count as more texts of the team (J1). */
+  /** Each job's agents after the first. Their texts don't count towards the team's texts (J1). */
   readonly spares: ReadonlySet<string>;
 }
 
@@ -34,7 +36,7 @@ export function findSharedJobs(
     : guessSharedJobs(agents);
 }
 
-/** @param agents those that take texts */
+/** @param agents the agents to which a text can be routed */
 export function describeJobs(agents: readonly Described[], defaults: ReleasedDefaults): TeamJobs {
   const shared = findSharedJobs(defaults.drawsAmongAgents ? agents : [], defaults);
   if (!defaults.jobsAreSkills)
@@ -45,7 +47,10 @@ export function describeJobs(agents: readonly Described[], defaults: ReleasedDef
   return { shared, purposes, spares };
 }
 
-/** Follows J2. @param agents one for each job */
+/**
+ * Adds the phrases of their instructions to agents that have the same description (J2).
+ * @param agents one for each job
+ */
 function findPurposesOfJobs(agents: readonly Described[]): Purposes {
   const purposes = new Map(purposesOf(agents));
   for (const [description, alike] of Map.groupBy(agents, (agent) => agent.description)) {

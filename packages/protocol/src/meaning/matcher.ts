@@ -1,7 +1,10 @@
 /**
- * Compares a text with the agents of a team, by vectors of any kind. Each agent has one summary
- * vector, which finds the nearest agents. Only these are compared text by text. What all texts of
- * the team have in common is taken away first, because it tells no agent from another.
+ * Compares a text with the agents of a team, so that the router can choose one. It works with the
+ * built-in vectors and with those of an embedding model.
+ *
+ * Each agent has one summary vector. The summaries find the nearest agents, and only those agents
+ * are then compared text by text. The part that all texts of the team have in common is subtracted
+ * first, because it does not distinguish any agent from another.
  */
 
 import type { TextRating } from "../wire/near-lessons.ts";
@@ -12,8 +15,8 @@ import type { Purposes, SharedJobs } from "./purposes.ts";
 import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
 
 /**
- * Vectors of texts that were right for an agent, and of texts that were wrong for it: int8, oldest
- * first.
+ * An agent's routing feedback (*lessons*): the vectors of texts that were right for the agent
+ * (`fits`) and wrong for it (`misfits`). They are int8, oldest first.
  */
 export interface Lessons {
   readonly fits: readonly Uint8Array[];
@@ -38,8 +41,8 @@ const SUMMED_LENGTH_MAX = 1_000_000;
 /** The vectors of declared texts that stay in memory. */
 const KEPT_MAX = 16_384;
 /**
- * Agents that tie with the last of the nearest are copies of it, and share its work. This many are
- * returned at most.
+ * Agents that tie with the last of the nearest agents are copies of it and share its work, so they
+ * are returned too. This is the most agents that are returned.
  */
 const TIED_MAX = 128;
 
@@ -54,7 +57,7 @@ interface Profile {
 }
 
 export class Matcher {
-  /** The number of declared texts, and of lessons that fit. */
+  /** The number of declared texts, and the number of right texts from routing feedback. */
   readonly counts = { declared: 0, taught: 0 };
   private readonly vectorOf: (text: string) => Float32Array;
   /** The number of declared texts, without those of copies. */
@@ -117,7 +120,7 @@ export class Matcher {
     ];
   }
 
-  /** Replaces an agent's lessons. */
+  /** Replaces an agent's routing feedback. */
   teach(agent: string, lessons: Lessons): void {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
@@ -161,8 +164,8 @@ export class Matcher {
   }
 
   /**
-   * One for each of the agents.
-   * @param lessons by agent. For this text, they replace those that were taught
+   * Returns the text's affinity for each of the agents.
+   * @param lessons routing feedback by agent. For this text, it replaces what `teach` has set
    */
   affinities(
     text: Float32Array,
@@ -197,8 +200,8 @@ export class Matcher {
   }
 
   /**
-   * Of an unrelated text, only the removed common part is left to compare. That favours an agent
-   * with fewer texts than the others.
+   * The agent's affinity for a text that has nothing to do with the team. Of such a text, only the
+   * subtracted common part is left to compare, which favours an agent with fewer texts than others.
    */
   private measureUnrelated(agent: string): number {
     const length = lengthOf(this.common);
@@ -232,7 +235,7 @@ export class Matcher {
     return known;
   }
 
-  /** A vector without what the team has in common. */
+  /** Subtracts from a vector the part that all texts of the team have in common. */
   own(vector: Float32Array): Float32Array {
     return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.common, -1));
   }

@@ -1,7 +1,9 @@
 /**
- * The built-in vector of a text. Its first values come from the word table and stand for the
- * meaning. The others are hashed letters, which tell names and numbers apart, and which decide in
- * languages that the table lacks. A change here makes all stored lessons useless.
+ * Computes the built-in vector of a text, with which the router works without an embedding model.
+ * The first values come from the word table, and stand for the meaning. The others are hashed runs
+ * of letters. They distinguish names and numbers, and decide in languages that the table lacks.
+ *
+ * Routing feedback is stored as these vectors, so a change here makes all stored feedback useless.
  */
 
 import { MEANING_DIM } from "../team/triple.ts";
@@ -9,13 +11,11 @@ import { hash, normaliseText, quantiseScaled } from "../text/embedding.ts";
 import { lengthOf, resize } from "./vectors.ts";
 import { type WordSum, WordTable } from "./word-table.ts";
 
-/** The table's share of a cosine, if it knows the words. */
+/** The word table's share of a cosine, if the table knows the text's words. */
 const TABLE_SHARE = 0.8;
 /** The table gets its whole share if it knows this share of the letters. */
 const KNOWN_ENOUGH = 0.7;
-/**
- * It keeps this part of its share in any case, because pieces of unknown words mean something too.
- */
+/** The table always keeps this part of its share, because pieces of unknown words have meaning. */
 const PIECES_SHARE = 0.3;
 /** The length of the sum of about two words that name a subject. */
 const FULL_LENGTH = 3_000;
@@ -70,7 +70,7 @@ export class TextVectors {
     this.read = read;
   }
 
-  /** Its length is 1, or less for a text that says little, such as "and how". */
+  /** Returns a text's vector. Its length is 1, or less for a vague text such as "and how". */
   readonly of = (whole: string): Float32Array => {
     this.table ??= new WordTable(this.read());
     const text = gistOf(whole).normalize("NFKC");

@@ -13,7 +13,7 @@ export interface NatsAddress {
   readonly pass?: string;
   readonly token?: string;
   /**
-   * Present if TLS is requested, in the form that NATS clients expect. They then refuse a server
+   * Present if TLS is requested, in the form that NATS clients expect. They then reject a server
    * without TLS before they send credentials.
    */
   readonly tls?: Readonly<Record<string, never>>;
@@ -80,7 +80,7 @@ export function takesFrames(info: { readonly max_payload?: number } | undefined)
   return (info?.max_payload ?? FRAME_BYTES_MAX) >= FRAME_BYTES_MAX;
 }
 
-/** The error for a server that does not. `shown` is its address without secrets. */
+/** The error for a server with too low a limit. `shown` is its address without secrets. */
 export function maxPayloadError(shown: string, bytesMax: number | undefined): TriadError {
   const message = `the nats-server at ${shown} accepts messages up to ${bytesMax} bytes, but Triad sends up to ${FRAME_BYTES_MAX}; set max_payload: 1MB in its configuration`;
   return new TriadError("TRIAD_NATS_MAX_PAYLOAD", message, { bytesMax });

@@ -24,12 +24,15 @@ const CONTAINER_USER = "triad";
 export const inboxPrefix = (user: string | undefined): string =>
   user !== undefined && /^[\w-]{1,64}$/.test(user) ? `_INBOX.${user}` : "_INBOX";
 
-/** Replies to others. A worker runs the agents' code, which must not read what clients ask. */
+/**
+ * The reply subjects of all other roles, which `own` may not read. For example, a worker runs the
+ * agents' code, which must not read the replies to clients.
+ */
 const repliesToOthers = (own: NatsRole): readonly string[] =>
   [...NATS_ROLES, CONTAINER_USER]
     .filter((user) => user !== own)
     .map((user) => `${inboxPrefix(user)}.>`);
-/** Placeholder for any name, because the functions that build subjects refuse wildcards. */
+/** Placeholder for any name, because the functions that build subjects reject wildcards. */
 const ANY = "ANY";
 
 /**

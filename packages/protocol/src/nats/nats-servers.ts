@@ -1,25 +1,25 @@
 /**
- * Chooses among the nats-servers of one NATS cluster.
+ * Chooses to which server of a NATS cluster a process connects. Two rules hold:
  *
- * - S1: A process prefers the server on its own machine, if there is one. So the loss of another
- *   machine disturbs nobody else. It returns there when the other servers say that its own one is
- *   back.
- * - S2: A server may answer, and yet lead to nobody, because the routes between the servers are
- *   cut. A process that misses its cluster for PATIENCE_MS then visits the servers one after
- *   another, in an order that is the same for all. It stays at the first one for more than half of
- *   the time. So at some moment more than half of the processes are there together, whenever each
- *   of them began, and a majority of the coordinators elects a leader.
+ * - S1: A process prefers the server on its own machine, if there is one, so that the loss of
+ *   another machine does not disturb it. After that server was down, the process returns to it once
+ *   the other servers report that it is back.
+ * - S2: A server may accept connections but be cut off from the other servers. So a process that
+ *   can't reach its Triad cluster for PATIENCE_MS visits the servers one after another, in an order
+ *   that is the same for all processes. It stays at the first server for more than half of the
+ *   time. At some moment, more than half of the processes are therefore at that server together,
+ *   whenever each of them began, and a majority of the coordinators can elect a leader.
  */
 import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
 
 type PickServer = NonNullable<ConnectionOptions["reconnectToServer"]>;
 type Server = Parameters<PickServer>[0][number];
 
-/** Longer than an election, so that a change of leader moves nobody. */
+/** Longer than an election, so that a change of leader makes no process switch servers. */
 const PATIENCE_MS = 1_500;
 const LOOPBACK: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "localhost"]);
 
-/** The choices of one process, which may have several connections. */
+/** Chooses the server for all connections of one process. */
 export class ServerSearch {
   readonly #connections: NatsConnection[] = [];
   /** The number of the visit (S2), or undefined while the cluster is reached. */
@@ -29,8 +29,8 @@ export class ServerSearch {
   #ownIsThere = false;
 
   /**
-   * For the options of one connection. Null leaves the choice to the NATS client, which takes one
-   * server after another.
+   * Returns the `reconnectToServer` option for one connection. If that function returns null, the
+   * NATS client tries one server after another.
    */
   picker(): PickServer {
     let tried = "";
@@ -63,8 +63,8 @@ export class ServerSearch {
   }
 
   /**
-   * Call this regularly. `isReached`: whether the process reaches its cluster.
-   * @returns the server that leads to nobody, once when the search begins
+   * Call this regularly. `isReached`: whether the process reaches its Triad cluster.
+   * @returns once, when a search begins: the server through which the cluster was not reached
    */
   turn(isReached: boolean, nowMs: number): string | undefined {
     const [connection] = this.#connections;
@@ -108,15 +108,18 @@ function visited(servers: readonly Server[], visit: number): Server | undefined 
 }
 
 /**
- * The servers that people gave, which all processes share; or all that are known, if they gave only
- * one.
+ * The order of the visits (S2). It has the configured servers, which all processes share. If only
+ * one is configured, it has all known servers.
  */
 function meetingOrder(servers: readonly Server[]): readonly Server[] {
   const given = servers.filter(({ gossiped }) => !gossiped);
   return (given.length > 1 ? given : servers).toSorted((a, b) => (a.listen < b.listen ? -1 : 1));
 }
 
-/** Tells which `host:port` is on this machine. The connected server told this machine's address. */
+/**
+ * Returns a test of whether a `host:port` is on this machine. The connected server reports this
+ * machine's address as `client_ip`.
+ */
 function ownServers({ info }: NatsConnection): (server: string) => boolean {
   return (server) => {
     const host = server.slice(0, server.lastIndexOf(":")).replace(/^\[(.*)\]$/, "$1");

@@ -1,11 +1,14 @@
 /**
- * Notices that the nats-server refuses this process's credentials. The client tries again for ever,
- * but only a restart reads a new password. So the process must fail its liveness probe.
+ * Detects that the nats-server keeps rejecting this process's credentials. The NATS client retries
+ * for ever, but only a restart reads a new password. So the process must fail its liveness probe.
  */
 
-/** A rolling change of the servers' passwords may refuse a process for a moment. */
+/** A rolling change of the servers' passwords may reject a process for a moment. */
 const REFUSED_MS_MAX = 20_000;
-/** The client tries several times a second. Without a new refusal, the server is only down. */
+/**
+ * The client retries several times a second. If no rejection comes for this long, the server is
+ * merely down.
+ */
 const QUIET_MS = 5_000;
 
 const REFUSALS: ReadonlySet<string | undefined> = new Set([
@@ -23,7 +26,7 @@ export class RefusalWatch {
     this.#nowMs = nowMs;
   }
 
-  /** Takes each status of the connection. Returns true for the first refusal since it worked. */
+  /** Call this with each status event. Returns true for the first rejection after a connect. */
   note({ type, error }: { readonly type: string; readonly error?: Error }): boolean {
     if (type === "reconnect") this.#refused = undefined;
     if (type !== "error" || !REFUSALS.has(error?.name)) return false;

@@ -17,7 +17,7 @@ function token(text: string): string {
   return text;
 }
 
-/** A task's id may end with its space. */
+/** A task's id may end with `@` and its tenant. */
 const isTaskPart = (text: string): boolean => isId(text) && isToken(nameIn(text));
 
 function taskPart(text: string): string {

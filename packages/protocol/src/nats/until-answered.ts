@@ -1,20 +1,21 @@
 /**
- * Repeats a request until a coordinator answers it. Everything that needs the leader asks in this
- * way: requests of clients, reads, changes of members, and whatever workers send.
+ * Retries a request until a coordinator answers it. Everything that needs the leader uses this
+ * loop: requests of clients, reads, changes of members, and whatever workers send. Its rules:
  *
- * - A1: First, the coordinator that `whom` returns is asked. If it names another one as the leader,
- *   that one is asked at once. In all other cases, `whom` chooses again after a pause.
- * - A2: A pause takes a fifth of the time spent so far, but at least 50 ms and at most a second. So
- *   little time is lost after a short election, and a long failure causes little load. The jitter
- *   keeps workers from all asking at once when a cluster comes back.
+ * - A1: The first try goes to the coordinator that `whom` returns. If that coordinator names
+ *   another as the leader, the leader is asked at once. Otherwise `whom` chooses again after a
+ *   backoff.
+ * - A2: A backoff takes a fifth of the time spent so far, but at least 50 ms and at most a second.
+ *   So little time is lost after a short election, and a long failure causes little load. The
+ *   jitter keeps workers from all asking at once when a cluster comes back.
  * - A3: A request without an answer may have taken effect. It is repeated unchanged, with the same
  *   ids, so that it acts only once. If no answer comes in time, the error says that the outcome is
  *   unknown.
- * - A4: An answer is final, and so is every error that `ask` throws. Whatever may still succeed is
- *   `again`.
- * - A5: To ask again is one thing, and to stop listening another. With `silence`, a try stays open
- *   when the next one begins, and the first answer to any of them counts. Otherwise a slow
- *   coordinator would never be heard, and would get the same work again and again.
+ * - A4: An answer is final, and so is every error that `ask` throws. For a transient failure, `ask`
+ *   must return `again`.
+ * - A5: With `silence`, an earlier try stays open when the next one begins, and the first answer to
+ *   any try counts. Otherwise the answers of a slow coordinator would always come too late, and it
+ *   would get the same work again and again.
  */
 import { TriadError } from "../errors.ts";
 
@@ -28,7 +29,7 @@ export interface Timer {
   schedule(delayMs: number, run: () => void): () => void;
 }
 
-/** What came of asking once. */
+/** The result of one try. */
 export type Attempt<T> =
   | { readonly kind: "answer"; readonly value: T }
   /** `leader`: who leads, as far as the asked coordinator knows. `mayHaveActed`: see A3. */
@@ -40,15 +41,17 @@ export interface RepeatedRequest<T> {
   readonly whom?: (pauses: number) => string | Promise<string>;
   readonly ask: (coordinator: string, leftMs: number) => Promise<Attempt<T>>;
   /**
-   * A5. Calls `over` when the try has been silent for too long, with the new leader if one is
-   * known. The returned function cancels that.
+   * Keeps slow tries open (A5). This function must call `over` when a try has had no answer for too
+   * long, with the new leader if one is known. It returns a function that cancels the timer.
    */
   readonly silence?: (coordinator: string, over: (leader?: string) => void) => () => void;
-  /** For all tries together. Without it, they go on. A function is asked again after each try. */
+  /**
+   * The timeout for all tries together. Default: none. A function is called again after each try.
+   */
   readonly withinMs?: number | (() => number);
   /** The error when the time is over. By default TRIAD_NO_LEADER, or TRIAD_UNKNOWN_OUTCOME (A3). */
   readonly late?: () => TriadError;
-  /** Ends the tries, at the latest after a pause. Its reason is thrown. */
+  /** Stops the retries, at the latest after a backoff. The signal's reason is thrown. */
   readonly signal?: { throwIfAborted(): void };
 }
 
@@ -88,7 +91,7 @@ const AGAIN = { kind: "again" } as const;
 
 type Reply<T> = Extract<Attempt<T>, { kind: "answer" }>;
 
-/** A5 */
+/** The tries that are still waiting for an answer. The first answer to any of them counts (A5). */
 class OpenTries<T> {
   /** The first answer or error of any try, once there is one. */
   first: Promise<Reply<T>> | undefined;

@@ -1,7 +1,8 @@
 /**
  * The graph that an experiment declares instead of a team's own weights. Its edges may also be
- * directed or signed, to show cases that the theory does not cover. Apply calls this, so it uses
- * only + − × ÷ and comparisons.
+ * directed or signed, to show cases that the theory does not cover. The code runs when a log entry
+ * is applied, so it uses only + − × ÷ and comparisons, which give the same result on every
+ * coordinator.
  */
 import type { NegotiationExperiment } from "../team/triple.ts";
 

@@ -1,6 +1,7 @@
 /**
- * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average.
- * ‖E‖ ≤ 1, up to float32 rounding.
+ * Computes the evidence E of an agent, which is an input of the negotiation (negotiation.ts). E is
+ * a moving average of the embeddings of what the agent's steps have produced. ‖E‖ ≤ 1, up to
+ * float32 rounding.
  */
 
 import { CONTEXT_DIM } from "../team/triple.ts";
@@ -17,8 +18,8 @@ export const EVIDENCE_SHARE = 0.25;
 const EVIDENCE_LENGTH_MAX = 2048;
 
 /**
- * Embeds what a step settled: the text of its facts if it set any, else its output. The order of
- * the facts does not matter.
+ * Embeds what a step has produced: the text of its facts if it set any, and otherwise its output.
+ * The order of the facts does not matter.
  */
 export function evidenceOf(output: string, facts: FactsDelta): Float32Array {
   let text = "";

@@ -1,6 +1,8 @@
 /**
- * What the negotiation makes of a list of steps. Nothing of it is stored: whoever reads a context
- * or an agreement replays the steps here. docs/internals/theory.md has the definition.
+ * Computes the context vectors C of a conversation's agents from the conversation's steps. In this
+ * *negotiation*, each step moves its agent's vector towards the vectors of the other agents and
+ * towards the agent's own evidence. Nothing is stored: code that needs a context or the agreement
+ * replays the steps here. docs/internals/theory.md has the definition.
  */
 
 import type { TranscriptEvent } from "../conversation/transcript.ts";
@@ -32,8 +34,8 @@ export class NegotiatingTeam {
   }
 
   /**
-   * The agent gets a step. If another agent had the step before, it takes its rounds. A newcomer
-   * starts with zeros.
+   * Call this when the agent gets a step. If another agent had the previous step, this agent's
+   * context moves by the usual rounds of the iteration. A new member starts with zeros.
    */
   receive(agent: string, terms: NegotiationTerms): void {
     const last = this.members.at(-1);
@@ -43,8 +45,8 @@ export class NegotiatingTeam {
   }
 
   /**
-   * A whole step: the agent receives it, adds what it settled to its evidence, and takes its
-   * rounds. The very first agent starts at its evidence.
+   * A whole step: the agent receives the step, adds what it has produced to its evidence, and moves
+   * its context. The context of the very first agent starts at its evidence.
    */
   step(agent: string, output: string, facts: FactsDelta, terms: NegotiationTerms): Move {
     this.receive(agent, terms);

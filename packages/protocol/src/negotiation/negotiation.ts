@@ -1,11 +1,12 @@
 /**
- * One move of the negotiation: a member takes R rounds of the consensus iteration, while the others
- * stand still. It never changes its input.
+ * One move of the negotiation, by which the context vectors C of a team's agents approach each
+ * other. One member takes R rounds of the consensus iteration (transition-step.ts), while the
+ * others stand still. The input is never changed. docs/internals/theory.md defines the symbols.
  *
- * N1: At α ≤ 1 / (2 L̄) a round is a convex average of contexts and evidence, so ‖C‖ ≤ 1 is
- * preserved. A result that exceeds CONTEXT_NORM_SQUARE_MAX or is not finite is refused, because a
- * cosine would hide the divergence.
- * N2: The order of members does not matter, except for the rounding of sums.
+ * - N1: At α ≤ 1 / (2 L̄) a round is a convex average of contexts and evidence, so ‖C‖ ≤ 1 is
+ *   preserved. A result that exceeds CONTEXT_NORM_SQUARE_MAX or is not finite is rejected, because
+ *   a cosine would hide the divergence.
+ * - N2: The order of members does not matter, except for the rounding of sums.
  */
 import type { NegotiationTerms } from "../team/triple.ts";
 import { newVector } from "./new-vector.ts";
@@ -28,7 +29,7 @@ export interface TeamMember {
 }
 
 export interface Move {
-  /** The team after the move. Unchanged if it was refused. */
+  /** The team after the move. Unchanged if it was rejected. */
   readonly members: readonly TeamMember[];
   readonly rejected: null | "nonFinite" | "normTooLarge";
   /**

@@ -1,6 +1,7 @@
 /**
- * Makes vectors. Allocating one takes longer than all arithmetic on it, so those of about one step
- * share a buffer. More would keep each other in memory.
+ * Allocates vectors cheaply. An allocation takes longer than all arithmetic on a vector, so the
+ * vectors of about one step share a buffer. With a larger buffer, one live vector would keep many
+ * unused ones in memory.
  */
 const VECTORS_A_BUFFER = 4;
 

@@ -1,6 +1,7 @@
 /**
- * Computes ‖F(y) − F(x)‖² / ‖y − x‖² for a move. It never exceeds L², so a value above L̄² shows
- * that the bound was wrong.
+ * Computes ‖F(y) − F(x)‖² / ‖y − x‖² for a move of the negotiation from x to y, where F is the
+ * field of transition-step.ts. The value never exceeds L², the square of F's Lipschitz constant. So
+ * a value above L̄² shows that the assumed bound L̄ was wrong.
  */
 import type { TeamWeights } from "./team-weights.ts";
 

@@ -1,6 +1,7 @@
 /**
  * The weights with which members of a negotiating team listen to each other, and the resulting
- * Lipschitz bound. Apply calls this, so it uses only + − × ÷ and comparisons.
+ * Lipschitz bound. The code runs when a log entry is applied, so it uses only + − × ÷ and
+ * comparisons, which give the same result on every coordinator.
  *
  * Invariants: weights are symmetric, ≥ 0 and zero on the diagonal, and no member's weights add up
  * to more than 1. Therefore L̄ ≤ 2λ + β for every team, and a step size within this bound fits

@@ -1,9 +1,12 @@
 /**
- * The paper's state transition for a team: the field F, and the step C ← C − α F(C) for the members
- * that move.
- *   F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i) It
- *   uses only + − × ÷, in a fixed order and in double precision, so every process computes the
- *   same.
+ * The state transition of the negotiation (docs/internals/theory.md): the field F, and the step C ←
+ * C − α F(C) for the members that move. C_i is member i's context vector, E_i its evidence, w_ij
+ * the weight that it gives to member j, and d_i the sum of those weights.
+ *
+ * F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i)
+ *
+ * The code uses only + − × ÷, in a fixed order and in double precision, so that every process
+ * computes the same result.
  */
 import type { TeamWeights } from "./team-weights.ts";
 

@@ -1,4 +1,7 @@
-/** The timer that makes a thread forget its users' texts and names (expiring-map.ts). */
+/**
+ * The timer that regularly clears users' texts and names from a thread's caches. expiring-map.ts
+ * explains why.
+ */
 import { clearFormCache } from "../wire/canonical.ts";
 import { clearDecoder } from "../wire/codec.ts";
 import { CACHE_SWEEP_MS, sweepCaches } from "./expiring-map.ts";

@@ -65,7 +65,7 @@ export class ExpiringMap<V> {
   }
 }
 
-/** Lets CACHE_SWEEP_MS pass for all caches of this thread. */
+/** Call this every CACHE_SWEEP_MS. It drops the unused entries of all caches of this thread. */
 export function sweepCaches(): void {
   sweeps++;
   for (const clear of clearers) clear();
@@ -76,7 +76,9 @@ export function sweepCaches(): void {
   }
 }
 
-/** For a cache of a module that is so cheap to fill that each sweep may empty it. */
+/**
+ * Registers a function that empties a module's cache at each sweep. Use it if refills are cheap.
+ */
 export function onCacheSweep(clear: () => void): void {
   clearers.push(clear);
 }

@@ -1,6 +1,6 @@
 /**
  * Removes duplicate keys from a JSON log line. The logger writes its fixed fields (`worker`,
- * `task`, …), then those of the message, without comparing them. Some log stores refuse a line with
+ * `task`, …), then those of the message, without comparing them. Some log stores reject a line with
  * a key that occurs twice.
  */
 

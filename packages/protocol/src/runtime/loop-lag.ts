@@ -1,10 +1,12 @@
 /**
  * Measures how late a thread's event loop runs, with one timer. It does not use the histogram of
- * perf_hooks: resetting that forgets the last tick, and with it a block that is just ending.
+ * perf_hooks, because resetting that histogram forgets the last tick, and so misses a block of the
+ * loop that is just ending.
  *
- * Every tick wakes the process, so an idle loop gets few. A block could hide between two of these.
- * So all the time in which the loop worked since the last tick counts as one block. The lag is then
- * never lower than with the short period, and at most the difference of the periods higher.
+ * Every tick wakes the process, so an idle loop is sampled less often. A block could hide between
+ * two such ticks. Therefore all the time in which the loop was active since the last tick counts as
+ * one block. The measured lag is then never lower than with the short period, and is higher by at
+ * most the difference between the two periods.
  */
 import { RecentPeak } from "./recent-peak.ts";
 

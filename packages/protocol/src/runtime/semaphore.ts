@@ -17,7 +17,7 @@ export class Semaphore {
     if (this.queue.length === 0 && this.fits(weight)) this.used += weight;
     else {
       await new Promise<void>((begin) => this.queue.push({ weight, begin }));
-      // It stays in the queue until here, so that nothing overtakes it.
+      // This work stays in the queue until here, so that no later work overtakes it.
       this.queue.shift();
       this.used += weight;
       this.wakeNext();

@@ -1,10 +1,12 @@
+/** Handles the signals that stop a process, and defines how long a worker may take to stop. */
+
 /** Within this time, a second SIGTERM is the same request to stop. */
 const ECHO_MS = 1_000;
 
 /**
- * Wraps a handler of signals, so that one request to stop counts once. systemd sends SIGTERM to
- * every process of a unit, and a launcher passes it on to the process that it started. So that
- * process hears it twice, and would take the second one for "at once". Ctrl-C counts each time.
+ * Wraps a signal handler, so that one request to stop counts once. systemd sends SIGTERM to every
+ * process of a unit, and a launcher also forwards it to its child. So the child gets the signal
+ * twice, and would treat the second one as a request to stop at once. Ctrl-C counts each time.
  */
 export function withoutEchoes(
   handle: (signal: string) => void,
@@ -55,7 +57,7 @@ export const DRAIN_MS = 10_000;
 /** After the drain, a team's `onClose` gets this time. */
 export const CLOSE_MS = 5_000;
 /**
- * Ends a worker's drain now. Unlike a second SIGTERM, it lets the worker tell the cluster what it
- * has cut.
+ * Ends a worker's drain now. Unlike a second SIGTERM, this signal lets the worker tell the cluster
+ * which steps it has aborted.
  */
 export const CUT_SIGNAL = "SIGUSR2";

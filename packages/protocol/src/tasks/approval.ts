@@ -16,18 +16,20 @@ function onlyField(answer: unknown, name: string): unknown {
   return isOnly ? (answer as Readonly<Record<string, unknown>>)[name] : undefined;
 }
 
-/** Undefined for any other answer. */
+/** Returns the arguments of an answer `{ arguments }`, or undefined for any other answer. */
 export function changedArguments(answer: unknown): Json | undefined {
   return onlyField(answer, "arguments") as Json | undefined;
 }
 
-/** Undefined for any other answer, also for a plain "no". */
+/**
+ * Returns the reason of an answer `{ no: reason }`. Undefined for all others, even a plain "no".
+ */
 export function refusalReason(answer: unknown): string | undefined {
   const reason = onlyField(answer, "no");
   return typeof reason === "string" ? reason : undefined;
 }
 
-/** Any answer of a person, for people. */
+/** Formats any answer of a person for display. */
 export function answerWords(answer: Json): string {
   const reason = refusalReason(answer);
   return reason === undefined ? textOf(answer) : `no: ${reason}`;

@@ -1,11 +1,15 @@
-/** What a step records so that it survives an edit of its code. */
+/**
+ * What a step records so that its replay can cope with an edit of its code: the random values that
+ * the code has drawn, and the details of a *stop*. A step stops and asks an operator when its code
+ * no longer fits its recorded calls.
+ */
 import { z } from "zod";
 import * as limits from "../limits.ts";
 import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 import { seqSchema } from "./result-order.ts";
 import { taskErrorSchema } from "./task.ts";
 
-/** With one call. Further ones go with the next call. */
+/** The most runs that are recorded with one call. Further runs are recorded with the next call. */
 export const DRAW_RUNS_MAX = 256;
 
 const drawRun = z.object({ path: text(64), from: whole, count: whole, after: seqSchema });
@@ -21,7 +25,7 @@ export const stopSchema = z.object({
   call: optional(
     z.object({ name: text(limits.NAME_LENGTH_MAX), arguments: text(limits.INPUT_SHOWN_BYTES_MAX) }),
   ),
-  /** The fields of a typed input that the new schema would change, as JSON. From level 9 on. */
+  /** The fields of a typed input that the new schema would change, as JSON. */
   input: optional(
     z.object({
       recorded: text(limits.INPUT_SHOWN_BYTES_MAX),

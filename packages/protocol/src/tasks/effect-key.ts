@@ -1,3 +1,4 @@
+/** Encodes the position of a call, from which its idempotency key is computed. */
 import { encodeCanonical } from "../wire/canonical.ts";
 
 interface EffectPlace {
@@ -7,8 +8,8 @@ interface EffectPlace {
 }
 
 /**
- * The bytes whose SHA-256 is a call's idempotency key. Services keep these keys, so this never
- * changes.
+ * Returns the bytes whose SHA-256 is a call's idempotency key. Outside services store these keys,
+ * so the encoding must never change.
  */
 export function encodeEffectKey(
   { task, step, member }: EffectPlace,

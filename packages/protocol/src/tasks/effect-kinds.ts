@@ -1,7 +1,8 @@
 /**
- * The kinds of effects, each declared once. The rules, the views, the traces, the page, the
- * terminal and the worker look here for what differs between them. A record stores its kind. Only
- * `kindOf` guesses it, for the records of earlier releases.
+ * Declares each kind of effect once, such as a model call, a tool call, a question or a sleep. The
+ * coordinator, the traces, the dashboard, the CLI and the worker look up here how the kinds differ:
+ * who ends an effect, and how it is shown. A record stores its kind. Records of earlier releases
+ * don't, so `kindOf` derives the kind from their name.
  */
 import type { EffectView } from "../api/api-types.ts";
 import { decodeModelCall } from "../compat/recorded-call.ts";
@@ -21,10 +22,10 @@ export const EFFECT_KINDS = [
     "sleep",
     "agent",
   ] as const),
-  // A message to an agent elsewhere, the wait for its task, the list of an MCP server's tools, and
-  // a value that the step itself made.
+  // A message to a remote agent, the wait for that agent's task, the list of an MCP server's tools,
+  // and a value that the step itself has made.
   ...(["message", "poll", "listing", "note"] as const),
-  // The call of a tool that a chat page runs, and what `turn.show` has sent to it.
+  // The call of a tool that runs in the browser, and what `turn.show` has sent to the browser.
   ...(["browser", "data"] as const),
 ] as const;
 export type KindName = (typeof EFFECT_KINDS)[number];
@@ -41,25 +42,25 @@ export interface KnownEffect {
 
 export interface EffectKind {
   readonly fits: (effect: KnownEffect) => boolean;
-  /** Who ends it. The step's worker is needed only for what it ends itself. */
+  /** Who ends the effect. The step needs its worker only for effects that the worker ends. */
   readonly endedBy: "worker" | "person" | "time" | "task";
   /**
-   * `deed`: it may change something outside. `model`: it has a model's cost, and is called again if
-   * its result ended the attempt. `note`: it calls nothing.
+   * `deed`: the effect may change something outside. `model`: it has a model's cost, and is called
+   * again if its result ended the attempt. `note`: it calls nothing.
    */
   readonly work?: "deed" | "model" | "note";
-  /** Triad makes this deed for itself. Nobody counts it among the calls of an agent. */
+  /** Triad makes this call for its own purposes, so it is not counted among an agent's calls. */
   readonly isOwn?: true;
   /** OpenTelemetry's name for it, if it has one. */
   readonly operation?: "chat" | "embeddings" | "execute_tool";
-  /** What the page calls its input and its result. */
+  /** The dashboard's labels for the effect's input and result. */
   readonly labels: {
     readonly input: string;
     readonly output: string;
     readonly ended: "answered" | "returned";
   };
   readonly title: (effect: EffectView) => string;
-  /** Its input and its result for people. Default: as they are. */
+  /** Format the input and the result for people. By default, they are shown as they are. */
   readonly input?: (input: string) => string;
   readonly output?: (output: Json) => string;
 }
@@ -69,7 +70,7 @@ export const TOOL_PREFIX = "tool:";
 const RESULT = { input: "Input", output: "Result", ended: "returned" } as const;
 const ANSWER = { input: "Question", output: "Answer", ended: "answered" } as const;
 
-/** A call that the agent's own code makes. */
+/** A kind as the table below declares it. `fits` is added in `KINDS`. */
 type Declared = Omit<EffectKind, "fits">;
 
 const ACTION: Declared = {
@@ -174,8 +175,8 @@ const KINDS = Object.fromEntries(
 export const OWN_CALL: EffectKind = KINDS.effect;
 
 /**
- * A wait for a signal is stored as a sleep that a signal can end. Like any sleep it asks nobody,
- * and released programs and workers meet no kind that they don't know.
+ * A wait for a signal is stored as a sleep that a signal can end. Like any sleep, it asks nobody.
+ * This way, programs and workers of earlier releases meet no kind that they don't know.
  */
 const WAIT_FOR_SIGNAL: EffectKind = {
   fits: isSignalWait,
@@ -219,8 +220,8 @@ export const writeApprovalQuestion = (tool: string, input: string): string =>
   `May the tool "${tool}" be called with ${input}?`;
 
 /**
- * The call that these words of Triad ask about. An agent elsewhere may have asked them. Its
- * arguments may be cut off.
+ * Parses the tool call out of a question that `writeApprovalQuestion` has written, possibly for a
+ * remote agent. The arguments may be cut off.
  */
 export function approvalIn(
   question: string,
@@ -229,7 +230,7 @@ export function approvalIn(
   return name === undefined ? undefined : { name, arguments: rest.replace(/\?$/, "") };
 }
 
-/** What an effect is, also while a person is asked whether it has happened. */
+/** Returns an effect's own kind, even while a person is asked whether the effect has happened. */
 export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
   if (kind !== undefined) return kind;
   if (call !== undefined) return "agent";
@@ -242,22 +243,22 @@ export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
   );
 }
 
-/** How it is treated now: a call is a question while a person is asked about it. */
+/** Returns how an effect is treated now. A call counts as a question while a person is asked. */
 export function effectKind(effect: KnownEffect): EffectKind {
   if (isSignalWait(effect)) return WAIT_FOR_SIGNAL;
   const kind = KINDS[kindOf(effect)];
   return kind.endedBy === "worker" && typeof effect.question === "string" ? KINDS.question : kind;
 }
 
-/** Whether an agent's code or its model has made this call of a tool or a service. */
+/** Whether this is a call of a tool or a service that an agent's code or its model has made. */
 export function isAgentsDeed(effect: KnownEffect): boolean {
   const { work, isOwn } = KINDS[kindOf(effect)];
   return work === "deed" && isOwn !== true;
 }
 
 /**
- * The call that an approval is for. Undefined for any other effect, and for an approval that an
- * agent elsewhere asks for.
+ * The call that an approval is for. Undefined for any other effect, and for an approval that a
+ * remote agent asks for.
  */
 export function approvedCall(
   effect: KnownEffect & {
@@ -323,8 +324,8 @@ function promptOf(input: string): string {
 }
 
 /**
- * The field of a tool's result that holds the question with which it has stopped. The call goes on
- * in a later effect.
+ * If a tool stops to ask a question, its result has the question in this field. The tool's call
+ * continues in a later effect.
  */
 export const ASKED = "triad:asked";
 
@@ -332,5 +333,5 @@ export const ASKED = "triad:asked";
 export const hasOnlyAsked = (value: string): boolean =>
   value.startsWith(`{"${ASKED}":`) || value.startsWith(`devalue [{"${ASKED}":`);
 
-/** The note by which a hand-written step lets pages see its subagents. */
+/** The note with which a hand-written step lets the chat UI see its subagents. */
 export const SHOW_CALLS_NOTE = "turn.showCalls";

@@ -1,4 +1,9 @@
-/** Effects: what steps do outside themselves. Their recorded outcomes, and what may answer them. */
+/**
+ * The schemas of recorded effects. An effect is something that a step does outside itself, such as
+ * calling a tool or a model, or asking a person. Its outcome is recorded, so that a replay of the
+ * step gets the same result without repeating the call. This file defines those outcomes, the
+ * records that a replay gets, and the answers that a person can give.
+ */
 import { z } from "zod";
 import { answerFiles } from "../commands/files.ts";
 import * as limits from "../limits.ts";
@@ -36,8 +41,8 @@ export const approvesSchema = z.object({
 export const equalitySchema = z.object({
   digest: text(64),
   /**
-   * `sameKey`: the call gets the key of an equal one that has failed (key-rule.ts). `once`:
-   * the same, and it is not made if an equal one is done or under way.
+   * `sameKey`: the call gets the idempotency key of an equal call that has failed (key-rule.ts).
+   * `once`: the same, and the call is not made if an equal call is done or still running.
    */
   rule: optional(z.enum(["sameKey", "once"])),
   /** Later approvals of its tool show the call. */
@@ -49,7 +54,7 @@ export const editSchema = z.object({
   /** As in `equalitySchema`: of the model's arguments, and of the person's. */
   proposedDigest: text(64),
   digest: text(64),
-  /** The person's, as JSON text, unless that is too long. */
+  /** The person's arguments as JSON text, unless that text is too long. */
   arguments: optional(text(limits.ARGUMENTS_LENGTH_MAX)),
 });
 
@@ -77,7 +82,7 @@ export type OnDoubt = Shape<typeof onDoubtSchema>;
 export const modelOutputSchema = z.object({
   /** In the format of an outcome's value. */
   text: inline,
-  /** The stored result differs from the live one, so the output can't be made again. */
+  /** The stored result differs from the live one, so this output can't be recomputed from it. */
   needsLiveValue: optional(z.literal(true)),
 });
 /** What a tool's `toModelOutput` has returned. */
@@ -88,20 +93,21 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
     kind: z.literal("returned"),
     /**
      * JSON text. Values that JSON can't represent are written by devalue, after the prefix
-     * `devalue `. Empty for undefined. That of a called agent has its facts.
+     * `devalue `. Empty for undefined. The value of a subagent's call includes the subagent's
+     * facts.
      */
     value: text(2 * limits.FACTS_BYTES_MAX),
     /** Set if the full value is stored in chunks. `value` is then its beginning. */
     body: optional(bodyRefSchema),
     /** The facts that a tool has changed. */
     facts: optional(factsDeltaSchema),
-    /** Those facts as JSON. `facts` then has only their names. */
+    /** Set if `facts` is too large: the facts as JSON. `facts` then has only their names. */
     factsBody: optional(storedBodySchema),
     /** `body` has a signal's data, and `value` its other fields. */
     isSignal: optional(z.literal(true)),
     /**
-     * Those of them that another call had changed meanwhile. Absent if the changes are to be merged,
-     * as before `defaults: "0.8"`.
+     * The names of those `facts` that another call had changed in the meantime. Absent if the
+     * changes are to be merged, as before `defaults: "0.8"`.
      */
     overwritten: optional(frozen(z.array(z.string()))),
     /** The files that the call has made for the answer. They count if its step commits them. */
@@ -142,7 +148,10 @@ const found = {
   /** Whether it is a model call, a tool call, a question and so on. Older records lack it. */
   kind: optional(effectKindSchema),
   inputDigest: text(64),
-  /** The digest of the input without times, UUIDs and random numbers. See EffectIntended. */
+  /**
+   * The digest of the input without times, UUIDs and random numbers. See `EffectIntended` in
+   * commands/effect-commands.ts.
+   */
   like: optional(text(64)),
   /** The attempt that called it. */
   attempt: whole,
@@ -153,19 +162,22 @@ const found = {
   draws: optional(drawsSchema),
   /** See EffectIntended. */
   parent: optional(place),
-  /** The call changes nothing outside. From feature level 9, like `isUndo`. */
+  /** The call changes nothing outside. Records before feature level 9 lack this and `isUndo`. */
   readOnly: optional(z.literal(true)),
   /** An undo has made this call, and not the step's code. */
   isUndo: optional(z.literal(true)),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
-  /** One of its tries may have happened, and has no result. */
+  /** One of the call's tries has an unknown outcome: it may have happened, and has no result. */
   doubt: optional(z.literal(true)),
   /** See EffectDone. */
   isWatchDoubt: optional(z.literal(true)),
-  /** So many tries in place have failed, and the call has not ended. */
+  /** How many tries of the call have failed within the step, while the call has not ended yet. */
   failedTries: optional(whole),
-  /** It pauses until this time. Its outcome is that of its last try, which the code has not got. */
+  /**
+   * The call's backoff ends at this time. The recorded outcome is that of the last try, and the
+   * step's code has not got it.
+   */
   retryAt: optional(whole),
   /** See EffectDone. */
   isSpent: optional(z.literal(true)),
@@ -204,7 +216,7 @@ export interface JournalEntry extends Shape<typeof journalEntrySchema> {}
 
 export const openEffectSchema = z.object({
   ...found,
-  /** Others are at it: a person, a timer or a called task. The step only has to wait. */
+  /** A person, a timer or a subagent will end the effect. The step only has to wait. */
   isOpen: optional(z.boolean()),
   /** The end of an open sleep. */
   until: optional(whole),
@@ -219,9 +231,9 @@ export const answerRulesSchema = z.object({
   schema: optional(text(limits.ANSWER_SCHEMA_BYTES_MAX)),
   /** The conversation's next message is the answer. */
   inChat: optional(z.literal(true)),
-  /** Only a message of the task's own user is. */
+  /** With `inChat`: only a message of the task's own user counts as the answer. */
   onlyUser: optional(z.literal(true)),
-  /** Nobody else may answer. */
+  /** Only the task's user (`user`), or only an operator or reviewer (`staff`), may answer. */
   answeredBy: optional(z.enum(["user", "staff"])),
   /** A user can't change the arguments in `tool`. */
   onlyStaffEdits: optional(z.literal(true)),
@@ -256,12 +268,12 @@ export const verdictSchema = z.discriminatedUnion("kind", [
   /** It must be called again. */
   z.object({ kind: z.literal("repeat") }),
   /**
-   * No result will come. The leader sets this if nobody has answered in time. With `hasFailed`, from
-   * feature level 9, a person says that the call has failed, and the step gets its error.
+   * No result will come. The leader sets this if nobody has answered in time. With `hasFailed`, a
+   * person says that the call has failed, and the step gets the call's error.
    */
   z.object({ kind: z.literal("late"), hasFailed: optional(z.literal(true)) }),
 ]);
-/** A person's answer about an effect in doubt. */
+/** A person's answer to a question, or decision about an effect whose outcome is unknown. */
 export type EffectVerdict = Shape<typeof verdictSchema>;
 
 export const FAILED_VERDICT: EffectVerdict = { kind: "late", hasFailed: true };
@@ -279,6 +291,9 @@ export const chatAnswer = z.object({
 /** The question, and the answer as JSON text. */
 export interface ChatAnswer extends Shape<typeof chatAnswer> {}
 
-/** Whether an effect's recorded `input` is all of it. A cut may leave three bytes unused. */
+/**
+ * Whether an effect's recorded `input` is complete. An input that was cut at the limit may be up to
+ * three bytes shorter, because no character is split.
+ */
 export const isWholeInput = (input: string): boolean =>
   utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");

@@ -20,11 +20,14 @@ export const ROUTE_REASONS = [
   "retry",
   "lost",
 ] as const;
-/** With those of teams that have `routing`. The list above is released, and so is its length. */
+/**
+ * All reasons, including those of teams that have `routing`. They are a separate list, because
+ * earlier releases export `ROUTE_REASONS`, whose length is part of its type.
+ */
 export const ALL_ROUTE_REASONS = [...ROUTE_REASONS, "deferred", "fallback"] as const;
 export type RouteReason = (typeof ALL_ROUTE_REASONS)[number];
 
-/** The released list, with its length. */
+/** The list that earlier releases export. Its length is part of its type, so it can't grow. */
 export const WHEN_BUSY = ["queue", "interrupt", "reject"] as const;
 /**
  * What to do with unfinished tasks of a conversation when a new one is submitted. `queue`: wait for
@@ -37,8 +40,8 @@ export type WhenBusy = (typeof ALL_WHEN_BUSY)[number];
 
 export const TRANSCRIPT_EVENT_TYPES = ["observed", "opened", "step", "ended"] as const;
 /**
- * All types, including `round` for a round of a model's tool loop. The list above is released, and
- * so is its length.
+ * All types, including `round` for a round of a model's tool loop. They are a separate list,
+ * because earlier releases export the list above, whose length is part of its type.
  */
 export const ALL_EVENT_TYPES = [...TRANSCRIPT_EVENT_TYPES, "round"] as const;
 export type TranscriptEventType = (typeof ALL_EVENT_TYPES)[number];

@@ -1,4 +1,7 @@
-/** What the `details` of an error say about who may try again, and whose fault it is. */
+/**
+ * Reads the flags in an error's `details` that say whether a retry is allowed, and whether the
+ * customer has caused the error.
+ */
 
 interface WithDetails {
   readonly details?: unknown;
@@ -9,8 +12,8 @@ export const forbidsRetry = (error: WithDetails): boolean =>
   Object(error.details).isNonRetryable === true;
 
 /**
- * A provider has refused a customer's own key, or the task's input does not fit. That says nothing
- * of the agent or its version.
+ * A provider has rejected a customer's own API key, or the task's input does not fit. Such an error
+ * says nothing about the quality of the agent or its version.
  */
 export const blamesCustomer = (error: WithDetails | null): boolean =>
   Object(error?.details).isCustomersFault === true;

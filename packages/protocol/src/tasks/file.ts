@@ -1,13 +1,13 @@
 /**
- * A file as tasks, tools and transcripts know it: a reference. Its bytes lie in the cluster's
- * store.
+ * Checks the references by which tasks, tools and transcripts name a file. The file's bytes are in
+ * the cluster's file store.
  */
 import type { FileView } from "../api/api-types.ts";
 import { nameIn } from "./ids.ts";
 
 const SHA_256 = /^[0-9a-f]{64}$/;
 
-/** A file's id is the SHA-256 of its bytes, in its space. */
+/** A file's id is the SHA-256 of its bytes, followed by its tenant if it has one. */
 export const isFileId = (id: string): boolean => SHA_256.test(nameIn(id));
 
 export function isFile(value: unknown): value is FileView {
@@ -41,5 +41,5 @@ export function fileNameOf(given: string): string {
   return name.slice(-NAME_LENGTH_MAX).toWellFormed() || "file";
 }
 
-/** Where a chat message names a file that was uploaded before. */
+/** The prefix of the URL with which a chat message names a file that was uploaded before. */
 export const FILE_URL_PREFIX = "triad-file:";

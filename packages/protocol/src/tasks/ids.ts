@@ -47,8 +47,8 @@ const ADDRESS = /^[A-Za-z0-9][A-Za-z0-9._:~+-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~-]*)
 
 /**
  * Valid as an id of a task or a conversation: printable, without separators of paths or subjects.
- * Clients may choose the ids of conversations. An id in a space ends with `@` and the name of the
- * space. The name before it may have `@` too: `ada@example.com@acme`.
+ * Clients may choose the ids of conversations. An id that belongs to a tenant (`space`) ends with
+ * `@` and the tenant's name. The name before that may have `@` too: `ada@example.com@acme`.
  */
 export function isId(text: string): boolean {
   const name = nameIn(text);
@@ -60,8 +60,8 @@ export function isSpace(text: string): boolean {
 }
 
 /**
- * The space in which something with this id is, or an empty text. The name of a space has no dot,
- * so `ada@example.com` is in none.
+ * Returns the tenant of an id, or an empty text. A tenant's name has no dot, so `ada@example.com`
+ * has no tenant.
  */
 export function spaceOf(id: string): string {
   if (!id.includes("@")) return "";
@@ -69,16 +69,13 @@ export function spaceOf(id: string): string {
   return isSpace(last) ? last : "";
 }
 
-/** The id without its space. */
+/** The id without its tenant. */
 export function nameIn(id: string): string {
   const { length } = spaceOf(id);
   return length === 0 ? id : id.slice(0, -length - 1);
 }
 
-/**
- * The id of something that has this name in the space. An empty text stands for what is in no
- * space.
- */
+/** Returns the id for a name within a tenant. An empty `space` means no tenant. */
 export function idIn(space: string, name: string): string {
   return space === "" ? name : `${name}@${space}`;
 }

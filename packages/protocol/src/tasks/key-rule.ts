@@ -1,19 +1,24 @@
 /**
- * Decides whether the repeat of a failed call keeps its idempotency key. With a new key, a payment
- * that went through would be made twice. With the old one, a provider replays its stored refusal,
+ * Decides whether the retry of a failed call keeps its idempotency key. With a new key, a payment
+ * that went through would be made twice. With the old key, a provider replays its stored rejection,
  * so a declined card could never be tried again.
  *
- * So the repeat gets a new key only if every try with the old one could not connect or was refused,
- * and the last one was refused.
+ * So the retry gets a new key only if every try with the old key could not connect or was rejected,
+ * and the last try was rejected.
  */
 import { z } from "zod";
 
-/** The successful requests of a failed call are kept, to warn whoever frees its key. */
+/**
+ * How many successful requests of a failed call are kept, to warn an operator who frees its key.
+ */
 export const WRITES_KEPT = 16;
 export const WRITE_LENGTH_MAX = 160;
 
 export const keyUseSchema = z.enum(["unsent", "refused", "used"]);
-/** What tries have done with a key. `used`: something may have happened under it. */
+/**
+ * What the tries have done with a key. `unsent`: no request was sent. `refused`: the service has
+ * rejected the requests. `used`: something may have happened under the key.
+ */
 export type KeyUse = z.infer<typeof keyUseSchema>;
 
 export const keyNotesSchema = z
@@ -44,7 +49,10 @@ export interface FailedTry {
   readonly certain: boolean | undefined;
 }
 
-/** 408 is a time-out, and 409 may mean that an earlier request with this key still runs. */
+/**
+ * Whether the service has rejected a request. Two 4xx statuses don't prove that: 408 is a timeout,
+ * and 409 may mean that an earlier request with this key is still running.
+ */
 export const isRefusal = ({ answer }: WritingRequest): boolean =>
   typeof answer === "number" && answer >= 400 && answer < 500 && answer !== 408 && answer !== 409;
 
@@ -54,8 +62,8 @@ export const isUnclear = ({ answer }: WritingRequest): boolean =>
 const wasSent = ({ answer }: WritingRequest): boolean => answer !== "unsent";
 
 /**
- * Whether the requests leave the outcome unknown. An error is about the last request, and so is
- * `certain`. The client may have retried by itself before that one.
+ * Whether the requests leave the outcome unknown. The error and `certain` describe only the last
+ * request. The HTTP client may have made earlier ones, by its own retries.
  */
 export function hasUnclearRequest({ requests, certain }: FailedTry): boolean {
   return (certain === true ? requests.slice(0, -1) : requests).some(isUnclear);
@@ -79,7 +87,7 @@ export function judgeTry(failed: FailedTry): KeyUse {
   return !lacksAnswer && earlierWithKey.every(isRefusal) ? "refused" : "used";
 }
 
-/** What all tries have done with a key. The repeat gets a new one only after `refused`. */
+/** What all tries together have done with a key. A retry gets a new key only after `refused`. */
 export function addTry(earlier: KeyUse | undefined, latest: KeyUse): KeyUse {
   return earlier === "used" ? "used" : latest;
 }

@@ -11,14 +11,14 @@ export const LABELS = {
 type Label = keyof typeof LABELS;
 export type Labels = { readonly [Name in Label]?: string };
 
-/** The same for each label, such as a field of a schema. */
+/** Builds an object with one value for each label, such as the fields of a schema. */
 export function eachLabel<T>(make: (description: string) => T): { readonly [Name in Label]: T } {
   return Object.fromEntries(
     Object.entries<string>(LABELS).map(([name, about]) => [name, make(about)]),
   ) as { readonly [Name in Label]: T };
 }
 
-/** Only the labels of a task, a request, a filter or the like. */
+/** Picks the labels out of a task, a request or a filter. */
 export function labelsOf(from: Labels): Labels {
   const given: Readonly<Record<string, string | undefined>> = from;
   return Object.fromEntries(

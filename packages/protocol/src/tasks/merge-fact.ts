@@ -1,13 +1,13 @@
 /**
- * Merges two changes of one fact that were made side by side (a three-way merge). It does so only
- * if one of them merely adds items or fields. A mix of two edits could be a value that nobody has
- * meant, such as the street of one address with the town of another.
+ * Merges two concurrent changes of one fact (a three-way merge). It does so only if one of the
+ * changes merely adds items or fields. A mix of two edits could be a value that nobody has meant,
+ * such as the street of one address with the town of another.
  */
 import type { Json } from "../text/json.ts";
 
 /** A fact or a field that does not exist is null. */
 export interface FactVersions {
-  /** What the later change has begun with. */
+  /** The value from which the later change has started. */
   readonly base: Json;
   readonly earlier: Json;
   readonly later: Json;
@@ -46,9 +46,9 @@ function onlyAdds(base: Json, changed: Json): boolean {
 }
 
 /**
- * Returns undefined if the changes can't be merged.
- * @param isRepeat the same call was made twice. Only then do equal additions both count: two other
- *   calls may just have stored the same list
+ * Returns the merged value, or undefined if the changes can't be merged.
+ * @param isRepeat the same call was made twice. Only then are two equal additions both kept,
+ * because two different calls may simply have stored the same list
  */
 export function mergeFact(versions: FactVersions, isRepeat = false): Json | undefined {
   const { base, earlier, later } = versions;

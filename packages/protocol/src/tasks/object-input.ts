@@ -22,7 +22,11 @@ export type WithObjectInput<Request, Kind extends "text" = TextOrObject> = Omit<
   "input"
 > & { readonly input: TaskInput<Kind> };
 
-/** Anything else stays as it is, for the check of the request. @throws TriadError TRIAD_BAD_REQUEST */
+/**
+ * Converts an object to JSON text. Any other value is returned as it is, so that the validation of
+ * the request can report it.
+ * @throws TriadError TRIAD_BAD_REQUEST
+ */
 export function toInputText(input: string | object): string {
   if (typeof input !== "object" || input === null) return input;
   try {
@@ -35,7 +39,7 @@ export function toInputText(input: string | object): string {
   }
 }
 
-/** JSON would turn these into `{}` or `null`. */
+/** Throws for the values that JSON would silently turn into `{}` or `null`. */
 function refuseLoss(name: string, value: unknown): unknown {
   const isEmptied = [Map, Set, Promise].some((kind) => value instanceof kind);
   const isNulled = typeof value === "number" && !Number.isFinite(value);

@@ -40,8 +40,9 @@ export function contextSecret(
 }
 
 /**
- * A secret may have one key in each line. The first encrypts, and all decrypt. Until 0.6.0, the
- * whole text was the key. So that still decrypts, and it stays the only key if a line is too short.
+ * Returns the keys in a secret. For rotation, a secret may have one key in each line: the first key
+ * encrypts, and all keys decrypt. Until 0.6.0, the whole text was the key. So the whole text still
+ * decrypts, and it is the only key if any line is too short.
  */
 export function splitContextKeys(secret: string): readonly string[] {
   const lines = secret

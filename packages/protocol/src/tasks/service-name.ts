@@ -1,3 +1,4 @@
+/** Builds the names under which the cluster tracks the outages of services, such as models. */
 import { SERVICE_LENGTH_MAX } from "../limits.ts";
 
 /** The name under which the cluster knows a service. */
@@ -7,7 +8,10 @@ export function nameService(label: string): string {
 
 const KEY_PREFIX = "key of ";
 
-/** One customer's key at a model. Only that customer waits for it, so no operator is told. */
+/**
+ * Names one customer's API key for a model as a service of its own. Only that customer waits if the
+ * key is unavailable, so no operator is alerted.
+ */
 export const nameKeyService = (owner: string, model: string): string =>
   `${KEY_PREFIX}${owner} for ${model.slice(-128).toWellFormed()}`;
 

@@ -1,4 +1,4 @@
-/** The statuses of a task. Apart from enums.ts, because a browser loads only these. */
+/** The statuses of a task. They are separate from enums.ts, because a browser loads only these. */
 
 export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as const;
 /** `completed`, `failed`, `cancelled`, or `expired` if the task's deadline has passed. */

@@ -1,4 +1,7 @@
-/** Tasks, steps and routing decisions, as commands and messages hold them. */
+/**
+ * The schemas of the values that commands and messages use to describe tasks, steps and routing
+ * decisions: required skills, ensembles, facts, assignments, errors and hand-offs.
+ */
 import { z } from "zod";
 import * as limits from "../limits.ts";
 import { aggregateNames } from "../team/aggregations.ts";
@@ -18,7 +21,7 @@ import {
 } from "../wire/schema-parts.ts";
 import { ALL_ROUTE_REASONS } from "./enums.ts";
 
-/** A skill's or agent's name as a key. Names that could pollute a prototype are refused. */
+/** A skill's or agent's name as a key. Names that could pollute a prototype are rejected. */
 export const nameKey = z
   .string()
   .refine((name) => isFactName(name, limits.NAME_LENGTH_MAX), "not a name");
@@ -106,19 +109,22 @@ const routing = z.object({
   jobCandidates: optional(list(candidate, 8)),
   reason: z.enum(ALL_ROUTE_REASONS),
   /**
-   * If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had
-   * learned.
+   * Set if the message's text has decided: how confident the router was (meaning/confidence.ts),
+   * and how many texts of routing feedback (`lessons`) the team had.
    */
   confidence: optional(finite),
   lessons: optional(whole),
   /** Set if the text says little (leader/router/short-messages.ts). */
   textKind: optional(z.enum(["greeting", "vague", "reply"])),
   /**
-   * Set if a rule of the team has decided: the agent or its skill is the entry, or it keeps the
-   * conversation.
+   * Set if a rule of the team has decided. `entry`: the agent or its skill is the team's entry.
+   * `keeps`: the agent answered last, and keeps the conversation.
    */
   rule: optional(z.enum(["entry", "keeps"])),
-  /** The agents that have failed for good before this one got the step. Apply decides it. */
+  /**
+   * The agents that have failed permanently before this agent got the step. The field is set when
+   * the command is applied.
+   */
   replaces: optional(list(token, 8)),
 });
 export interface RoutingDecision extends Shape<typeof routing> {}
@@ -133,14 +139,17 @@ export const pickSchema = z.object({
   workerToken: whole,
   requires: requirementsSchema,
   routing,
-  /** Clipped log-odds × 1024, because apply has no logarithm. Only for ensembles. */
+  /**
+   * Clipped log-odds × 1024, only for ensembles. The leader computes this, because the code that
+   * applies the log must not use a logarithm.
+   */
   voteWeight: optional(whole),
   /** Run the step on a thread of its own, because its last thread died with several steps. */
   alone: optional(z.boolean()),
 });
 /**
- * The leader's choice of agent and worker for a step. It is part of the log entry, so that apply
- * needs no load figures.
+ * The leader's choice of agent and worker for a step. The choice is part of the log entry, so that
+ * applying the entry needs no load figures.
  */
 export interface Assignment extends Shape<typeof pickSchema> {}
 /** @deprecated The first name of `Assignment`. It hides TypeScript's own `Pick`. */
@@ -176,7 +185,7 @@ export const nextSchema = z.discriminatedUnion("kind", [
     kind: z.literal("handoff"),
     to: optional(name),
     requires: optional(requirementsSchema),
-    /** The number of the step's note that has the next agent's input. From feature level 9. */
+    /** The number of the step's note that has the next agent's input. */
     inputEffect: optional(whole),
   }),
 ]);

@@ -1,4 +1,7 @@
-/** Puts together the result of a call whose parts are stored in bodies. */
+/**
+ * Reassembles the outcome of a call whose value or facts were too large for the log, and are stored
+ * separately as bodies (wire/body.ts).
+ */
 
 import type { StoredBody } from "../wire/body.ts";
 import type { EffectOutcome } from "./effects.ts";

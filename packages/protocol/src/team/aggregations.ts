@@ -1,8 +1,10 @@
 /**
- * The ways to make one answer from those of an ensemble. The schemas, the flags, the checks and the
- * manual follow this table. Besides a line here, a new way needs its rule: `pick` and `vote` in
- * coordinator/src/rules/aggregation, `join` in the worker, which tells the joining agent what to
- * do.
+ * The ways in which an ensemble makes one answer from the answers of its members. The schemas, the
+ * flags, the checks and the manual are derived from this table.
+ *
+ * A new way needs a line here, and its rule. The rules of the kinds `pick` and `vote` are in
+ * coordinator/src/rules/aggregation. Those of the kind `join` are in the worker, which tells the
+ * joining agent what to do.
  */
 interface Aggregation {
   /**

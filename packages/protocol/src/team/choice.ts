@@ -1,6 +1,6 @@
 /**
- * The answer of an ensemble's judge. The worker checks it so that an invalid one is asked for
- * again, and apply checks it once more.
+ * Parses the answer of an ensemble's judge. The worker checks the answer, so that it can ask again
+ * for an invalid one. The coordinators check it once more when they apply the command.
  */
 
 export interface Choice {

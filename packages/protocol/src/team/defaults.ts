@@ -1,6 +1,10 @@
 /**
- * What a team's `defaults` changes. Other code reads these settings by name, and never compares
- * versions. docs/reference/defaults.md is made from this table. A released value never changes.
+ * What each value of a team's `defaults` changes. A team opts into the newer behaviour of a release
+ * by setting, for example, `defaults: "1.0"`. Each row below is one setting, with its value and its
+ * description for each version.
+ *
+ * Other code reads these settings by name, and never compares versions. docs/reference/defaults.md
+ * is generated from this table. The settings of a released version never change.
  */
 
 /** The values that a team's `defaults` can have. Each includes the ones before it. */
@@ -18,7 +22,7 @@ export const NEWEST_DEFAULTS = "1.0" satisfies DefaultsVersion;
 
 type Cell<Value> = readonly [value: Value, description: string];
 
-/** A setting for a team without the line, and for each version that has changed it. */
+/** A setting's value for a team without `defaults`, and for each version that has changed it. */
 type Row<Value> = { readonly without: Cell<Value> } & {
   readonly [Version in DefaultsVersion]?: Cell<Value>;
 };

@@ -1,10 +1,11 @@
 /**
- * Intervals for mean scores and their differences. They hold however often somebody looks, because
- * each is a confidence sequence: a normal mixture (Robbins 1970) with an estimated variance.
- * Variants and versions are compared by them. Everything is a pure function of sums.
+ * Confidence intervals for mean scores and their differences, by which variants and versions are
+ * compared. The intervals stay valid however often somebody looks at them, because each is a
+ * confidence sequence: a normal mixture (Robbins 1970) with an estimated variance. Everything is a
+ * pure function of sums.
  */
 
-/** Of independent values, such as one for each conversation. */
+/** The sums of independent values, such as one score for each conversation. */
 export interface ScoreSums {
   readonly count: number;
   readonly sum: number;
@@ -46,7 +47,7 @@ export function sumsOf(values: readonly number[]): ScoreSums {
 const spreadOf = ({ count, sum, squares }: ScoreSums): number =>
   Math.max(0, squares - (sum * sum) / count) + SPREAD_AT_FIRST;
 
-/** This and the next function use only + − × ÷, so that apply may call them. */
+/** This and the next function use only + − × ÷, so they may run when a log entry is applied. */
 export function varianceOfMean(sums: ScoreSums): number {
   return spreadOf(sums) / sums.count / sums.count;
 }

@@ -1,4 +1,4 @@
-/** Names, limits and words of scores and variants. */
+/** The reserved names and the limits of scores and variants, and how a score is displayed. */
 import type { ScoreView } from "../api/api-types.ts";
 
 /**
@@ -12,7 +12,7 @@ export const RATING_SCORE = "quality";
 export const AS_WRITTEN = "as-written";
 
 export const SCORES_MAX = 16;
-/** Of one agent, with those of its team and without the prompt as written. */
+/** The most variants of one agent, including its team's, and not counting the prompt as written. */
 export const VARIANTS_MAX = 16;
 /** Longer reasons and errors of a score are cut. */
 export const REASON_LENGTH_MAX = 2_000;

@@ -1,4 +1,8 @@
-/** Scores and variants, as manifests, commands and dispatches hold them. */
+/**
+ * The schemas of scores and variants in manifests, commands and dispatches. A score rates a task
+ * that has ended. A variant is another prompt or model for an agent, and the cluster learns from a
+ * score which variant does best.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -9,18 +13,19 @@ import { bodyRefSchema } from "../wire/body.ts";
 import { id, list, optional, type Shape, share, text, token, whole } from "../wire/schema-parts.ts";
 import { SCORED_CALLS_MAX, SCORES_MAX, VARIANTS_MAX } from "./score-names.ts";
 
-/** `share`: of the conversations. */
+/** `share` is the share of the conversations that get the score. */
 export const scoresSchema = list(z.object({ name: token, share }), SCORES_MAX);
 
 const variant = z.object({
   name: token,
   /**
-   * Digest of the prompt and the model that the agent has with it, and of the name of the score.
-   * What was learned belongs to this.
+   * Digest of the variant's prompt and model, and of the score's name. What the cluster has learned
+   * is stored under this id.
    */
   id: token,
   /**
-   * Digest of the team's declaration, if it is the team's. Agents with the same one are neighbours.
+   * Set if the team declares the variant: a digest of that declaration. Agents with the same digest
+   * count as neighbours.
    */
   shared: optional(token),
   /** What it changes, for people. */

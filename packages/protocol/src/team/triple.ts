@@ -1,6 +1,8 @@
 /**
- * The agent triple (P, C, M) of arXiv 2510.00326 as types, and the manifest with which a team
- * declares it. P: prompt template. C: reasoning context vector. M: capability matrix.
+ * The manifest: the description of a team and its agents that a worker registers with the cluster.
+ *
+ * The types follow the agent triple (P, C, M) of arXiv 2510.00326. P is an agent's prompt template,
+ * C its context vector, and M its capability matrix, which says how well the agent does each skill.
  */
 
 import { z } from "zod";
@@ -23,11 +25,11 @@ import {
 import { DEFAULTS_VERSIONS } from "./defaults.ts";
 import { scoresSchema, variantsSchema } from "./scores.ts";
 
-/** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
+/** The dimension of C, and of the evidence E that moves C. E has no unit, and ‖E‖ ≤ 1. */
 export const CONTEXT_DIM = 256;
 /** Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed. */
 export const MEANING_DIM = 512;
-/** Dimension of routing embeddings below that level: hashed n-grams with the team's idf. */
+/** Dimension of routing embeddings below feature level 2: hashed n-grams with the team's idf. */
 export const ROUTING_DIM = 1024;
 
 /** The agent that `defineTeam` adds to a team whose routing needs a worker. */
@@ -49,7 +51,7 @@ const agent = z.object({
   capabilities: table(nameKey, share, limits.SKILLS_MAX),
   /** Sentences that the agent should answer. */
   examples: list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX),
-  /** What it is for, in place of its prompt. */
+  /** What the agent is for. If it is set, the router reads this text instead of the prompt. */
   description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
   /** The name and the description of each of its tools. */
   toolTexts: optional(list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX)),
@@ -67,13 +69,13 @@ const agent = z.object({
     }),
   ),
   /**
-   * Set if it has `instructions`, which are then its prompt's template (empty for a function).
-   * `rounds`: each round of its model is a step. `step`: it has its own code.
+   * Set if the agent has `instructions`, which are then its prompt's template (empty for a
+   * function). `rounds`: each round of its model is a step. `step`: the agent has its own code.
    */
   instructed: optional(z.enum(["rounds", "step"])),
   /**
-   * The agents or skills that it may hand off to. If there are some, it also gets the conversation's next
-   * message.
+   * The agents or skills that this agent may hand off to. An agent with hand-offs also keeps the
+   * conversation: it gets the next message.
    */
   handoffs: optional(list(token, limits.AGENTS_MAX, 1)),
   /** The agents or skills that its model may call. */
@@ -84,7 +86,7 @@ const agent = z.object({
   entrySkill: optional(token),
   /** Only hand-offs and calls reach it. */
   internal: optional(z.literal(true)),
-  /** It takes a typed input, so it gets no texts by their meaning. */
+  /** The agent takes a typed input, so the router never sends it a text by its meaning. */
   hasInput: optional(z.literal(true)),
   /** It is a chat agent, which only `client.runChat` reaches. */
   isChat: optional(z.literal(true)),
@@ -92,12 +94,15 @@ const agent = z.object({
   models: optional(
     list(z.object({ label: text(limits.TEMPLATE_BYTES_MAX), concurrency: optional(whole) }), 64),
   ),
-  /** Guardrails check its answers. So the user may see no text of it but the task's output. */
+  /**
+   * Guardrails check the agent's answers, so the user may see none of its text except the task's
+   * output.
+   */
   holdsText: optional(z.literal(true)),
   variants: optional(variantsSchema),
   /** Only the scoring agent has these. */
   scores: optional(scoresSchema),
-  /** If it fails for good, another agent may take its step. */
+  /** If the agent fails permanently, another agent may take its step. */
   failover: optional(z.literal(true)),
   /**
    * Of an agent with instructions: the name of each tool in `toolTexts`, and whether it may ask for
@@ -124,7 +129,7 @@ const agent = z.object({
 });
 export interface AgentManifest extends Shape<typeof agent> {}
 
-/** Coordinators of earlier releases would drop these. */
+/** The fields of an agent that need feature level 3. Older coordinators would drop them. */
 export const AGENT_FIELDS_OF_LEVEL_3 = [
   "instructed",
   "handoffs",

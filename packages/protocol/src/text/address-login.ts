@@ -1,11 +1,11 @@
 /**
- * Keeps the user and the password of an address, `https://user:password@host`, out of requests and
- * out of messages.
+ * Removes the user and the password from a URL such as `https://user:password@host`, so that they
+ * appear in no error message and in no request's URL. A request sends them as a header instead.
  */
 
 declare function btoa(bytes: string): string;
 
-/** The second form is a password with an unescaped /, ? or #. A port is none. */
+/** The second alternative matches a password with an unescaped /, ? or #, but not a port. */
 const LOGIN = /:\/\/(?:[^\s/?#]*|[^\s/?#:@[]*:(?!\d*(?:[/?#]|[^\w@]*(?:\s|$)))\S*)@/g;
 
 /**
@@ -17,7 +17,7 @@ export function withoutLogins(text: string): string {
 }
 
 /**
- * For an error about something that should be an address. It may have any form, so all before its
+ * Formats an invalid address for an error message. It may have any form, so everything before its
  * last @ is left out.
  */
 export function shownAddress(given: string): string {
@@ -25,7 +25,7 @@ export function shownAddress(given: string): string {
 }
 
 export interface Login {
-  /** Without user and password. `fetch` refuses an address that has them, and quotes it. */
+  /** Without user and password. `fetch` rejects a URL that has them, and quotes it in its error. */
   readonly url: string;
   /** Basic authentication, if the address has a user or a password. */
   readonly headers: { readonly authorization?: string };

@@ -1,8 +1,10 @@
 /**
- * Vectors of letters, for the evidence of steps and for routing below feature level 2: signed
- * hashing of word 1–2-grams and character 3–5-grams, scaled to unit length. It needs no model and
- * gives the same vector on every machine. Not for use in apply, because it needs a square root and
- * a logarithm. Apply gets the int8 form.
+ * Embeds a text without a model, by signed hashing of word 1–2-grams and character 3–5-grams,
+ * scaled to unit length. The vector is the same on every machine. It is used for the evidence of
+ * steps, and for routing below feature level 2.
+ *
+ * The code that applies log entries must not embed, because that needs a square root and a
+ * logarithm. It gets the int8 form instead.
  */
 
 /** 32-bit FNV-1a over UTF-16 code units. A change here would invalidate all stored prototypes. */

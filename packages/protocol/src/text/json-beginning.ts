@@ -13,7 +13,8 @@ export function parsedJson(text: string): Json | undefined {
 }
 
 /**
- * A text that the cut went through ends with "…". Undefined if this is not the beginning of JSON.
+ * Parses the beginning of a JSON text. A string that was cut ends with "…". Returns undefined if
+ * the text is not the beginning of JSON.
  */
 export function jsonBeginning(text: string): Json | undefined {
   let closing = "";

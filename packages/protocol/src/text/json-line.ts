@@ -1,3 +1,5 @@
+/** Formats values as JSON Lines. */
+
 /** JSON allows these in a string, but Node's `readline` or Python's `splitlines` end a line there. */
 const OTHER_LINE_BREAKS = /[\u0085\u2028\u2029]/g;
 

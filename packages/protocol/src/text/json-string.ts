@@ -1,3 +1,5 @@
+/** Finds the end of a string in JSON text. */
+
 /**
  * The index after the JSON string that begins at `start`. A regular expression would run out of
  * stack on a string with millions of escapes.

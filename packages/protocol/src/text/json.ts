@@ -1,4 +1,4 @@
-/** A JSON value. */
+/** The type of JSON values, and the checks that a value or a name can be stored as a fact. */
 import { FACT_DEPTH_MAX, JSON_DEPTH_MAX } from "../limits.ts";
 
 export type Json =

@@ -14,8 +14,8 @@ const TOKEN = /"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
 /**
- * A number has at most this many digits of its own. Further ones only say how exactly a program has
- * printed it.
+ * A number holds at most this many significant digits. Further digits only show how exactly a
+ * program has printed it.
  */
 const DIGITS_MAX = 17;
 /** From here on, a number can't keep every amount with cents. */

@@ -1,4 +1,6 @@
-/** For a text that has a hard limit. Whoever reads the result can tell that there was more. */
+/**
+ * Cuts a text to a hard limit, and appends a mark so that a reader can tell that there was more.
+ */
 
 const MARK = "… [the rest is left out]";
 

@@ -1,7 +1,7 @@
 /**
- * Finds what a person typed in the texts of a task. Case, accents and the width of letters do not
- * count. The typed text may stand anywhere as it is. Several words may also stand apart and in any
- * order, each at the beginning of a word, unless they are in quotes.
+ * The search with which a person finds tasks by their texts. It ignores case, accents and the width
+ * of letters. A task matches if it contains the typed text anywhere. Unless the typed text is in
+ * quotes, a task also matches if each typed word begins some word of the task, in any order.
  */
 
 /**

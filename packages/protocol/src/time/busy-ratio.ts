@@ -32,8 +32,8 @@ export class BusyRatio {
     let [active, all] = [0, 0];
     for (const thread of threads) {
       const now = thread.performance.eventLoopUtilization();
-      // A thread's first reading only sets the mark. Loading the team would otherwise look like
-      // load, and add more workers.
+      // A thread's first reading is only the baseline. Otherwise loading the team would look like
+      // load, and cause more workers to be added.
       const before = this.last.get(thread) ?? now;
       this.last.set(thread, now);
       active += now.active - before.active;

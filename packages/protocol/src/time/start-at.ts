@@ -46,7 +46,7 @@ export function parseStart(text: string, nowMs: number = Date.now()): Start | un
   return at !== undefined && at >= 0 ? { at } : undefined;
 }
 
-/** "tomorrow at 9 in Berlin". Where clocks are set forward or back, as for schedules. */
+/** Parses a text like "tomorrow at 9 in Berlin". Clock changes are handled as for schedules. */
 function placed(text: string, nowMs: number): number | undefined {
   const [, day = "", hour = "", minute = "0", half, place = ""] = PLACED.exec(text) ?? [];
   const zone = zoneOf(place);
@@ -71,7 +71,7 @@ function dayOf(date: string): number | undefined {
 }
 
 /**
- * A time zone by its name or its city. Abbreviations are refused: CST is a time in Chicago, in
+ * A time zone by its name or its city. Abbreviations are rejected: CST is a time in Chicago, in
  * Shanghai and in Havana.
  */
 function zoneOf(place: string): string | undefined {

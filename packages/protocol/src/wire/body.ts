@@ -1,7 +1,7 @@
 /**
- * Texts that are too large for the log. They are cut into chunks, which the coordinators store by
- * their hash. The log holds only a reference. The SHA-256 function is passed in, because this
- * package also runs in browsers.
+ * Defines *bodies*: texts that are too large for the log. A body is cut into chunks, which the
+ * coordinators store by their hash, and the log holds only a reference. The SHA-256 function is
+ * passed in, because this package also runs in browsers.
  *
  * - A reference enters the log only after a majority has all its chunks on disk.
  * - The same text has the same reference, because chunks have a fixed size and are named by their
@@ -49,7 +49,7 @@ export interface BodyRef extends Shape<typeof bodyRefSchema> {}
 /** A text in commands and records: the text itself or a reference. */
 export type Body = string | BodyRef;
 
-/** For a record that has a text, and beside it the reference if that is only the beginning. */
+/** Combines a record's `text` with its reference, which is set if `text` is only the beginning. */
 export const toBody = (text: string, stored: StoredBody | undefined): Body =>
   stored === undefined ? text : { ...stored, head: text };
 

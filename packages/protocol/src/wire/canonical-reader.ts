@@ -1,4 +1,4 @@
-/** Reads the canonical encoding (canonical.ts). */
+/** Decodes the canonical encoding (canonical.ts), in which the records of the state are stored. */
 import { type Canonical, CanonicalError, DEPTH_MAX, TAG } from "./canonical.ts";
 
 /**

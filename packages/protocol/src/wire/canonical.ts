@@ -4,7 +4,7 @@
  *
  * Format: each value has a tag. Object fields are in ascending order of their UTF-16 code units.
  * Integers are zigzag LEB128. Other numbers are IEEE 754 big-endian, with −0 written as 0. NaN,
- * infinities and undefined are refused.
+ * infinities and undefined are rejected.
  */
 
 import { utf8 } from "../text/utf8.ts";
@@ -157,7 +157,7 @@ function write(out: Writer, value: Canonical, depth: number): void {
 
 type CanonicalRecord = { readonly [name: string]: Canonical | undefined };
 
-/** The field names of a record in their original order, and their positions in sorted order. */
+/** The shape of a record: its field names in their original order, and their sorted positions. */
 interface Form {
   readonly names: readonly string[];
   readonly order: readonly number[];
@@ -175,7 +175,7 @@ const FORMS_KEPT = 8;
 /** A record with more fields is a table with arbitrary names, whose form will not recur. */
 const FORM_FIELDS_MAX = 64;
 
-/** The name of a fact may be a user's text. */
+/** Empties the cache of forms, because the name of a fact may be a user's text. */
 export function clearFormCache(): void {
   forms.length = 0;
 }

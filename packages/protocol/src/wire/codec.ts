@@ -75,16 +75,16 @@ class Unencoded {
 }
 
 /**
- * Like {@link encodeMessage}, for a certain connection. If that stays within this process, the
- * messages of every step are passed on as they are. Only {@link decodeMessage} can read the result
- * then, and the sender must not change the message any more.
+ * Like {@link encodeMessage}, but for a given connection. If the connection stays within this
+ * process, the most frequent messages are passed on without encoding. Only {@link decodeMessage}
+ * can then read the result, and the sender must not change the message any more.
  */
 export function frameFor(connection: object, message: Message): Uint8Array {
   const isPassed = "isInProcess" in connection && (NEWS.has(message.kind) || isHotMessage(message));
   return isPassed ? (new Unencoded(message) as unknown as Uint8Array) : encodeMessage(message);
 }
 
-/** Most of these have no listener, and none reaches the log. */
+/** Broadcasts. They are safe to pass unencoded: most have no listener, and none reaches the log. */
 const NEWS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
 
 function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
@@ -172,7 +172,7 @@ export function encodeCommands(
   return new Uint8Array(packr.pack([isRoutine ? ROUTINE : ENVELOPE_VERSION, at, commands]));
 }
 
-/** Stands in the place of the version. */
+/** A routine entry has this number instead of the envelope's version. */
 const ROUTINE = 2;
 /** How msgpack begins a list of three. */
 const THREE_ITEMS = 0x93;

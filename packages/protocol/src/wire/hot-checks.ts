@@ -62,7 +62,7 @@ function optionals(value: Loose, checks: Checks): number {
   return present;
 }
 
-/** H2 */
+/** Checks a byte field, and converts it to a plain Uint8Array in place (H2). */
 function plain(value: Loose, name: string, fits: (length: number) => boolean): boolean {
   const bytes = value[name];
   if (!(bytes instanceof Uint8Array) || !fits(bytes.length)) return false;
@@ -114,7 +114,7 @@ function isRouting(value: unknown): boolean {
   return isListOf(value.candidates, CANDIDATES_MAX, isCandidate);
 }
 
-/** The pick of a single step. Picks for an ensemble have more fields. */
+/** The router's choice (`pick`) for a single step. Those for an ensemble have more fields. */
 function isPick(value: unknown): boolean {
   if (!isObject(value) || !hasSize(value, 8)) return false;
   return (

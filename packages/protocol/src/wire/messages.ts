@@ -1,6 +1,9 @@
 /**
- * Messages between processes. They may be lost, duplicated or late, and the leader repeats what
- * matters. Anything that must survive a crash is a command instead (commands.ts).
+ * The schemas of the messages that processes send each other over NATS, such as a worker's proposal
+ * of commands, the leader's dispatch of a step to a worker, and heartbeats.
+ *
+ * A message may be lost, duplicated or late, so the leader repeats what matters. Anything that must
+ * survive a crash is a command instead (commands/commands.ts).
  */
 
 import { z } from "zod";
@@ -52,7 +55,7 @@ const refused = z.object({
   kind: z.literal("refused"),
   code: text(64),
   message: text(8192),
-  /** The file store has worked before, and may come back. */
+  /** The file store is temporarily unavailable: it has worked before, and may come back. */
   details: optional(z.object({ isOutage: z.literal(true) })),
 });
 
@@ -61,7 +64,8 @@ const propose = z.object({
   from: token,
   commands: list(commandSchema, limits.ENTRY_COMMANDS_MAX, 1),
   /**
-   * The same in each repetition, so that the leader can join one to the batch that it still holds.
+   * The same number in each retry, so that the leader can match a retry with the batch that it
+   * still holds.
    */
   batch: optional(whole),
 });
@@ -109,9 +113,14 @@ export const dispatchBodySchema = z.object({
   input: inline.default(""),
   /** In place of `input`. The step loads it before its code runs. */
   inputBody: optional(storedBodySchema),
-  /** The hand-off of this step has passed the input, which is then JSON. From feature level 9. */
+  /**
+   * Set if the input comes from a hand-off: the step that has handed off. The input is then JSON.
+   */
   inputFromStep: optional(whole),
-  /** What the same agent has recorded of this input in an earlier step. Absent up to 0.9.0. */
+  /**
+   * What the same agent has recorded of this input in an earlier step. Releases up to 0.9.0 don't
+   * send it.
+   */
   parsedInput: optional(outcomeSchema),
   requires: requirementsSchema,
   /**
@@ -151,16 +160,16 @@ export const dispatchBodySchema = z.object({
   files: optional(list(fileSchema, limits.FILES_MAX, 1)),
   /** Set if an agent has called the task. */
   called: optional(z.literal(true)),
-  /** Those of the conversation. */
+  /** The conversation's sessions with MCP servers. */
   sessions: optional(mcpSessionsSchema),
-  /** See OpenTask. */
+  /** See `OpenTask` in commands/task-commands.ts. */
   hasPage: optional(z.literal(true)),
   staffTry: optional(operatorTrialSchema),
   /** The request for a chat agent. */
   chat: optional(chatDispatchSchema),
   /** Only for a worker that supports feature level 9. */
   keptSpans: optional(keptSpansSchema),
-  /** The page is behind `client.streamChat`, with `defaults: "0.8"`. */
+  /** The chat UI is served through `client.streamChat`, with `defaults: "0.8"` or later. */
   hasRoute: optional(z.literal(true)),
   /** Only the guardrails run, and check the message. */
   check: optional(checkSchema),
@@ -184,8 +193,8 @@ export const dispatchBodySchema = z.object({
   /** Effects of earlier starts with an unknown outcome. Absent if there are none. */
   openEffects: optional(list(openEffectSchema, limits.EFFECTS_SENT_MAX)),
   /**
-   * The worker has kept the previous start. `effects` has only the results since then, and
-   * `openEffects` only questions and sleeps.
+   * The worker still has the step's previous start in memory. So `effects` has only the results
+   * since then, and `openEffects` only questions and sleeps.
    */
   resumes: optional(z.literal(true)),
   /** For an undo: the numbers of calls whose tasks have completed, and have nothing to undo. */
@@ -221,26 +230,30 @@ export const dispatchBodySchema = z.object({
   pastWaits: optional(pastWaitsSchema),
   /**
    * The last start of this attempt that was suspended with `hasCaughtUp` (see StepWaits), and the
-   * number of effects at that time. From feature level 9.
+   * number of effects at that time.
    */
   lastSuspension: optional(z.object({ start: whole, effects: whole })),
-  /** So many of the step's earlier attempts don't count towards its limit. */
+  /** How many of the step's earlier attempts don't count towards its limit. */
   forgiven: optional(whole),
   /**
    * Set if the agent may transfer the message. `nearest` are the router's best candidates for it.
    */
   transfers: optional(z.object({ nearest: list(token, 8) })),
   /**
-   * For the routing agent: the router's best candidates, best first. `bonus` is the rest of the
-   * score, in units of affinity.
+   * For the routing agent: the router's best candidates, best first. `bonus` is the rest of a
+   * candidate's score, in units of affinity. `lessons` counts the team's routing feedback.
    */
   choice: optional(
     z.object({
       confidence: z.number(),
       lessons: whole,
-      /** What the incumbent gets on top if an embedding model reads the text. */
+      /**
+       * The extra bonus of the previous agent (the incumbent) if an embedding model reads the text.
+       */
       extraBonus: optional(z.number()),
-      /** A greeting or a short reply: the best agent gets it, however unsure. */
+      /**
+       * The message is a greeting or a short reply, so the best agent gets it at any confidence.
+       */
       takesBest: optional(z.literal(true)),
       /** If no agent fits, the best one gets it, and not the fallback. */
       mayBeGreeting: optional(z.literal(true)),
@@ -275,7 +288,7 @@ const dispatch = z.object({
 const abort = z.object({ kind: z.literal("abort"), ...inbox, fences });
 const reregister = z.object({ kind: z.literal("reregister"), ...inbox, token: whole });
 const replaced = z.object({ kind: z.literal("replaced"), ...inbox, bootId: token });
-/** The version of the worker's team fails beside a good one, or does so no longer. */
+/** Tells a worker whether its version of the team is failing while another version works. */
 const versionVerdict = z.object({
   kind: z.literal("versionVerdict"),
   ...inbox,
@@ -283,14 +296,15 @@ const versionVerdict = z.object({
 });
 const drain = z.object({ kind: z.literal("drain"), ...inbox });
 /**
- * Somebody follows a running step from now on, and lacks what its agent has emitted so far. Sent by
- * any coordinator.
+ * Asks a worker to send again what a running step has emitted so far, because a new reader has
+ * begun to follow the step. Any coordinator may send it.
  */
 const retell = z.object({
   kind: z.literal("retell"),
   fence: whole,
   /**
-   * If set, the worker sends the text under this id of a task instead. `n` then counts down to 0.
+   * If set, the worker publishes the text under this task id instead. The events' `n` then counts
+   * down to 0.
    */
   to: optional(id),
 });
@@ -335,9 +349,9 @@ export interface Heartbeat extends Shape<typeof heartbeat> {}
 const levels = z.object({
   /** The highest level that it supports. */
   supports: whole,
-  /** Its operator keeps the cluster at the current level, so that a rollback stays possible. */
+  /** The coordinator's operator holds the current level, so that a rollback stays possible. */
   holds: z.boolean(),
-  /** Somebody asked it to raise the level, even if others hold it back. */
+  /** Somebody has asked this coordinator to raise the level, even if others hold it. */
   asks: z.boolean(),
 });
 /** A coordinator's view of feature levels. */
@@ -350,15 +364,13 @@ const run = z.object({
   crashed: z.boolean(),
   /** The file to which standard output goes, if it is one. */
   log: optional(text(4_096)),
-  /**
-   * Why it can't copy its state for a coordinator that was away for long, if it has tried lately.
-   */
+  /** Set if a recent attempt to copy its state for a lagging coordinator has failed: the reason. */
   copyProblem: optional(text(1_024)),
 });
 /** What a coordinator knows about its own process. */
 export interface ProcessRun extends Shape<typeof run> {}
 
-/** `isFull`: it is below its reserve. */
+/** A coordinator's disk. `isFull`: the free space is below the reserve. */
 const disk = z.object({
   freeBytes: whole,
   isFull: z.boolean(),
@@ -386,15 +398,15 @@ const status = z.object({
   checkIndex: whole,
   checkHash: text(64),
   /**
-   * Sent only by the third release: this follower stores the leader's checkpoints instead of
-   * computing them.
+   * Only coordinators of the third release send this: the follower stores the leader's checkpoints
+   * instead of computing them.
    */
   stores: optional(z.literal(true)),
   /** Which feature levels it supports, and whether it wants the level raised. */
   levels: optional(levels),
   /** Models for which calls are waiting. Sent by the leader, which decides when they may begin. */
   models: optional(list(modelLineSchema, limits.MODEL_LINES_SHOWN)),
-  /** The tasks that wait for a place in each pool. Sent by the leader. */
+  /** The tasks that wait for a slot in each pool. Sent by the leader. */
   poolQueues: optional(list(z.object({ pool: token, waiting: whole }), limits.POOLS_MAX)),
   /** How busy the coordinator is. Only the leader has commands and tasks that wait. */
   load: optional(
@@ -493,7 +505,7 @@ export type ChunkReply =
   | Shape<typeof chunkFound>
   | Shape<typeof refused>;
 
-/** The HTTP server limits their size. Releases before 0.9.0 ignore them. */
+/** Triad's own headers. The HTTP server limits their size. Releases before 0.9.0 ignore them. */
 const ownHeaders = z.record(name.regex(OWN_HEADER), text(limits.FRAME_BYTES_MAX));
 
 const apiRequest = z.object({

@@ -1,7 +1,7 @@
 /**
- * Messages by which the leader decides which worker may call a model, so that its limits hold for
- * the whole cluster. None of this is in the log. Each request holds everything that a worker knows
- * about a model, so a lost message or a new leader does no harm.
+ * The messages with which a worker asks the leader whether it may call a model, so that the model's
+ * rate limits hold for the whole cluster. None of this is in the log. Each request contains
+ * everything that the worker knows about the model, so a lost message or a new leader does no harm.
  */
 import { z } from "zod";
 import { GATE_CALLS_MAX, NAME_LENGTH_MAX, PAUSE_MS_MAX } from "../limits.ts";
@@ -37,8 +37,8 @@ export const gateRequestSchema = z.object({
   /** Calls that wait, in order. */
   waiting: calls,
   /**
-   * A number for the space of each call that waits, and one for its user, so that they can take
-   * turns. Absent: 0.
+   * For each waiting call, a number for its tenant (`spaces`) and one for its user, so that tenants
+   * and users can take turns. Absent: 0.
    */
   spaces: optional(calls),
   users: optional(calls),
@@ -49,11 +49,11 @@ export const gateRequestSchema = z.object({
   tokens: whole,
   /** What this worker used in the last minute. A new leader needs it. */
   lately: z.object({ calls: whole, tokens: whole }),
-  /** The endpoint has just refused a call and wants no other one for this long. Otherwise 0. */
+  /** The backoff that the model's endpoint has asked for when it just rejected a call, or 0. */
   pauseMs: whole.max(PAUSE_MS_MAX),
 });
 /**
- * A worker's request about one model. The worker numbers its calls. A refused call gets a new
+ * A worker's request about one model. The worker numbers its calls. A rejected call gets a new
  * number when it waits again.
  */
 export interface GateRequest extends Shape<typeof gateRequestSchema> {}

@@ -1,5 +1,5 @@
 /**
- * Checks a msgpack frame before it is decoded, without allocating anything. It refuses lengths
+ * Checks a msgpack frame before it is decoded, without allocating anything. It rejects lengths
  * beyond the end of the frame, extension types, keys that could pollute a prototype, and nesting
  * that is too deep. A decoder would allocate a claimed array of 2^32 before it noticed that the
  * data is missing.

@@ -1,6 +1,8 @@
 /**
- * The routing agent asks a coordinator for the lessons that are nearest to a text, by the vectors
- * of the team's embedding model. All vectors are int8.
+ * The query with which the routing agent asks a coordinator for the routing feedback (`lessons`)
+ * that is nearest to a text, and its reply. Routing feedback consists of texts that were right for
+ * an agent (`fits`), wrong for it (`misfits`), or rated. All vectors are int8, and come from the
+ * team's embedding model.
  */
 import { z } from "zod";
 import * as limits from "../limits.ts";
@@ -25,7 +27,8 @@ export const nearLessonsSchema = z.object({
   misfits: vectors,
   ratings: list(rating, limits.NEAR_LESSONS_MAX),
   /**
-   * Its other right texts: those that are further away, and those without a vector of the model.
+   * How many other right texts the agent has: those that are further away (`distant`), and those
+   * without a vector of this model (`unembedded`).
    */
   distant: whole,
   unembedded: whole,
