@@ -1,6 +1,8 @@
 /**
- * Spreads chats over the coordinators, because serving a chat costs more than committing it. After
- * a failure, an address comes last until it says that it is ready. No request waits for that.
+ * Chooses which coordinator's address gets the next request. Chats are spread over all addresses in
+ * turn, because serving a chat costs a coordinator more than committing it. After a failure, an
+ * address is avoided until a probe of `/readyz` succeeds. Probes run in the background, so no
+ * request waits for one.
  */
 import type { Transport } from "./transport.ts";
 
@@ -33,7 +35,9 @@ export class AddressTurns {
     return at;
   }
 
-  /** The index of the first ready address from this one on. If none is ready, all count. */
+  /**
+   * The index of the first ready address at or after `from`. If none is ready, any address counts.
+   */
   findReady(from: number): number {
     const { addresses } = this.#transport;
     const order = addresses.map((_, n) => (from + n) % addresses.length);

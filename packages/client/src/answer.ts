@@ -1,7 +1,7 @@
 /**
- * Checks that an answer comes from a coordinator. A proxy may answer 200 itself, or redirect. After
- * a redirect, `fetch` may turn a POST into a GET, whose answer would be taken for that of the
- * request.
+ * Checks that a successful response really comes from a coordinator. A proxy may respond with 200
+ * itself, or redirect. After a redirect, `fetch` may turn a POST into a GET, and the response to
+ * that GET would be mistaken for the response to the POST.
  */
 import { TriadError } from "@triad/protocol/words";
 

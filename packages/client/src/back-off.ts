@@ -1,4 +1,4 @@
-/** Computes the wait before the next try. Pure: the random number is passed in. */
+/** Computes the backoff before the next try of a request. The random number is passed in. */
 
 /** The first wait. An election takes longer than a round trip, and a restart much longer. */
 const BACK_OFF_MIN_MS = 50;
@@ -6,8 +6,9 @@ const BACK_OFF_MIN_MS = 50;
 const BACK_OFF_MAX_MS = 1_000;
 
 /**
- * The wait doubles with each full round over the addresses, not with each try, because the next
- * coordinator may answer at once. `random` in [0, 1) spreads clients that were refused together.
+ * The backoff doubles with each full round over the addresses, not with each try, because the next
+ * coordinator may answer at once. `random` in [0, 1) is the jitter, which spreads out clients that
+ * were rejected together.
  */
 export function backOffMs(tries: number, addresses: number, random: number): number {
   const round = Math.floor(tries / Math.max(1, addresses));

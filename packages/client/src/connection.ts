@@ -35,9 +35,9 @@ export interface ConnectOptions {
    * every address, and at least three times. Default: 10 s.
    */
   readonly unreachableMs?: number;
-  /** How long to repeat a request that was refused but may be repeated. Default: 30 s. */
+  /** How long to repeat a request that was rejected with a retryable error. Default: 30 s. */
   readonly retryMs?: number;
-  /** Time limit for one try at one coordinator. Default: 10 s. */
+  /** The timeout for one try at one coordinator. Default: 10 s. */
   readonly tryMs?: number;
 }
 

@@ -38,7 +38,7 @@ function endedWithoutError(task: TaskView): { code: string; message: string } {
   }
 }
 
-/** The error of a refused request, and whether the request may be repeated. */
+/** The error of a rejected request, and whether the request may be retried. */
 export interface Refusal {
   readonly error: TriadError;
   readonly retryable: boolean;
@@ -52,12 +52,12 @@ export function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
 }
 
 /**
- * Converts an answer with an error status. If it has no Triad error body, something else answered,
- * such as a proxy. Then 429 and 5xx may be repeated, because the proxy may stand in for a
- * coordinator that is down. Other statuses are final.
+ * Converts a response with an error status. If it has no Triad error body, something else has
+ * responded, such as a proxy. Then 429 and 5xx may be retried, because the proxy may be responding
+ * for a coordinator that is down. Other statuses are final.
  */
 export function refusalOf(status: number, headers: Headers, text: string, url: string): Refusal {
-  // The routes of chat pages send a plain text.
+  // The chat routes send a plain text, with the error's code in a header.
   const code = headers.get("triad-error-code");
   const isPassing = status === 503 || code === "TRIAD_OVERLOADED";
   const plain = code === null ? undefined : { code, message: text, retryable: isPassing };

@@ -6,7 +6,7 @@ import type { FileView } from "./types.ts";
 
 export interface UploadOptions {
   /**
-   * The space of the task that will have the file. A key of a space always has its own. Default:
+   * The tenant of the task that will have the file. A tenant's key always uses its own. Default:
    * none.
    */
   readonly space?: string;
@@ -62,7 +62,7 @@ export class Files {
   }
 
   /**
-   * The files of a user or of a conversation. A user without `space`: in all spaces.
+   * The files of a user or of a conversation. A user without `space`: in all tenants.
    * @example
    * for await (const file of client.files.list({ user: "ada" })) {
    *   console.log(file.name);

@@ -7,8 +7,8 @@ export function httpTransport(urls: readonly string[], fetch: Fetch | undefined)
   return {
     addresses,
     learn: (named) => {
-      // Only if the coordinators use addresses that the caller knows. Behind a proxy, their own
-      // addresses may not work from here.
+      // Add the reported addresses only if one of them is already known. Behind a proxy, the
+      // coordinators' own addresses may not work from here.
       if (named.some((one) => addresses.includes(one)))
         addresses.push(...named.filter((one) => URL.canParse(one) && !addresses.includes(one)));
     },

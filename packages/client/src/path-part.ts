@@ -1,3 +1,4 @@
+/** Builds the paths and queries of requests. */
 import { TriadError } from "@triad/protocol/words";
 
 /** An id as a part of a path. Without this check, an empty one would ask for the whole list. */

@@ -1,6 +1,6 @@
 /**
  * Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all
- * parts again, and what the reader has is skipped.
+ * parts again, and those that the reader already has are skipped.
  */
 import {
   type AnyPart,
@@ -19,7 +19,7 @@ import { pause } from "./pause.ts";
 import type { RequestSender } from "./request-sender.ts";
 import { SseParser } from "./sse-parser.ts";
 
-/** A part may hold a whole output, and JSON writes a character with up to six. */
+/** A part may hold a whole output, and JSON may escape one character as six. */
 const PART_LENGTH_MAX = 7 * BODY_BYTES_MAX;
 
 export async function* taskParts(
@@ -62,8 +62,8 @@ export async function* taskParts(
 }
 
 /**
- * What the reader has. Texts are compared, because a repetition may come in other pieces, or from
- * another attempt.
+ * Remembers what the reader already has, and filters out repetitions. Texts are compared by their
+ * content, because a repetition may come in other pieces, or from another attempt.
  */
 class KnownParts {
   /** The reader's step, and its text. */

@@ -1,3 +1,4 @@
+/** The handle that `client.submit` returns, with which a program follows a task or awaits it. */
 import type { AnyPart, Part } from "@triad/protocol/words";
 import { TaskFailedError } from "./errors.ts";
 import { type EventStreamOptions, taskEvents } from "./event-stream.ts";
@@ -6,7 +7,7 @@ import type { RequestSender } from "./request-sender.ts";
 import { taskParts } from "./task-parts.ts";
 import type { TaskEvent, TaskView } from "./types.ts";
 
-/** How long the coordinator holds one request. Below the usual time limits of proxies. */
+/** How long the coordinator holds one long poll. Below the usual timeouts of proxies. */
 const HELD_MS = 30_000;
 /** Fields that identify an answer as a task. */
 export const TASK_FIELDS = ["task", "status"] as const;

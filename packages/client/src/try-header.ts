@@ -1,9 +1,11 @@
+/** Creates the header `triad-try`, by which a coordinator recognises the retries of one request. */
+
 /** Returns the header for the next try of one request. */
 export type TryHeader = () => Readonly<Record<"triad-try", string>>;
 
 /**
- * The header has the request's id, and the milliseconds since its first try. So a coordinator knows
- * a repeated try, and one that a later try has overtaken.
+ * The header has the request's id, and the milliseconds since its first try. So a coordinator can
+ * recognise a retry, and also an old try that arrives after a newer one.
  */
 export function createTryHeader(): TryHeader {
   // A page without HTTPS has no `randomUUID`.

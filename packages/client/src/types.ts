@@ -136,7 +136,7 @@ export interface AnswerOptions {
   readonly n?: number;
   /** The member of an ensemble that asks. Default: any. */
   readonly member?: number;
-  /** With it, the answer is refused if that question is over. Default: none. */
+  /** With it, the answer is rejected if that question is over. Default: none. */
   readonly questionId?: string | undefined;
   /**
    * The step that asks. A question's part has it in `asked`, which wins. Default: the current step.

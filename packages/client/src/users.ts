@@ -5,7 +5,7 @@ import type { RequestSender } from "./request-sender.ts";
 import type { UserView } from "./types.ts";
 
 export interface UserOptions {
-  /** A key of a space always has its own. Default: none. */
+  /** The user's tenant. A tenant's key always uses its own. Default: none. */
   readonly space?: string;
   /** Aborts the request. Default: none. */
   readonly signal?: AbortSignal;
@@ -23,7 +23,7 @@ export class Users {
   }
 
   /**
-   * The remembered people with this name, one for each space.
+   * The remembered people with this name, one for each tenant.
    * @example const inEachSpace = await client.users.find("ada");
    */
   async find(
@@ -42,7 +42,7 @@ export class Users {
 
   /**
    * The ids of the conversations in which somebody of this name has written, also if their tasks
-   * have expired. Without `space`: in all spaces.
+   * have expired. Without `space`: in all tenants.
    * @example for await (const id of client.users.conversations("ada")) console.log(id);
    */
   async *conversations(

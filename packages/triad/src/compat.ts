@@ -1,4 +1,7 @@
-/** Releases have exported the types of these values by accident. Only `typeof` could use them. */
+/**
+ * Deprecated exports. Earlier releases have exported the types of these values by accident, so that
+ * only `typeof` could use them. They stay so that such code still compiles.
+ */
 export {
   /** @deprecated Import it from `@triad/agent-worker`. */
   bm25Scores,

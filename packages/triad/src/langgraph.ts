@@ -1,5 +1,5 @@
 /**
- * For graphs of LangGraph.js in a step. It needs `@langchain/core`, which Triad does not install.
+ * Runs LangGraph.js graphs in a step. It needs `@langchain/core`, which Triad does not install.
  *
  * ```ts
  * const model = new TurnChatModel(turn.model());

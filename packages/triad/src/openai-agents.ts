@@ -1,5 +1,5 @@
 /**
- * For agents of the OpenAI Agents SDK in a step. It needs no package of that SDK.
+ * Runs agents of the OpenAI Agents SDK in a step. It needs no package of that SDK.
  *
  * ```ts
  * await run(agent.clone({ model: aisdk(turn.model()) }), inputItems(turn.messages()));

@@ -1,6 +1,7 @@
 /**
- * `turn.messages()` as texts, tool calls and results, which every framework has. Thoughts of
- * earlier answers are left out, because no provider needs them again.
+ * Converts `turn.messages()` to plain texts, tool calls and results, which every framework
+ * understands. langgraph.ts and openai-agents.ts build on it. The reasoning of earlier answers is
+ * left out, because no provider needs it again.
  */
 import { TriadError } from "@triad/client";
 import type { ModelMessage, ToolResultPart } from "ai";

@@ -1,8 +1,11 @@
-/** What a chat's server adds to a page's message: facts, and the chat from before Triad. */
+/**
+ * The options `facts` and `importChat` of `chatHandler`. With them, the application's server adds
+ * data to a message from the browser: facts, and the chat's messages from before it used Triad.
+ */
 import type { FactChanges } from "@triad/protocol/words";
 import { parsedChat } from "./chat-uploads.ts";
 
-/** Gets a copy of the request, so it may read the body. The page has chosen the chat's `id`. */
+/** Gets a copy of the request, so it may read the body. The browser has chosen the chat's `id`. */
 export type ChatCallback<Result> = (
   request: Request,
   chat: { readonly id: string; readonly user: string | undefined },
@@ -11,7 +14,7 @@ export type ChatCallback<Result> = (
 export interface ChatAdditions {
   /**
    * Facts for each new message, such as the user's city. Instructions, `prepareStep` and tools read
-   * them. The page can't set them. Default: none.
+   * them. The browser can't set them. Default: none.
    */
   readonly facts?: ChatCallback<FactChanges<object>>;
   /**
@@ -37,7 +40,7 @@ export async function addToMessage(
   if (facts === undefined && importChat === undefined) return undefined;
   const page = parsedChat(typeof body === "string" ? body : new TextDecoder().decode(body));
   const id = page?.["id"];
-  // The coordinator says what is wrong with such a body.
+  // Pass such a body on unchanged. The coordinator reports what is wrong with it.
   if (typeof id !== "string") return undefined;
   const imports = importChat !== undefined && !(await hasChat(id));
   return JSON.stringify({

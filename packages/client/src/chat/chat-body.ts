@@ -1,6 +1,7 @@
 /**
- * Keeps of a page's request only what the server allows. Anybody can write the body, so it must not
- * choose the person, an agent or instructions.
+ * Filters the body of a chat request from the browser, and keeps only the fields that the server
+ * allows. Anybody can write that body, so it must not choose the user, set instructions, or name an
+ * agent that is not allowed.
  */
 import { parsedChat } from "./chat-uploads.ts";
 
@@ -8,7 +9,7 @@ import { parsedChat } from "./chat-uploads.ts";
 export const TEAM = "triad";
 
 /**
- * Returns the body for the coordinator, or the answer that refuses the request.
+ * Returns the body for the coordinator, or the response that rejects the request.
  * @param agents the first one is the default
  */
 export function allowedBody(
@@ -25,7 +26,7 @@ export function allowedBody(
     parentId,
     model = agents[0],
   } = parsedChat(new TextDecoder().decode(bytes)) ?? {};
-  // Beside `messages`, it is a field of the page's own.
+  // If the body also has `messages`, then `message` is a custom field of the application.
   const message = messages === undefined || isStored ? last : undefined;
   const sent = messages ?? (message !== undefined || isStored ? [] : undefined);
   if (!Array.isArray(sent))

@@ -1,12 +1,19 @@
-/** Turns what a coordinator tells a route about calls and errors into the chunks of the AI SDK. */
+/**
+ * Two stages of the stream that `client.streamChat` returns. `streamInputs` converts the
+ * coordinator's pieces of a tool call's input into chunks of the AI SDK. `maskChunkErrors` passes
+ * each error through the application's `onError`.
+ */
 import { maskPart } from "./chat-errors.ts";
 import type { Chunk } from "./chunk-joiner.ts";
 
-/** It has the `name` and the JSON fields of what a tool has thrown, but not its class. */
+/**
+ * An error for `onError`. It has the `name` and the JSON fields of what a tool has thrown, but not
+ * its class.
+ */
 export interface ChatError extends Error {
   /** Set if a tool has failed. */
   readonly toolName?: string;
-  /** The id of that call's part in the page. Absent for the error of a task. */
+  /** The id of that call's part in the chat UI. Absent for the error of a task. */
   readonly toolCallId?: string;
 }
 
@@ -19,7 +26,10 @@ interface StreamedCall {
   text: string;
 }
 
-/** A model that is asked again may make other calls. Those that it had begun end with an error. */
+/**
+ * Streams the inputs of tool calls. A model that is asked again may make other calls, so a call
+ * that is still incomplete at the end of its step ends with an error.
+ */
 export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunk, void> {
   const open = new Map<unknown, StreamedCall>();
   let start: Chunk = { type: "start" };
@@ -44,7 +54,7 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
     open.delete(chunk["toolCallId"]);
     whole.add(chunk["toolCallId"]);
     if (chunk.type === "start") start = chunk;
-    // A page finds a call only within its step.
+    // The chat UI finds a call only within its step, so open calls must end before the step.
     if (chunk.type === "finish-step") {
       hasUnmadeCall = open.size > 0;
       for (const { about } of open.values())
@@ -56,7 +66,8 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
         };
       open.clear();
     }
-    // If the last step has only calls that have ended, a page may send the chat again by itself.
+    // If the last step has only calls that have ended, the chat UI may send the chat again by
+    // itself. An empty last step prevents that.
     const isEnd = chunk.type === "finish" || chunk.type === "abort";
     if (hasUnmadeCall && isEnd && chunk["finishReason"] !== "tool-calls")
       yield* [{ type: "start-step" }, start, { type: "finish-step" }];
@@ -64,7 +75,7 @@ export async function* streamInputs(chunks: AsyncIterable<Chunk>): AsyncGenerato
   }
 }
 
-/** @param earlier the parts that the page has. An approved call has begun in them */
+/** @param earlier the parts that the chat UI already has. An approved call has begun in them */
 export async function* maskChunkErrors(
   chunks: AsyncIterable<Chunk>,
   earlier: readonly object[],

@@ -1,4 +1,7 @@
-/** What `client.streamChat` and `client.runChat` share: their headers, and a stream that may break. */
+/**
+ * What `client.streamChat` and `client.runChat` share: their request headers, and the code that
+ * reads an event stream and reopens it after the connection has broken.
+ */
 import { TriadError } from "@triad/protocol/words";
 import { notCoordinator } from "../answer.ts";
 import { backOffMs } from "../back-off.ts";
@@ -18,7 +21,7 @@ export type Open = (signal: AbortSignal) => Promise<Opened>;
 
 export const toUserHeader = (user: string | undefined): Record<string, string> => {
   if (user === "") throw new TriadError("TRIAD_BAD_REQUEST", "`user` must not be empty.");
-  // As texts, all objects are equal. So all users would share their chats.
+  // All objects convert to the same string, so all users would share their chats.
   if (typeof user === "object")
     throw new TriadError("TRIAD_BAD_REQUEST", "`user` must be a text, such as `session.user.id`.");
   return user === undefined ? {} : { "triad-user": encodeURIComponent(user) };
@@ -27,7 +30,10 @@ export const toUserHeader = (user: string | undefined): Record<string, string> =
 export const toContextHeader = (context: object | undefined): Record<string, string> =>
   context ? { "triad-runtime-context": encodeURIComponent(JSON.stringify(context)) } : {};
 
-/** A misspelt `user` would give the chat to nobody, and `to` would choose no agent. */
+/**
+ * Rejects unknown options. Otherwise a misspelt `user` would leave the chat without an owner, and
+ * `to` (instead of `agent`) would be ignored.
+ */
 export function checkOptionNames(method: string, options: object, names: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown === undefined) return;

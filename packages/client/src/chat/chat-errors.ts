@@ -1,4 +1,7 @@
-/** Replaces the texts of errors in what a coordinator sends to a page. */
+/**
+ * Implements the option `onError` of `chatHandler`: replaces the messages of errors in a
+ * coordinator's response, so that the browser sees only what the application allows.
+ */
 
 import { SseParser } from "../sse-parser.ts";
 import { takeBody } from "../take-body.ts";
@@ -6,7 +9,7 @@ import { takeBody } from "../take-body.ts";
 type Fields = Readonly<Record<string, unknown>>;
 type Mask = (text: string) => string;
 
-/** For a stream, an opened chat and a refusal. Never for a file. */
+/** Masks a stream, an opened chat or an error response. Never call this for a file's response. */
 export async function maskErrors(
   answer: Response,
   onError: (error: Error) => string,

@@ -1,6 +1,7 @@
 /**
- * Passes the requests of `chatHandler` on to a coordinator. Unlike the client, it returns a coordinator's
- * error as it came, and it does not wait for a cluster that is down.
+ * Forwards the requests of `chatHandler` to a coordinator, and tries the next coordinator if one
+ * fails. Unlike `TriadClient`, it returns a coordinator's error response unchanged, and it does not
+ * wait for a cluster that is down.
  */
 import { describeProxyAnswer, readErrorPart } from "@triad/protocol/words";
 import { AddressTurns } from "../address-turns.ts";
@@ -11,7 +12,10 @@ import { RETRY_MS_DEFAULT, TRY_MS_DEFAULT } from "../request-sender.ts";
 import type { Fetch } from "../transport.ts";
 import { createTryHeader, type TryHeader } from "../try-header.ts";
 
-/** A coordinator that is not ready answers 503. The others are from a proxy before one. */
+/**
+ * The statuses after which the next coordinator is tried. A coordinator that is not ready responds
+ * with 503. The other two come from a proxy in front of a coordinator.
+ */
 const ANOTHER_CAN: ReadonlySet<number> = new Set([502, 503, 504]);
 /** A deletion waits for the undos of its chat. */
 const DELETE_MS = 40_000;
@@ -65,7 +69,7 @@ export class ChatForwarder {
     for (let tries = 1, isLast = false; !isLast; tries++) {
       const address = addresses[(first + tries - 1) % addresses.length] ?? "";
       isLast = tries >= this.#turns.countTriesNeeded(beganAtMs);
-      // A request that is slow at every coordinator must still succeed.
+      // The last try has no timeout, so a request that is slow everywhere can still succeed.
       const isLastHope = isLast && answer === undefined;
       const late = new AbortController();
       const timer = isLastHope ? undefined : setTimeout(() => late.abort(), limitMs);

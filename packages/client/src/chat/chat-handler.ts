@@ -1,14 +1,13 @@
 /**
- * Lets a web page chat with agents through a server of your own, which holds the key. The function
- * turns a web-standard Request into a Response, so it fits Next.js, Hono, Bun and Deno as it is,
- * and Express and Fastify with a few lines.
+ * Lets a web page chat with agents through a server of your own, which holds the API key. The
+ * function turns a web-standard Request into a Response, so it fits Next.js, Hono, Bun and Deno as
+ * it is, and Express and Fastify with a few lines. Its rules:
  *
- * H1: A request goes to the next coordinator only if one did not answer in time, or said that
- * another one can (chat-forwarder.ts). The chat adapter recognises a repeated try.
- * H2: The page's own headers, such as its cookies, stay here.
- * H3: If the server sets `user` or `agents`, the page decides nothing but its chat's id and
- * messages.
- * H4: Only `history: "stored"` lends the key for the routes of stored chats.
+ * - H1: A request goes to the next coordinator only if one did not respond in time, or said that
+ *   another one can (chat-forwarder.ts). The coordinator recognises a repeated try.
+ * - H2: The browser's own headers, such as its cookies, are not forwarded.
+ * - H3: If the server sets `user` or `agents`, the browser decides only its chat's id and messages.
+ * - H4: The routes of stored chats are forwarded only with `history: "stored"`.
  */
 import { CHAT_BODY_BYTES_MAX, type DeclaredContext, TriadError } from "@triad/protocol/words";
 import { baseUrls } from "../http-transport.ts";
@@ -30,42 +29,42 @@ export interface ChatHandlerOptions extends ChatAdditions {
    */
   readonly urls?: readonly string[];
   /**
-   * A key with the rights `submit`, `answer` and `read`. With `user`, `chat` and `answer` are
-   * enough. Default: none.
+   * An API key with the permissions `submit`, `answer` and `read`. With `user`, `chat` and `answer`
+   * are enough. Default: none.
    */
   readonly token?: string;
   /** The path under which your server serves the chat. Default: `/api/chat`. */
   readonly path?: string;
   /**
    * Says who sends a request, for example by its cookie. Each person then reaches only their own
-   * chats, whatever the page says. Without a name, the request gets 401.
+   * chats, whatever the browser sends. Without a name, the request gets 401.
    */
   readonly user?: (request: Request) => string | undefined | Promise<string | undefined>;
   /**
-   * The agents that the page may name in `model`. The first one gets the messages that name none.
-   * `"triad"` leaves the choice to the team. With `user`, the default is `["triad"]`. With either
-   * option, the page can't send `system` messages or name a user.
+   * The agents that the browser may name in `model`. The first one gets the messages that name
+   * none. `"triad"` leaves the choice to the team. With `user`, the default is `["triad"]`. With
+   * either option, the browser can't send `system` messages or name a user.
    */
   readonly agents?:
     | readonly string[]
     | ((request: Request) => readonly string[] | Promise<readonly string[]>);
   /**
    * `stored`: Triad keeps the chats. Only the last message of a request counts, and the handler
-   * also lists, opens, changes and deletes a user's chats. Default: the page sends the history with
-   * each message.
+   * also lists, opens, changes and deletes a user's chats. Default: the browser sends the history
+   * with each message.
    */
   readonly history?: "stored";
   /**
-   * Secrets for the tools of a message or an answer, such as the user's token. The page can't set
-   * them. Default: none.
+   * Secrets for the tools of a message or an answer, such as the user's token. The browser can't
+   * set them. Default: none.
    */
   readonly runtimeContext?: (
     request: Request,
   ) => DeclaredContext<object> | undefined | Promise<DeclaredContext<object> | undefined>;
   /**
-   * Returns what the page reads in place of an error: of a tool, of a task, or of a refused
-   * request.
-   * It is called again when a chat is opened. Default: the page reads the error's own text.
+   * Returns the text that the browser gets instead of an error of a tool, of a task, or of a
+   * rejected request. It is called again when a chat is opened. Default: the browser gets the
+   * error's own message.
    */
   readonly onError?: (error: Error) => string;
   /** Sends the requests. Default: the global `fetch`. */
@@ -73,13 +72,13 @@ export interface ChatHandlerOptions extends ChatAdditions {
 }
 
 const PATH = "/api/chat";
-/** The key is lent for these alone. */
+/** Only these routes are forwarded with the server's API key. */
 const ROUTES = /^(?:\/[^/]+\/(?:stream|stop))?\/?$/;
-/** With their methods, because `POST /completions` is another protocol's route. */
+/** The routes of stored chats, with their methods: `POST /completions` is another protocol's. */
 const STORED_ROUTES = /^(?:(?:GET|PATCH|DELETE) \/[^/]+|GET \/[^/]+\/files\/[^/]+)\/?$/;
 /**
- * What the chat adapter reads, and what the page reads of its answer. Without `x-accel-buffering`,
- * nginx holds the words back until the end.
+ * The headers that are forwarded to the coordinator (`SENT`) and back to the browser. Without
+ * `x-accel-buffering`, nginx holds a streamed answer back until its end.
  */
 const SENT = ["accept", "content-type", "last-event-id", "idempotency-key"];
 const ANSWERED = [
@@ -89,7 +88,7 @@ const ANSWERED = [
   "x-accel-buffering",
   "x-vercel-ai-ui-message-stream",
 ];
-/** They keep a browser from running a file. */
+/** The headers that keep a browser from executing a downloaded file. */
 const OF_FILES = ["content-disposition", "content-security-policy", "x-content-type-options"];
 const QUERY = ["after", "archived", "before", "limit", "since"];
 
@@ -201,11 +200,14 @@ export function chatHandler(options: ChatHandlerOptions): (request: Request) => 
   };
 }
 
-/** Kept, so that it can go to another coordinator. Undefined if it is too large for that. */
+/**
+ * Buffers the body, so that a retry can send it to another coordinator. Undefined if it is too
+ * large.
+ */
 async function readBody({ body }: Request): Promise<{ readonly body?: ArrayBuffer } | undefined> {
   const pieces: Uint8Array<ArrayBuffer>[] = [];
   let bytes = 0;
-  // Cancelling a copy's body would wait for ever for that of the original.
+  // Cancelling the body of a cloned request would wait for ever for the original's body.
   for await (const piece of body?.values({ preventCancel: true }) ?? []) {
     bytes += piece.length;
     if (bytes > CHAT_BODY_BYTES_MAX) return undefined;

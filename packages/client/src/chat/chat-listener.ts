@@ -65,8 +65,8 @@ export function chatListener(
       }
       outgoing.end();
     } catch (error) {
-      // The page has left, or the coordinator has failed. A rejection would end a server that does
-      // not await its listeners.
+      // The browser has disconnected, or the coordinator has failed. A rejection would end a server
+      // that does not await its listeners.
       outgoing.destroy(error as Error);
     }
   };
@@ -87,7 +87,7 @@ function requestOf(incoming: IncomingRequest, signal: AbortSignal): Request {
   );
 }
 
-/** As bytes, because a text would get a content type that the page did not send. */
+/** Returns bytes, because a string would get a content type that the browser did not send. */
 function bodyOf(incoming: IncomingRequest): Uint8Array | AsyncIterable<Uint8Array> {
   const { body } = incoming;
   if (body === undefined || body === null) return incoming;

@@ -1,4 +1,7 @@
-/** Gives a route the usage and the model of an answer, as `messageMetadata` of the AI SDK does. */
+/**
+ * Implements the option `messageMetadata` of `client.streamChat`. As in the AI SDK, the
+ * application's route gets the usage and the model of an answer, and returns metadata for it.
+ */
 import type { Chunk } from "./chunk-joiner.ts";
 
 /** Like `LanguageModelUsage` of the AI SDK. */

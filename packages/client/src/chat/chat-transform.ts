@@ -1,4 +1,4 @@
-/** Runs a transform of `streamText`, such as `smoothStream()`, on the chunks of a page. */
+/** Applies a transform of `streamText`, such as `smoothStream()`, to the chunks for a chat UI. */
 import type { Chunk } from "./chunk-joiner.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the transforms of each version of `ai` must fit

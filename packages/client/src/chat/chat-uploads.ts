@@ -1,6 +1,6 @@
 /**
- * A chat page sends the bytes of all its files again with each message. This uploads the new ones,
- * and replaces each file by its id. So a coordinator never parses them as JSON.
+ * A chat UI sends the bytes of all its files again with each message. This code uploads the new
+ * files, and replaces each file by its id, so that a coordinator never has to parse them as JSON.
  */
 import { FILE_URL_PREFIX } from "@triad/protocol/words";
 
@@ -16,7 +16,7 @@ interface PageMessage {
 const DATA_URL = /^data:[^,]*;base64,/;
 
 /**
- * Returns the body with ids, or the answer that refuses an upload. Any other body stays as it is,
+ * Returns the body with ids, or the response that rejects an upload. Any other body stays as it is,
  * and the coordinator says what is wrong with it.
  * @param upload sends bytes to `POST /v1/files`
  */
@@ -54,14 +54,14 @@ export function parsedChat(
   try {
     return (JSON.parse(text) as ReturnType<typeof parsedChat> | null) ?? undefined;
   } catch {
-    // The caller refuses it, or leaves that to the coordinator.
+    // The caller rejects the body, or leaves that to the coordinator.
     return undefined;
   }
 }
 
 async function bytesOf(url: unknown): Promise<ArrayBuffer | undefined> {
   if (typeof url !== "string" || !DATA_URL.test(url)) return undefined;
-  // A data URL reaches no network. One that is damaged goes on as it is.
+  // Fetching a data URL uses no network. A damaged URL is passed on unchanged.
   return fetch(url).then(
     (response) => response.arrayBuffer(),
     () => undefined,
@@ -74,7 +74,10 @@ async function sha256(bytes: ArrayBuffer): Promise<string> {
   ).join("");
 }
 
-/** The page shows the body to its visitor, who is not told the names and limits of spaces. */
+/**
+ * Replaces the error's message, because the chat UI shows it to a visitor, who must not learn the
+ * names and limits of tenants.
+ */
 async function refusalOf(answer: Response): Promise<Response> {
   const { error } = (parsedChat(await answer.text()) ?? {}) as {
     readonly error?: { readonly code?: string };

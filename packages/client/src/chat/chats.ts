@@ -1,4 +1,4 @@
-/** `client.chats`: the chats that Triad stores for pages. */
+/** `client.chats`: lists, opens, changes, exports and deletes the chats that Triad stores. */
 
 import { type ExportLine, type Json, type OldChatsPage, TriadError } from "@triad/protocol/words";
 import { pathPart, queryOf } from "../path-part.ts";
@@ -9,9 +9,12 @@ import { readExport } from "./chat-export.ts";
 import { type ResumeChatOptions, resumeChat } from "./stream-chat.ts";
 
 export interface ChatView {
-  /** The id that your page or route gave it. Two users can have the same one. */
+  /** The id that your chat UI or route gave the chat. Two users can have the same id. */
   readonly id: string;
-  /** The chat's first words, until a model or the user sets one. At most 200 characters. */
+  /**
+   * The title. It is the chat's first words, until a model or the user sets one. At most 200
+   * characters.
+   */
   readonly title: string;
   /** A model is writing the title. */
   readonly titlePending?: true;
@@ -78,7 +81,7 @@ export interface ChatOptions {
 export interface ExportChatsOptions {
   /** The `cursor` of an earlier export. Default: all chats. */
   readonly since?: string | undefined;
-  /** Default: all that the key may see. */
+  /** The tenant whose chats are meant. Default: all that the key may see. */
   readonly space?: string | undefined;
   /** Stops it. Default: none. */
   readonly signal?: AbortSignal;

@@ -1,10 +1,11 @@
 /**
- * Makes one stream of a page's chunks out of several that each begin at the start of the answer. Pure.
+ * Joins the streams of one `client.streamChat` answer. After a broken connection, the new stream
+ * begins at the start of the answer again, but the chat UI must get each chunk only once.
  *
- * - J1: What the reader has is not sent again. A text goes on where it broke off.
- * - J2: If a model writes another text in its second try, that follows the broken one as a part of
- *   its own. `reset-step` is not passed on: early versions of `ai` 7 refuse it, and it would also
- *   remove what the route itself has written.
+ * - J1: What the reader already has is not sent again. A text continues where it broke off.
+ * - J2: If a model writes a different text in its second try, the new text follows the broken one
+ *   as a separate part. The chunk `reset-step` is not passed on, because early versions of `ai` 7
+ *   reject it, and it would also remove what the application's route has written itself.
  */
 
 export interface Chunk {
@@ -23,7 +24,10 @@ interface Written {
 export class ChunkJoiner {
   private readonly written: Written[] = [];
   private open: Written | undefined;
-  /** How often the reader has got each other chunk, and how often the current try has had it. */
+  /**
+   * For chunks other than texts: how often the reader has got each one (`sent`), and how often it
+   * has come in the current try (`seen`).
+   */
   private readonly sent = new Map<string, number>();
   private seen = new Map<string, number>();
   private seenInStep: string[] = [];

@@ -1,7 +1,8 @@
 /**
- * Makes a resumed answer fit for a page that builds the message from nothing. After a click or the
- * result of a page's tool, the answer continues an earlier message. The chunks of that message then
- * come first, in a form that runs no finished tool again. Pure.
+ * Adapts a resumed answer for a chat UI that builds the message from nothing, as after a reload.
+ * After an approval or the result of a browser's tool, an answer continues an earlier message. The
+ * chunks of that earlier message are then sent first, in a form that does not make the browser run
+ * a finished tool again.
  */
 import type { UiChunk } from "@triad/protocol/words";
 
@@ -19,7 +20,7 @@ export class ResumedMessage {
   private readonly form: MessageForm;
   private readonly send: (chunk: UiChunk) => void;
   private readonly earlier: UiChunk[] = [];
-  /** A resuming page drops the parts that come before `start`. So they wait here, and follow it. */
+  /** A resuming chat UI drops the parts that come before `start`, so they are sent after it. */
   private beforeStart: UiChunk[] | undefined = [];
   /** The ids of the approvals that are left out. */
   private readonly omitted = new Set<unknown>();
@@ -87,8 +88,8 @@ export class ResumedMessage {
 }
 
 /**
- * A page calls `onToolCall` at each `tool-input-available`. So a call that has its result gets its
- * input as a stream instead.
+ * A chat UI calls `onToolCall` at each `tool-input-available`, which would run the tool again. So a
+ * call that already has its result gets its input as a stream instead.
  */
 function hideFinishedCalls(chunks: readonly UiChunk[]): readonly UiChunk[] {
   const hasResult = ({ type }: UiChunk): boolean =>

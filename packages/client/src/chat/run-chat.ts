@@ -50,8 +50,8 @@ export interface RunChatOptions {
   /** No model is asked once the answer has cost this much. Default: no limit. */
   readonly budgetUsd?: number | undefined;
   /**
-   * Returns what the page reads if the task fails without an `error` chunk, as when `chat` throws.
-   * Default: Triad's own words about a wrong use, or else "An error occurred."
+   * Returns the text that the browser gets if the task fails without an `error` chunk, as when
+   * `chat` throws. Default: Triad's own message about a wrong use, or else "An error occurred."
    */
   readonly onError?: ((error: Error) => string) | undefined;
   /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. Default: none. */
@@ -81,7 +81,7 @@ const OPTIONS = [
 ] satisfies readonly (keyof RunChatOptions)[];
 
 const PATH = "/v1/run-chat";
-/** Only the answer of a chat agent has it. */
+/** A header that only the answer of a chat agent has. It names the task. */
 export const TASK_HEADER = "triad-chat-task";
 /** A connection that has lasted this long was a good one, although a slow tool sent nothing. */
 const HEALTHY_MS = 5_000;
@@ -143,7 +143,7 @@ export function followChatAgent(
   const decoder = new AnswerDecoder(reader, chooseMessageForm(reader, first));
   const batches = readBatches(first, open, signal, decoder);
 
-  // It names the task, because the chat's next request may arrive first.
+  // The request to stop names the task, because the chat's next request may arrive first.
   const stop = (): void => {
     if (decoder.hasEnded) {
       return;
@@ -213,7 +213,10 @@ async function* readBatches(
   return;
 }
 
-/** Undefined if the page keeps its own message. The header says what the team's `defaults` want. */
+/**
+ * Undefined if the chat UI keeps the earlier message itself. The header gives the default, which
+ * depends on the team's `defaults`.
+ */
 function chooseMessageForm(
   { wholeMessage }: Reader,
   { response }: Opened,
@@ -224,14 +227,18 @@ function chooseMessageForm(
   return wholeMessage ? "exact" : undefined;
 }
 
-/** These have only Triad's advice for the developer. Other errors may quote anything. */
+/**
+ * The messages of these errors are only Triad's advice for the developer, so they are safe to show.
+ * Other errors may quote anything.
+ */
 const SHOWN_CODES: readonly unknown[] = ["TRIAD_STEP_INVALID", "TRIAD_EFFECT_MISMATCH"];
 
 const maskError = (error: Error): string =>
   SHOWN_CODES.includes(Object(error).code) ? error.message : "An error occurred.";
 
 /**
- * The event `start` names a start of the agent's step. Its lines follow, from the first one. The
+ * Converts the server-sent events of a chat agent's answer into chunks. The event `start` names a
+ * start of the agent's step. The lines of that start (ChunkLines) follow, from the first one. The
  * event `end` says how the task has ended.
  */
 class AnswerDecoder {

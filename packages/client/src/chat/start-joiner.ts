@@ -1,15 +1,16 @@
 /**
- * Makes one answer out of the starts of a chat agent. Each start sends its chunks from the
- * beginning. Those of the first one pass unchanged. Pure.
+ * Joins the streams of a chat agent's starts into one answer. If the agent's step starts again, as
+ * after a crash, it sends its chunks from the beginning, but the chat UI already has some of them.
+ * The chunks of the first start pass unchanged. For later starts:
  *
- * - The page gets nothing twice. A text that has only grown goes on where it broke off.
- * - A text or a call that the new start lacks is closed, and its second try follows.
- * - Tools write at the same time, and a subagent's stream has steps of its own. So a later start may
- *   have the same chunks in another order.
+ * - The chat UI gets nothing twice. A text that has only grown continues where it broke off.
+ * - A text or a call that the new start does not repeat is closed, and its replacement follows.
+ * - The same chunks may come in another order, because tools write concurrently, and a subagent's
+ *   stream has steps of its own.
  */
 import { getDeltaField, type UiChunk } from "@triad/protocol/words";
 
-/** A text, a thought or a call's input, as the page has it. */
+/** A text, a piece of reasoning or a call's input, as the chat UI has it. */
 interface SentPart {
   readonly start: UiChunk;
   readonly description: string;
@@ -18,12 +19,12 @@ interface SentPart {
   isOpen: boolean;
 }
 
-/** The same in the current start. It has no `sent` as long as it may be a repetition. */
+/** Such a part as it arrives in the current start. `sent` is unset while it may be a repetition. */
 interface IncomingPart {
   readonly start: UiChunk;
   readonly description: string;
   sent?: SentPart;
-  /** What is held back until then. */
+  /** The text that is held back while the part may be a repetition. */
   text: string;
   delta?: UiChunk;
 }
@@ -40,7 +41,10 @@ const CALL_ENDS = /^tool-(?:output-|input-error)/;
 const ENDS: readonly string[] = ["finish-step", "finish", "error"];
 const FRAMES: readonly string[] = ["start", "start-step", ...ENDS];
 const BROKEN_CALL = "This call was not made.";
-/** A page stores a new step only with the next change of its message. */
+/**
+ * A step without content. It has metadata, because a chat UI stores a new step only with the next
+ * change of its message.
+ */
 const EMPTY_STEP: readonly UiChunk[] = [
   { type: "start-step" },
   { type: "message-metadata", messageMetadata: {} },
@@ -53,19 +57,25 @@ export class StartJoiner {
   /** The parts of earlier starts that this one has not repeated. */
   private unmatched: SentPart[] = [];
   private readonly incoming = new Map<string, IncomingPart>();
-  /** How often the page has got each other chunk, and how often this start has had it. */
+  /**
+   * For all other chunks: how often the chat UI has got each one (`sent`), and how often it has
+   * come in this start (`seen`).
+   */
   private readonly sent = new Map<string, number>();
   private readonly seen = new Map<string, number>();
   /** The data parts with an id that this start has changed. All its later values replace them. */
   private readonly changedData = new Set<string>();
-  /** The calls that the page has without a result. */
+  /** The calls that the chat UI has without a result. */
   private readonly runningCalls = new Set<unknown>();
-  /** By the id of a call: the preliminary results that the page has got. */
+  /** By the id of a call: the preliminary results that the chat UI has got. */
   private readonly progress = new Map<unknown, Progress>();
   private step = 0;
-  /** Of the latest step. */
+  /** The tool calls of the latest step that were sent completely, and those that broke off. */
   private calls = { whole: 0, broken: 0 };
-  /** Whether the page's last stored step has a call that has ended. Undefined before its first part. */
+  /**
+   * Whether the chat UI's last stored step has a call that has ended. Undefined before its first
+   * part.
+   */
   private endsWithResult: boolean | undefined;
   private isStepEmpty = false;
 
@@ -105,9 +115,10 @@ export class StartJoiner {
   }
 
   /**
-   * Ends a cancelled answer. If its last step has the result of a call, or a click, a page would
-   * send the chat again by itself. That would undo Stop, and bring a deleted chat back.
-   * @param continuesMessage whether the request has followed a click or a tool of the page
+   * Ends a cancelled answer. If its last step has the result of a call or an answered approval, the
+   * chat UI would send the chat again by itself. That would undo Stop, and bring a deleted chat
+   * back. So such an answer first gets an empty step.
+   * @param continuesMessage whether the request has followed an approval or a tool of the browser
    */
   abort(continuesMessage: boolean): void {
     if (this.endsWithResult ?? continuesMessage) {
@@ -141,7 +152,8 @@ export class StartJoiner {
   }
 
   private begin(start: UiChunk): IncomingPart {
-    // Some providers draw the id of a text. Its metadata may name the provider's own response.
+    // Ignore the id, because some providers choose it at random. The metadata may name the
+    // provider's own response.
     const { id: _, ...fields } = start;
     const part: IncomingPart = { start, description: JSON.stringify(fields), text: "" };
     if (this.listCandidates(part).length === 0) {
@@ -187,7 +199,7 @@ export class StartJoiner {
     }
   }
 
-  /** Sends what the page lacks of a part. Without `earlier`, it is a new one. */
+  /** Sends what the chat UI lacks of a part. Without `earlier`, the part is new. */
   private release(part: IncomingPart, earlier: SentPart | undefined): SentPart {
     const { start, description, text, delta } = part;
     const sent = earlier ?? { start, description, step: this.step, text: "", isOpen: true };
@@ -207,7 +219,7 @@ export class StartJoiner {
     return sent;
   }
 
-  /** @param restarted a call that begins again. The page replaces its input by itself */
+  /** @param restarted a call that begins again. The chat UI replaces its input by itself */
   private closeBroken(restarted?: unknown): void {
     for (const part of this.unmatched.filter(({ isOpen, step }) => isOpen && step <= this.step)) {
       const { type, id, toolCallId, providerMetadata } = part.start;
@@ -248,14 +260,15 @@ export class StartJoiner {
     } else if (ENDS.includes(type)) {
       this.closeBroken();
     }
-    // If the last step has only calls that have ended, a page may send the chat again by itself.
+    // If the last step has only calls that have ended, the chat UI may send the chat again by
+    // itself. An empty last step prevents that.
     if (type === "finish" && this.calls.broken > 0 && this.calls.whole === 0) {
       this.sendEmptyStep();
     }
     this.send(chunk);
   }
 
-  /** The page has nothing of a new step of the answer, so all that follows is new. */
+  /** Called at a step that the chat UI does not have yet, so all chunks that follow are new. */
   private forgetEarlierStarts(): void {
     this.sent.clear();
     for (const [key, count] of this.seen) {
@@ -264,8 +277,9 @@ export class StartJoiner {
   }
 
   /**
-   * A restarted tool yields its preliminary results again, and the page must not rewind. A replay may
-   * need fewer results to get as far, so a result also passes if it is larger than the page's.
+   * A restarted tool yields its preliminary results again, and the chat UI must not go backwards. A
+   * replay may need fewer results to get as far, so a result also passes if it is larger than the
+   * one that the chat UI has.
    */
   private isProgress(chunk: UiChunk): boolean {
     const { count = 0, catchUp } = this.progress.get(chunk["toolCallId"]) ?? {};
@@ -276,12 +290,13 @@ export class StartJoiner {
     return true;
   }
 
-  /** Returns whether the page lacks the chunk. */
+  /** Returns whether the chat UI lacks the chunk. */
   private count(chunk: UiChunk): boolean {
     const key = identify(chunk);
     const count = (this.seen.get(key) ?? 0) + 1;
     const isNew = count > (this.sent.get(key) ?? 0);
-    // A preliminary result has the key of the final one, and passes until the page has that.
+    // A preliminary result has the key of the final one, and passes until the chat UI has the final
+    // result.
     if (chunk["preliminary"] !== true) {
       this.seen.set(key, count);
       this.sent.set(key, Math.max(count, this.sent.get(key) ?? 0));

@@ -27,9 +27,12 @@ import { followChatAgent, TASK_HEADER } from "./run-chat.ts";
 export interface ChatAnswerOptions {
   /** Whose chat it is. Agents and tools get the name as `user`. Default: no user. */
   readonly user?: string | undefined;
-  /** The id of the answer. Default: `createUIMessageStream` makes one, or else the page. */
+  /** The id of the answer. Default: `createUIMessageStream` makes one, or else the browser. */
   readonly messageId?: string | undefined;
-  /** Returns what the page reads of an error. Default: "An error occurred.", as with the AI SDK. */
+  /**
+   * Returns the text that the browser gets for an error. Default: "An error occurred.", as with the
+   * AI SDK.
+   */
   readonly onError?: ((error: ChatError) => string) | undefined;
   /**
    * Returns the answer's metadata, as in the AI SDK. It gets the usage, and the model that has
@@ -39,7 +42,7 @@ export interface ChatAnswerOptions {
    *   part.type === "finish" ? part.totalUsage : undefined
    */
   readonly messageMetadata?: ((event: { readonly part: ChatMetadataPart }) => unknown) | undefined;
-  /** Changes the stream on its way to the page, such as `smoothStream()`. Default: none. */
+  /** Changes the stream on its way to the browser, such as `smoothStream()`. Default: none. */
   readonly experimental_transform?: ChatTransform | readonly ChatTransform[] | undefined;
   /** Ends the stream. The answer goes on, until `client.chats.stop` cancels it. Default: none. */
   readonly signal?: AbortSignal | undefined;
@@ -87,8 +90,9 @@ export interface ResumeChatOptions extends ChatAnswerOptions {
   readonly answerTo?: string | undefined;
   /**
    * For a chat agent: whether to send what the message had before the last click. `true` includes
-   * the answered approvals, which only a page of `ai` 7 can read. Default: with `defaults: "1.0"`,
-   * the whole message without these approvals, for `ai` 6 and 7. With older defaults, false.
+   * the answered approvals, which only a chat UI with `ai` 7 can read. Default: with
+   * `defaults: "1.0"`, the whole message without these approvals, for `ai` 6 and 7. With older
+   * defaults, false.
    */
   readonly wholeMessage?: boolean | undefined;
 }
@@ -117,7 +121,10 @@ function warn({ onWarning = console.warn }: Partial<StreamChatOptions>, problem:
   onWarning(`streamChat: ${problem}`);
 }
 
-/** A page may have written a system message, so that is no instruction. */
+/**
+ * Converts data parts and drops system messages. The browser may have written a system message, so
+ * it must not count as an instruction.
+ */
 function prepareMessages(options: StreamChatOptions): StreamChatOptions["messages"] {
   const { messages, convertDataPart } = options;
   const problems = new Set<string>();

@@ -43,7 +43,7 @@ export class IncomingAnswer {
 
   receive(piece: ApiAnswer, nowMs: number): void {
     if (this.#over || piece.n <= this.#arrived) return;
-    // I1
+    // A piece is missing (I1).
     if (piece.n > this.#arrived + 1) {
       this.fail(new Error(`piece ${this.#arrived + 1} of an answer over NATS was lost`));
       return;
@@ -58,7 +58,7 @@ export class IncomingAnswer {
     this.#wakeUp();
   }
 
-  /** I2. It is no silence while pieces wait for the reader. */
+  /** Checks for silence (I2). The coordinator is not silent while pieces wait for the reader. */
   check(nowMs: number): void {
     if (this.#over || this.#queue.length > 0) return;
     const silentMs = nowMs - this.#heardAtMs;

@@ -51,7 +51,7 @@ async function openConnection(
   { servers, creds, unreachableMs }: NatsOptions,
   search: ServerSearch,
 ): Promise<NatsConnection> {
-  parseNatsAddress(servers); // refuses an invalid address
+  parseNatsAddress(servers); // throws for an invalid address
   const auth = creds === undefined ? {} : { creds: new TextEncoder().encode(creds) };
   try {
     return await connectNats(servers, {
@@ -140,7 +140,7 @@ class NatsTransport implements Transport {
     if (this.#connection.isClosed())
       throw new TriadError("TRIAD_BAD_REQUEST", "The client was closed."); // no try can succeed
     if (!this.#connected || this.#subjects === undefined)
-      throw new Error("there is no connection to NATS"); // N1
+      throw new Error("there is no connection to NATS"); // never publish while disconnected (N1)
     const slash = url.indexOf("/", SCHEME.length);
     const subject = this.#subjects.api(url.slice(SCHEME.length, slash));
     const stream = mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
@@ -280,7 +280,8 @@ function requestBytes(
     headers: pickOwnHeaders(headers),
     body: typeof init.body === "string" && bodyBytes === 0 ? init.body : "",
     ...(bodyBytes > 0 && { bodyBytes }),
-    // Over NATS, the token of the whole API was never needed, so a wrong one does no harm.
+    // Send only an API key. The cluster's own token is never needed over NATS, so a wrong one must
+    // do no harm.
     ...(authorization?.startsWith(`Bearer ${KEY_PREFIX}`) === true ? { authorization } : {}),
   });
 }
