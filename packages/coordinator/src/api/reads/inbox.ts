@@ -18,7 +18,10 @@ import type { QuestionQuery } from "./api.ts";
 
 /** Enough of a task's input to decide about it. */
 const INPUT_LENGTH = 400;
-/** So many resting tasks take as long as one that must be read. */
+/**
+ * The index already has the questions of a suspended task. Looking at this many such tasks takes as
+ * long as reading one task from the state.
+ */
 const LOOKS_PER_READ = 200;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
@@ -29,7 +32,7 @@ interface Entry {
 
 const digits = (value: number, length: number): string => String(value).padStart(length, "0");
 
-/** Sorts like the list, and is its cursor. */
+/** A string that sorts like the list, and serves as its cursor. */
 const orderOf = ({ task, question: { dueAt, askedAt, member, n } }: Entry): string =>
   `${digits(dueAt ?? NEVER, 16)}.${digits(askedAt, 16)}.${task}.${digits(member, 2)}.${digits(n, 3)}`;
 
@@ -65,7 +68,7 @@ export class Inbox {
   }: QuestionQuery): Promise<QuestionList> {
     const counts = new Map<string, number>();
     const first: Entry[] = [];
-    /** What comes after this one is not on the page. */
+    /** Entries that sort after this one can't be on the page. */
     let bound: Entry | undefined;
     const cut = (): void => {
       first.sort(inOrder).splice(limit + 1);
@@ -123,7 +126,7 @@ export class Inbox {
     ].flat();
   }
 
-  /** Of a task that does not rest. */
+  /** Reads the questions of a task that is not suspended. */
   private questionsOf(open: OpenTask): readonly ListedQuestion[] {
     const known = this.known.get(open);
     if (known !== undefined) return known;
@@ -133,7 +136,7 @@ export class Inbox {
     return read;
   }
 
-  /** Nothing if it was answered while the list was read. */
+  /** Returns nothing if the question was answered while the list was read. */
   private viewOf({
     task: id,
     question: { step, member: number, n, askedAt, dueAt },

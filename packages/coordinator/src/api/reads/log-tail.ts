@@ -1,6 +1,7 @@
 /**
- * Reads the end of a process's log. A coordinator knows its own log, and `triad up` keeps those of
- * the other processes beside it. No path comes from a request or from another process.
+ * Reads the end of a process's log. A coordinator knows its own log, and `triad up` keeps the logs
+ * of the other processes in the same folder. For safety, no file path comes from a request or from
+ * another process.
  */
 import { open } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";

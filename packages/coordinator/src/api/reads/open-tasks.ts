@@ -1,4 +1,4 @@
-/** Counts the open tasks of a space, and finds those that wait for a person. */
+/** Counts the open tasks of a tenant (`space`), and finds those that wait for a person. */
 import type { LiveIndex } from "../../leader/live/live-index.ts";
 import type { OpenTask } from "../../leader/live/open-index.ts";
 import { newerFirst } from "./task-list.ts";

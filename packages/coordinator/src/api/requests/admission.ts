@@ -2,11 +2,11 @@
  * Admission control for new tasks, at the coordinator that received the request. It passes on only
  * as many as the leader answers in time. The others wait here, where they cost the leader nothing.
  *
- * - The leader gets a few new tasks at a time, plus as many as it has answered lately. So the number
- *   doubles with each round trip to a fast leader, and stays small for a slow one.
- * - If the leader is slow, a task is refused at once unless its turn would come in time.
- * - A task that has waited here for too long is refused. For a moment after that, further tasks are
- *   refused at once. This covers a leader that does not answer at all.
+ * - The leader gets a few new tasks at a time, plus as many as it has answered lately. So the
+ *   number doubles with each round trip to a fast leader, and stays small for a slow one.
+ * - If the leader is slow, a task is rejected at once unless its turn would come in time.
+ * - A task that has waited here for too long is rejected. For a moment after that, further tasks
+ *   are rejected at once. This covers a leader that does not answer at all.
  */
 import { TriadError } from "@triad/protocol";
 import { NEW_TASK_WAIT_MS_MAX } from "@triad/protocol/internal";
@@ -17,7 +17,7 @@ const IN_FLIGHT_MIN = 8;
 const RECENT_MS = 2_000;
 /** A leader that takes longer for a new task counts as slow. */
 const SLOW_MS = 1_000;
-/** After a refusal, further tasks are refused at once for this time. */
+/** After a rejection, further tasks are rejected at once for this time. */
 const PAUSE_MS = 1_000;
 
 export class Admission {
@@ -34,7 +34,7 @@ export class Admission {
     this.#clock = clock;
   }
 
-  /** @throws TriadError TRIAD_OVERLOADED if a new task would be refused at once */
+  /** @throws TriadError TRIAD_OVERLOADED if a new task would be rejected at once */
   check(): void {
     const isPaused = this.#clock.monotonicMs() < this.#pausedUntilMs;
     if (isPaused || this.#wouldWaitTooLong()) throw leaderOverloaded();

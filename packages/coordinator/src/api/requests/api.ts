@@ -9,10 +9,10 @@ export type ScheduleRequest = ScheduleFields<Strategy>;
 /** The effect that a person answers. */
 export interface AskedEffect extends Answerer {
   readonly n: number;
-  /** The step that asked. A later step may ask something else at the same place. */
+  /** The step that asked. A later step may ask something else at the same position. */
   readonly step?: number;
   readonly member?: number;
-  /** The question that was read. A retried step may ask again at the same place. */
+  /** The question that was read. A retried step may ask again at the same position. */
   readonly questionId?: string;
   /** See EffectResolved. */
   readonly isUser?: true;

@@ -1,4 +1,7 @@
-/** Makes the task of a chat agent out of a route's request. */
+/**
+ * Builds the task for a chat agent from a request of `client.runChat`: chooses the agent, checks
+ * the approvals in the messages, and packs the messages for storage (chat-pieces.ts).
+ */
 import { hash } from "node:crypto";
 import { TriadError } from "@triad/protocol";
 import {
@@ -29,7 +32,7 @@ interface RouteRequest {
 
 interface ChatAgentOrder {
   readonly to: string;
-  /** For people, titles and scores. The agent does not read it. */
+  /** A text for display, titles and scores. The agent does not read it. */
   readonly input: string;
   readonly chatRequest: ChatAgentRequest;
 }

@@ -1,6 +1,8 @@
 /**
- * A page sends its whole chat with each request. This stores only what is new: the request is cut
- * into pieces, and a piece that an earlier task has stored becomes a reference.
+ * A browser sends its whole chat with each request to a chat agent. To store only what is new, the
+ * request is cut into pieces, each identified by its hash. New pieces are joined into packs that
+ * are stored with the task. A piece that an earlier task has stored becomes a reference (a span)
+ * into that task's pack.
  */
 import { hash } from "node:crypto";
 import { limits, TriadError } from "@triad/protocol";
@@ -8,7 +10,9 @@ import { CHAT_PIECES_MAX, type ChatAgentRequest, type ChatSpan } from "@triad/pr
 import { readChatRequestAt } from "../../rules/state/features/chats/chat-agents.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-/** Each kind has its own packs. So a worker loads no old `body` with a message. */
+/**
+ * Each kind has its own packs, so a worker that loads a message does not load an old `body` too.
+ */
 type Kind = "body" | "message" | "file";
 
 interface Piece {
@@ -70,7 +74,10 @@ export function packRequest(
   return { spans, packs: packs.map(({ text, index }) => ({ text, index: index.join(" ") })) };
 }
 
-/** A file is a piece of its own, because the message around it may still grow. */
+/**
+ * Cuts a value's JSON into pieces. A file is a separate piece, so that it is not stored again when
+ * the message around it grows.
+ */
 function* cut(value: unknown, kind: Kind): Generator<Piece> {
   const line = `${JSON.stringify(value)}\n`;
   let at = 0;
@@ -104,9 +111,9 @@ function checkCount(pieces: readonly Piece[]): void {
 }
 
 /**
- * The messages up to the last answer don't count, even if Triad does not have them. A long answer
- * first comes back with the next request, and a chat may have begun elsewhere. To refuse those would
- * end the chat for good.
+ * Limits the size of the new text. Messages up to the last answer don't count, even if Triad has
+ * not stored them: a long answer first comes back with the next request, and a chat may have begun
+ * elsewhere. Rejecting such messages would block the chat for good.
  */
 function checkNewBytes(pieces: readonly Piece[]): void {
   const texts = pieces.filter(({ kind }) => kind !== "file");

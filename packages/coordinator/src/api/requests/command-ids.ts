@@ -5,7 +5,7 @@ import { type Command, isId, limits, nameIn, TriadError } from "@triad/protocol"
 export function checkIds(command: Command): void {
   const { task, conversation, schedule, key }: Readonly<Record<string, unknown>> = { ...command };
   const isNew = command.type === "OpenTask" || command.type === "AddSchedule";
-  // The key of a new task is its idempotency key.
+  // In a new task or schedule, `key` is an idempotency key and not an id, so it is skipped.
   for (const id of [task, conversation, schedule, isNew ? undefined : key]) {
     if (typeof id !== "string" || !nameIn(id).includes("@")) continue;
     if (!isId(id))

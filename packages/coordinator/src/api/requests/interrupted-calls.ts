@@ -35,7 +35,7 @@ class EarlierAnswers {
   private readonly state: StateReader;
   /** The newest task for each id of a request's last message. */
   private readonly byMessage = new Map<string | undefined, TaskRecord>();
-  /** Those that were stopped, or have failed. */
+  /** The earlier tasks that were stopped or have failed. */
   private readonly incomplete: TaskRecord[] = [];
   private readonly effects = new Map<string, readonly EffectRecord[]>();
 
@@ -58,11 +58,11 @@ class EarlierAnswers {
   }
 
   readCall(call: OpenCall): OpenCallState {
-    // After a click, the answer goes on in a request whose last message is the answer itself.
+    // After an approval, the answer continues in a request whose last message is the answer itself.
     const [task] = call.messages.flatMap((message) => this.byMessage.get(message) ?? []);
     if (task === undefined) {
-      // The application has changed the ids of its messages. Some models use a call's id again, so
-      // the id alone is not enough to take a result.
+      // No task matches, so the application has changed its messages' ids. Some models reuse call
+      // ids, so the call's id alone is not enough to return a recorded result.
       return { isInterrupted: this.incomplete.some((one) => this.findRecord(one, call)) };
     }
 

@@ -1,6 +1,7 @@
 /**
- * Finds the calls that a model no longer sees, because a summary or a smaller request leaves out
- * their events. A summary may forget a payment, and the model would then pay again.
+ * Finds the tool calls that a model no longer sees, because a summary or a shortened request leaves
+ * out their events, and writes a note about them. A summary may omit a payment, and without the
+ * note the model would pay again.
  */
 import { CLUSTER_VOICE } from "@triad/protocol";
 import {
@@ -25,7 +26,10 @@ import { findWorkState } from "../../rules/state/tasks/call-history/work-states.
 import { countMembers } from "../../rules/state/tasks/execution/members.ts";
 import { Pace } from "../views/pace.ts";
 
-/** The newest events come first. Beyond these, the note says that there may be more calls. */
+/**
+ * The most events that are read, newest first. Beyond these, the note says that there may be more
+ * calls.
+ */
 const EVENTS_MAX = 4_096;
 const NOTE_LIMITS = { entriesMax: 128, lengthMax: OMITTED_CALLS_LENGTH_MAX };
 
@@ -129,13 +133,16 @@ class FoundSteps {
     const all = [...this.steps.values()].reverse().flat().filter(mayChangeSomething);
     const calls = [...new Map(all.map((call) => [`${call.task.id} ${call.id}`, call])).values()];
     if (calls.length === 0) return "";
-    // A long summary loses its beginning, so the calls that stand come last.
+    // A long summary is cut at its beginning, so the calls that are still in effect come last.
     calls.sort((a, b) => Number(isStanding(a.state)) - Number(isStanding(b.state)));
     return summarizeCalls(calls, this.isComplete && hasReadAllEvents, NOTE_LIMITS);
   }
 }
 
-/** The words for the results that are replaced. A call without an entry refers to the summary. */
+/**
+ * The texts that replace omitted results and describe each call's state. A call without an entry
+ * refers to the summary.
+ */
 class ResultStates {
   readonly words: Record<string, string> = {};
   private readonly state: StateReader;

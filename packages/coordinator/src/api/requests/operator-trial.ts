@@ -1,11 +1,16 @@
-/** Decides whether a request with `fromStep` is a try that only the staff may make. */
+/**
+ * A request with `fromStep` reruns a step of another task. Only an operator may do so with other
+ * instructions or with an internal agent. This file detects such a trial (`staffTry`), and checks
+ * the permission.
+ */
 import { type OpenTask, TriadError } from "@triad/protocol";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { SubmitRequest } from "./api.ts";
 
 /**
- * Returns the command's fields for such a try. For anybody else, an internal agent stays unknown.
- * @param operator the sender, if it has the right `operate` without a space
+ * Returns the command's fields for such a trial. For other callers, an internal agent stays
+ * unknown.
+ * @param operator the sender, if it has the permission `operate` and belongs to no tenant
  */
 export function readOperatorTrial(
   state: StateReader,

@@ -1,4 +1,7 @@
-/** Asks a worker what a running step has streamed so far, before its task is stopped. */
+/**
+ * Before a task is stopped, asks its worker what the running step has streamed so far. That text is
+ * then recorded, so that the model later knows which partial answer the user has seen.
+ */
 import { mintId, type NoteShown } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -24,7 +27,7 @@ export async function shownText(
   if (state.agent(member.agent ?? "")?.manifest.instructed === undefined) return undefined;
   const { fence, worker } = member;
   const { promise, resolve } = Promise.withResolvers<string>();
-  // An id of its own, so that no reader of the task gets the reply.
+  // The reply goes to a fresh id, so that the task's readers don't get it too.
   const to = mintId("task", randomBytes);
   let heard = "";
   const unsubscribe = messenger.onLiveEvents(to, ({ n, text: piece }) => {

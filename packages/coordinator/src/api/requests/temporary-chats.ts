@@ -80,7 +80,7 @@ export class TemporaryChats {
     return task?.status === "completed" && (await this.hasOpenCall(task));
   }
 
-  /** Whether the page's message, with this answer, has a call without a result. */
+  /** Whether the browser's last message, with this answer, has a call without a result. */
   private async hasOpenCall(task: TaskRecord): Promise<boolean> {
     const { state, readBody } = this.ports;
     const { value: last } = await readMessagesBackwards(this.ports, task).next();

@@ -1,10 +1,10 @@
 /**
- * Proposes a request's command, and first stores its large values as bodies.
+ * Proposes a request's command, and first stores its large values as bodies, outside the log.
  *
- * - V1: A command that would be refused or is a duplicate stores nothing. So quotas and rate limits
- *   protect the disks.
- * - V2: Few commands are stored at a time, so that Raft's messages don't wait behind their chunks.
- *   The bytes that wait for that have a limit.
+ * - V1: A dry run comes first, so a command that would be rejected or is a duplicate stores
+ *   nothing. That way, quotas and rate limits protect the disks too.
+ * - V2: Only a few commands are stored at a time, so that Raft's messages don't wait behind their
+ *   chunks. The total size of the waiting commands is limited.
  */
 
 import {

@@ -7,7 +7,7 @@
 import { type LiveEvent, limits } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 
-/** For a further task, the oldest one loses its events. */
+/** When the limit is reached, the oldest task loses its events. */
 const TASKS_MAX = 1_000;
 /** A listener comes within milliseconds, unless it or this coordinator stalls. */
 const KEPT_MS = 30_000;
@@ -59,8 +59,6 @@ export class EarlyEvents {
   }
 }
 
-/**
- * A stream of events has no thoughts and no parts, and no repetition that another reader asked for.
- */
+/** The event stream leaves out reasoning, data parts, and events resent for another reader. */
 export const isForStream = ({ beside, from }: LiveEvent): boolean =>
   from === undefined && beside === undefined;

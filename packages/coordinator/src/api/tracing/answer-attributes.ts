@@ -1,4 +1,6 @@
-/** What a model's response says about itself, by OpenTelemetry's conventions. */
+/**
+ * Converts the metadata of a model's response to span attributes, by OpenTelemetry's conventions.
+ */
 import { decodeModelResponse, type FinishReason, type Json } from "@triad/protocol";
 
 export type Attributes = Readonly<Record<string, string | number | string[]>>;

@@ -31,7 +31,7 @@ const KINDS = {
 /** Spans in the queue. One task may have thousands, and none should be dropped. */
 const QUEUE_MAX = 65_536;
 
-/** So a request with messages stays within the size that collectors take. */
+/** Keeps a batch of spans with messages within the request size that collectors accept. */
 const BATCH_MAX = 128;
 
 const PROTOCOL = "http/protobuf";
@@ -44,7 +44,7 @@ export class OtlpTraces {
     .merge(detectResources({ detectors: [envDetector] }));
 
   constructor(env: Readonly<Record<string, string | undefined>>, tell: (message: string) => void) {
-    // The exporter quotes addresses.
+    // The exporter's warnings quote URLs, which may contain credentials.
     const warn = (message: string): void => tell(withoutLogins(message));
     // Its warnings are about settings that it can't read. Its errors are reported below.
     const ignore = (): void => undefined;

@@ -17,7 +17,9 @@ import { FINISH_REASONS } from "./answer-attributes.ts";
 
 type Attributes = Readonly<Record<string, string>>;
 
-/** In characters. Each round has the conversation again, and collectors refuse large requests. */
+/**
+ * Limits in characters. Each round repeats the conversation, and collectors reject large requests.
+ */
 const TEXT_MAX = 8_000;
 const MESSAGES_MAX = 32_000;
 const TRACE_MAX = 2_000_000;
@@ -38,7 +40,7 @@ function toSpanPart({ kind, text: whole, tool }: PartWords): Json {
   };
 }
 
-/** The newest that fit, and at least one. */
+/** Encodes the newest messages that fit, and at least one. */
 function encodeNewestMessages(messages: readonly CallMessage[]): string {
   const kept: string[] = [];
   let room = MESSAGES_MAX;
@@ -63,7 +65,7 @@ const encodeOutputMessage = ({ role, parts }: CallMessage, reason: string): stri
     { role, parts: describeParts({ role, parts }).map(toSpanPart), finish_reason: reason },
   ]);
 
-/** Counts what one trace has. */
+/** Builds the content attributes of one trace, and keeps their total size within TRACE_MAX. */
 export class SpanContent {
   private room = TRACE_MAX;
 

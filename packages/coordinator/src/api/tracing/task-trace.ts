@@ -4,10 +4,10 @@
  * attempt on every worker is included. Names and attributes follow OpenTelemetry's conventions for
  * generative AI. Those not defined there begin with `triad.`.
  *
- * S1: All ids are derived from the task's id, so sending a trace twice gives the same trace.
- * S2: A called task belongs to the trace of its caller.
- * S3: Without `content`, a trace has no prompt, answer or input. It has the codes of errors and
- * what they mean, but not their messages, which may quote an answer.
+ * - S1: All ids are derived from the task's id, so sending a trace twice gives the same trace.
+ * - S2: A subagent's task belongs to the trace of its caller.
+ * - S3: Without `content`, a trace has no prompt, answer or input. It has the codes of errors and
+ *   what they mean, but not their messages, which may quote an answer.
  */
 import {
   type AttemptView,
@@ -256,7 +256,7 @@ function effectSpan(
 ): readonly TraceSpan[] {
   const { name, startedAt, endedAt, error, usage, answeredBy } = effect;
   const { work, operation } = effectKind(effect);
-  // The first release did not record times. Notes take none.
+  // The first release did not record times. Notes take no time, so they get no span.
   if (startedAt === undefined || work === "note") return [];
   const times = {
     startMs: Date.parse(startedAt),
@@ -301,7 +301,7 @@ interface Failure {
   readonly attributes: Readonly<Record<string, string | number>>;
 }
 
-/** S3 */
+/** Reports an error's code and meaning, but not its message (rule S3). */
 function failureOf(error: TaskError | null | undefined): Failure {
   if (error === null || error === undefined) return { status: {}, attributes: {} };
   const { code, details } = error;
@@ -332,7 +332,7 @@ function usageOf(
   };
 }
 
-/** Only its answer names a model that a function has picked. */
+/** If the model is chosen for each request, only the response records its name (`fallback`). */
 function findAskedModel({ input, fallback }: EffectView): string | undefined {
   const model = modelOf(input);
   return model === PICKED_MODEL ? fallback : model;

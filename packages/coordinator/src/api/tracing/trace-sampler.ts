@@ -1,7 +1,7 @@
 /**
  * Decides which traces are sent, by OTEL_TRACES_SAMPLER and OTEL_TRACES_SAMPLER_ARG. A trace is
  * sent whole or not at all, also if called tasks belong to it, because only its id decides. So the
- * variants that follow the parent's decision are the same.
+ * `parentbased_` samplers behave like the plain ones.
  */
 import { ROOT_CONTEXT, SpanKind } from "@opentelemetry/api";
 import {

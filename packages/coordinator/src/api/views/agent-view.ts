@@ -61,7 +61,7 @@ export function agentView(
   };
 }
 
-/** A text is the words of the tool's name, a colon and its description. */
+/** Each of `toolTexts` has the tool's name in words, a colon, and the tool's description. */
 function toolsOf({
   toolTexts = [],
   toolNames = [],

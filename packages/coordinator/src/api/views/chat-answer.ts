@@ -4,7 +4,7 @@ import { CHAT_ANSWER_NOTE } from "@triad/protocol/internal";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
 interface RecordedAnswer {
-  /** Of the last start that has reached its end. 0 if none has. */
+  /** The fence of the last start that has reached its end, or 0 if none has. */
   readonly fence: number;
   /** See ChunkLines. */
   readonly lines: readonly string[];

@@ -1,4 +1,7 @@
-/** What was counted of an agent's work. No declared or assumed value goes into it. */
+/**
+ * Shows the measured figures of an agent's work, per skill and in total. Unlike the router's
+ * estimates, they include no declared or assumed values.
+ */
 import type { MeasuredView } from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records/records.ts";
 

@@ -1,6 +1,7 @@
 /**
- * Computes the negotiation of a task when it is read, by replaying its steps. The results for the
- * tasks read last are kept, so a task that is read again costs only its new steps.
+ * Computes the negotiation of a task (how far its agents agree after each step) when the task is
+ * read, by replaying its steps. The results for recently read tasks are cached, so reading a task
+ * again costs only its new steps.
  */
 
 import { CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
@@ -16,16 +17,16 @@ export type AgreedStep = StepRecord & { readonly agreement: number };
 /** A task's negotiation after its first steps. */
 export interface Negotiated {
   readonly team: NegotiatingTeam;
-  /** After each of these steps. */
+  /** The agreement after each of these steps. */
   readonly agreements: number[];
   /**
-   * Of the last step. Fences are unique, so this tells whether the steps were undone since, or the
-   * task's id was used again.
+   * The last step's fence. Fences are unique, so this tells whether the steps were undone since, or
+   * the task's id was used again.
    */
   fence: number | undefined;
   /** Of the last step. See protocol/src/negotiation/secant.ts. */
   secantSquare: number;
-  /** Why the last step's transition was refused. */
+  /** Why the last step's transition was rejected. */
   rejected: string | null;
 }
 
@@ -63,7 +64,7 @@ export class Negotiations {
     const stepAt = (n: number): StepRecord | undefined =>
       read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n);
     const kept = this.kept.get(task);
-    // Taken out, so that no other reader changes it while this one rests.
+    // Taken out of the cache, so that no other reader changes it while this one yields.
     this.kept.delete(task);
     const negotiated: Negotiated =
       kept !== undefined && stepAt(kept.agreements.length)?.fences[0] === kept.fence

@@ -1,7 +1,7 @@
 /**
- * Finds the steps and events of a task that its timeline shows. For a long task, it keeps the
- * joined rounds and where the other events are. So a page that follows the task reads each round
- * once.
+ * Finds the steps and events of a task that its timeline shows. Consecutive rounds of an agent are
+ * joined into one bar. For a long task, the joined rounds and the ranges of hidden events are
+ * cached, so a dashboard that follows the task reads each round only once.
  */
 
 import type { Body } from "@triad/protocol";
@@ -14,15 +14,15 @@ import { goesOnIn, type Joined, join } from "./tasks/joined-rounds.ts";
 /** Most steps in one answer: as many as a chart can show and a few milliseconds can read. */
 const STEPS_MAX = 1_000;
 /**
- * Rounds are joined, so more steps are read than shown. A kept bar is shown whole, also if it goes
- * further back.
+ * Rounds are joined, so more steps are read than shown. A cached bar is shown whole, also if it
+ * goes further back.
  */
 const STEPS_READ_MAX = 20_000;
 /** A step has only a few starts. */
 const STARTS_MAX = 2 * STEPS_MAX;
 const KEPT_BYTES = 8 * 1024 * 1024;
 const GAP_BYTES = 100;
-/** A task is kept if joining has saved this many steps. */
+/** A task is cached if joining has saved this many steps. */
 const ROUNDS_MIN = 100;
 
 /** How many more steps an answer may show, and read. */
@@ -53,7 +53,7 @@ interface Gap {
 interface Kept {
   /**
    * The task's last step when it was read. Fences are unique, and an undo takes back the latest
-   * steps. So its fence tells whether the rest holds.
+   * steps. So this step's fence tells whether the cache entry is still valid.
    */
   readonly last: { readonly n: number; readonly fence: number | undefined };
   /** By their last step. */

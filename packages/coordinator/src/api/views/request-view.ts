@@ -1,4 +1,7 @@
-/** Builds the request of a round again, with the function that made it. */
+/**
+ * Rebuilds the request that a round has sent to its model, for display. The log records only which
+ * events were selected, so the messages are rendered again by the code that the worker used.
+ */
 
 import {
   buildPrompt,
@@ -38,7 +41,7 @@ export async function requestView(
   const [instructions = "", setup = "", known, ownMessages] = texts;
   const { settings = {}, tools = [], messages: inSetup } = readFields(setup);
   const own = ownMessages === undefined ? inSetup : readFields(ownMessages).messages;
-  // Those of `prepareStep` don't follow from the transcript.
+  // Messages from `prepareStep` can't be derived from the transcript, so they are recorded.
   if (own !== undefined) return { instructions, tools, settings, messages: own };
   const entries: DecodedEvent[] = [];
   const pace = new Pace();
@@ -60,6 +63,6 @@ export async function requestView(
   return { instructions, tools, settings, messages: messages as unknown as Json[] };
 }
 
-/** The end of a long text is cut off. */
+/** Parses JSON whose end may have been cut off because it was too long. */
 const readFields = (json: string): Partial<RequestView> =>
   (parsedJson(json) ?? jsonBeginning(json) ?? {}) as Partial<RequestView>;

@@ -33,7 +33,10 @@ export async function withWholeTexts<T>(
   }
 }
 
-/** For searches and exports, which one lost text must not block. They get its beginning. */
+/**
+ * Falls back to a text's beginning if the whole is unavailable, because one lost text must not
+ * block a search or an export.
+ */
 export async function readWholeText(
   read: (body: StoredBody) => Promise<string>,
   body: Body,
@@ -47,7 +50,7 @@ export async function readWholeText(
   }
 }
 
-/** For a place that has no room for a large text. */
+/** Returns a small text whole, and of a large text its beginning with a note of its size. */
 export function markBeginning(body: Body): string {
   return typeof body === "string" ? body : `${body.head}… [the beginning of ${body.bytes} bytes]`;
 }

@@ -16,8 +16,9 @@ export function findBottleneck(view: ClusterView, load: LeaderLoad): ClusterView
     return { kind: "coordinator", names: coordinators.map(({ id }) => id) };
   }
 
-  // Steps that wait for a model keep their places. So full workers may only be a consequence.
-  // The other lines are keys of tools, which may contain the names of users.
+  // Models are checked before workers: a step that waits for a model keeps its slot, so full
+  // workers may only be a consequence. Queues named "key …" belong to tools, and are left out
+  // because they may contain the names of users.
   const { models = [], pools = [], workers } = view;
   const limited = models.filter(({ model, waiting }) => waiting > 0 && !model.startsWith("key "));
   if (limited.length > 0) {

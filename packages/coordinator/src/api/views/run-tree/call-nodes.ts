@@ -44,7 +44,7 @@ export function createCallNode(
   const { tries, retryAt, undoes } = effect;
   if (tries === undefined) return createPlainNode(effect, result, part, step);
 
-  // During a pause, the record has the outcome of the last try, but the call goes on.
+  // During a backoff, the record has the outcome of the last try, but the call goes on.
   const goesOn = undoes === undefined ? step.unfinished !== "unknown" : step.work === "undoing";
   const shown = retryAt !== undefined && goesOn ? { ...effect, outcome: null } : effect;
   const node = createPlainNode(shown, result, part, step);

@@ -1,4 +1,7 @@
-/** The nodes of what went wrong and has no call of its own: crashes, attempts and hidden failures. */
+/**
+ * Builds the nodes of a run's tree for faults that have no call of their own: crashes, failed
+ * attempts, and failures that left no record in their step.
+ */
 import { calledName, isAgentsDeed, plural } from "@triad/protocol";
 import type { CrashRecord } from "../../../rules/state/records/effect-records.ts";
 import type {
@@ -29,7 +32,7 @@ export function isRepeated(
   return crashes.some((crash) => startedAt <= crash.at && fence > crash.fence);
 }
 
-/** It lasts until the step's next start. */
+/** The node of a crash, which lasts until the step's next start. */
 export function createCrashNode(
   { at, lost, worker, fence }: CrashRecord,
   { place, starts, endedAt }: StepPart,
@@ -49,7 +52,10 @@ export function createCrashNode(
   };
 }
 
-/** Marks those of an agent's calls that had their results before a crash, and counts them there. */
+/**
+ * Marks the calls that had their results before a crash, and so were not repeated. Each crash's
+ * node gets their count.
+ */
 export function markKeptCalls(nodes: readonly TreeNode[]): readonly TreeNode[] {
   const lastCrash = nodes.findLast(({ kind }) => kind === "crash");
   if (lastCrash === undefined) return nodes;
@@ -71,7 +77,10 @@ export const hasEndedAttempt = (
 ): boolean =>
   of === attempt && outcome?.kind === "threw" && error.message.includes(outcome.error.message);
 
-/** @param effects those of its step. If one of them has ended the attempt, only that one counts */
+/**
+ * @param effects the effects of the attempt's step. If one of them has ended the attempt, the
+ * failure is counted there and not here
+ */
 export function createAttemptNode(
   failure: FailureRecord,
   part: StepPart,

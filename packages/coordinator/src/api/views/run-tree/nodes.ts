@@ -1,4 +1,4 @@
-/** The tree of a run while it is read, and its conversion to the rows of an answer. */
+/** The nodes of a run's tree, and their conversion to the flat rows of the API's response. */
 import type { TreeRow, Usage } from "@triad/protocol";
 import { sumUsage } from "../../../rules/state/store/usage.ts";
 import type { Pace } from "../pace.ts";
@@ -14,7 +14,7 @@ export interface TreeNode extends Pick<TreeRow, "kind" | "name" | "text" | "stat
   readonly startedAt: number;
   readonly endedAt: number | undefined;
   readonly usage?: Usage | undefined;
-  /** With those of its children. */
+  /** Includes the failures of its children. */
   readonly failures: number;
   readonly isRetried?: true;
   readonly note?: string | undefined;

@@ -60,7 +60,10 @@ const VOTE_WORDS = {
   voided: "the vote ended without it",
 } as const;
 
-/** Such a task has two events of its own, and two for each step. It has never waited or crashed. */
+/**
+ * Whether the task has completed without a wait or a crash. It then has exactly two events of its
+ * own, and two for each step.
+ */
 export const hasRunStraight = ({ status, events, steps }: TaskRecord): boolean =>
   status === "completed" && events === 2 * steps + 2;
 

@@ -1,4 +1,6 @@
-/** Views of tasks that agents called, and of when an idle task continues. */
+/**
+ * Views of the subagents that a task has called, and of the times in which a step slept or waited.
+ */
 import { type AwayView, type CalledView, isSleep } from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
 import type { EffectRecord, TaskRecord } from "../../../rules/state/records/records.ts";

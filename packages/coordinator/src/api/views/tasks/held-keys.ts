@@ -1,4 +1,7 @@
-/** Lists the failed calls of a task and its subagents whose repeats would get their key. */
+/**
+ * Lists the held idempotency keys of a task and its subagents. A failed call holds its key, so that
+ * a repeat of the call gets the same one.
+ */
 import type { HeldKeyView } from "@triad/protocol";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
 import type { StateReader } from "../../../rules/state/store/state-reader.ts";

@@ -17,7 +17,9 @@ export function showOwnOutage(task: TaskRecord): OutageView | undefined {
   };
 }
 
-/** Addresses and the words of a provider are not for the users of a chat. */
+/**
+ * Removes the services' addresses and the provider's error message, which end users must not see.
+ */
 export function hideServices({
   kind,
   since,

@@ -1,4 +1,7 @@
-/** What the code of a stopped task has done before, and what it does now. */
+/**
+ * Shows why a task has stopped at a code change: the call that was recorded, and the call that the
+ * new code makes in its position.
+ */
 import type { WaitingView } from "@triad/protocol";
 import type { EffectRecord } from "../../../rules/state/records/records.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Reads the steps of a task's view, with its rounds joined. Those of long loops are kept, so a task
- * that is read again costs only its new steps.
+ * Reads the steps for a task's view, with consecutive rounds joined. The steps of long loops are
+ * cached, so reading such a task again costs only its new steps.
  */
 import { ExpiringMap } from "@triad/protocol/internal";
 import type { TaskRecord } from "../../../rules/state/records/records.ts";
@@ -12,7 +12,7 @@ import { stepsOf } from "./task-view.ts";
 type Steps = readonly Joined<AgreedStep>[];
 
 const KEPT_BYTES = 4 * 1024 * 1024;
-/** A task is kept if it has this many steps for each joined one. */
+/** A task is cached if it has this many steps for each joined one. */
 const ROUNDS_MIN = 100;
 
 export class TaskSteps {

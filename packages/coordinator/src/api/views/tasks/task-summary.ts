@@ -1,4 +1,4 @@
-/** What every view of a task has: how it stands, when it continues, and who called it. */
+/** The fields that every view of a task has: its status, when it continues, and who called it. */
 
 import {
   type CallerView,
@@ -58,8 +58,8 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
 }
 
 /**
- * What the status does not say: a completed task may be a refusal, and the work of a cancelled one
- * may go on.
+ * Adds what the status hides: a completed task may have ended in a guardrail's refusal, and a
+ * cancelled task may have been taken over by a newer message (`steeredBy`).
  */
 export function endingOf({
   refusal,

@@ -1,6 +1,6 @@
 /**
- * Lists why a task waits. The API's `waits` is this list, and its older fields are taken from it. So
- * the API, the terminal, the dashboard and chat pages agree, also for a task that awaits others.
+ * Lists why a task waits. The API's `waits` is this list, and its older fields are taken from it.
+ * So the API, the terminal, the dashboard and chat UIs agree, also for a task that awaits others.
  */
 import type { GoesOnView, TaskWait } from "@triad/protocol";
 import { iso } from "../../../iso-time.ts";
