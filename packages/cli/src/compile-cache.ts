@@ -26,7 +26,10 @@ export function compileCacheFolder(): string | undefined {
   return undefined;
 }
 
-/** This package's entry file, for further processes. They run the release that is installed then. */
+/**
+ * This package's entry file, with which further processes are started. They run the release that is
+ * installed at their start.
+ */
 export const ENTRY_FILE: string = join(
   import.meta.dirname,
   import.meta.filename.endsWith(".ts") ? "main.ts" : "../dist/main.js",

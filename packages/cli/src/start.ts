@@ -31,7 +31,7 @@ export interface StartOptions {
   /** The time that running steps get in `close` and `reload`. Default: TRIAD_DRAIN, or "10s". */
   readonly drain?: string;
   /**
-   * New tasks are refused while the oldest has waited longer. Default: TRIAD_QUEUE_WAIT, or no
+   * New tasks are rejected while the oldest has waited longer. Default: TRIAD_QUEUE_WAIT, or no
    * limit.
    */
   readonly queueWait?: string;
@@ -176,8 +176,8 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
 }
 
 /**
- * The client also works on an older Node and in a bundle, so these only matter once a team is
- * started.
+ * Throws inside a bundle or on an old Node. The client works in both, so this is checked only when
+ * a team is started.
  */
 function refuseSurroundings(): void {
   const isBundled = (import.meta.dirname as string | undefined) === undefined;

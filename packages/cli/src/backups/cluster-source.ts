@@ -1,4 +1,7 @@
-/** What a backup asks of a running cluster. */
+/**
+ * The requests that `triad backup` sends to a running cluster: it downloads the state and the
+ * files, and pauses retention so that no file is deleted in the meantime.
+ */
 import type { FileSource } from "@triad/coordinator/backup";
 import {
   describeProxyAnswer,
@@ -10,12 +13,12 @@ import {
 import { apiToken } from "../settings/configuration.ts";
 import { note } from "../terminal/output.ts";
 
-/** A pause lasts four times as long, so an election does not end it. */
+/** How often the pause is renewed. It lasts four times as long, so it survives an election. */
 const PAUSE_AGAIN_MS = 30_000;
 
 /**
  * Returns the body from the first coordinator that delivers one. If none does, throws the last
- * refusal.
+ * error.
  */
 async function ask(
   urls: readonly string[],
@@ -49,7 +52,10 @@ async function ask(
   throw refusal;
 }
 
-/** Waits for as long as a coordinator makes progress with what must come before a backup. */
+/**
+ * Downloads the state. A coordinator may first have to catch up or finish deletions, so the request
+ * is repeated for as long as the coordinator reports progress.
+ */
 export async function downloadBackup(urls: readonly string[]): Promise<AsyncIterable<Uint8Array>> {
   for (;;) {
     try {
@@ -86,8 +92,8 @@ export const filesOfCluster =
     });
 
 /**
- * Retention removes no file until the result is disposed of. Without a pause, the backup goes on:
- * it counts the files that it misses.
+ * Keeps retention from removing files until the result is disposed of. If the pause fails, the
+ * backup continues, and counts the files that it misses.
  */
 export async function pauseRetention(urls: readonly string[]): Promise<Disposable> {
   let hasWarned = false;

@@ -1,6 +1,6 @@
 /**
- * Carries the key for `runtimeContext` from a backup to a restore. It goes into a file of its own,
- * so that a stolen backup alone gives nobody the users' tokens.
+ * Copies the encryption key for `runtimeContext` from a backup to a restore. The key goes into a
+ * separate file, so that a stolen backup alone does not reveal the users' tokens.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

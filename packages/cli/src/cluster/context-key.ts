@@ -1,12 +1,12 @@
 /**
- * Makes the key for `runtimeContext`, unless the operator has set one. It lies beside the data, and
- * is in no backup.
+ * Creates the encryption key for `runtimeContext`, unless the operator has set one in the
+ * environment. The key is a file in the data directory, and a backup does not contain it.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
-/** Undefined if the environment has a key. */
+/** Returns the path of the key's file, or undefined if the environment has a key. */
 function chooseKeyFile(dataDir: string): string | undefined {
   if (process.env.TRIAD_CONTEXT_KEY || process.env.TRIAD_CONTEXT_KEY_FILE) return undefined;
   return resolve(join(dataDir, "context.key"));
@@ -18,7 +18,10 @@ export function findContextKey(dataDir: string): string | undefined {
   return file !== undefined && existsSync(file) ? file : undefined;
 }
 
-/** Returns its file. Undefined if the environment has a key. */
+/**
+ * Creates the key's file if it is missing, and returns its path. Undefined if the environment has a
+ * key.
+ */
 export function makeContextKey(dataDir: string): string | undefined {
   const file = chooseKeyFile(dataDir);
   if (file !== undefined && !existsSync(file)) {
@@ -32,7 +35,7 @@ export function makeContextKey(dataDir: string): string | undefined {
   return file;
 }
 
-/** Sets it for this process and for those that it starts. */
+/** Creates the key, and names its file in the environment of this process and of its children. */
 export function provideContextKey(dataDir: string): void {
   const file = makeContextKey(dataDir);
   if (file !== undefined) process.env.TRIAD_CONTEXT_KEY_FILE = file;

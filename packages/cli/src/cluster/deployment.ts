@@ -1,11 +1,11 @@
 /**
- * Deploys another version of the team to a running cluster, or takes it back. Workers of both
+ * Deploys another version of the team to a running cluster, or rolls it back. Workers of both
  * versions run for a while. The old ones drain and end once the new ones have shown that they work.
  *
- * D1: the working version loses nothing until the next one has started and has either completed a
- * step or had none to do.
- * D2: each stage is written to the plan. If this process dies between two stages, running the same
- * command again continues the deployment.
+ * - D1: The working version loses nothing until the next one has started and has either completed a
+ *   step or had none to do.
+ * - D2: Each stage is written to the plan (plan.ts). If this process dies between two stages,
+ *   running the same command again continues the deployment.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient, VersionView } from "@triad/client";

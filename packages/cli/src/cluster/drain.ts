@@ -1,8 +1,8 @@
 /**
- * The one way in which workers of this machine leave. The cluster gives a worker no more steps, and
- * it ends when those that it runs have ended. A task's next round goes elsewhere, so a drain lasts
- * one round, not one task. Steps that still run when the time is over are cut, and start again on
- * another worker.
+ * Drains the workers of this machine. Every command that stops a worker uses this code. The cluster
+ * gives the worker no more steps, and the worker ends when its running steps have ended. A task's
+ * next round goes to another worker, so a drain lasts one round and not a whole task. Steps that
+ * still run at the timeout are aborted (*cut*), and start again on another worker.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView } from "@triad/client";
@@ -51,15 +51,15 @@ export async function drainWorkers(
   const { http = "", view } = (await firstView(draining.files)) ?? {};
   for (const worker of workers) {
     const id = shownAs(view, worker)?.id;
-    // A worker that the cluster can't tell drains by itself, within the time that it was started
-    // with.
+    // If the cluster can't be asked, SIGTERM makes the worker drain by itself, with the timeout
+    // that it was started with.
     if (id === undefined || !(await askToDrain(http, apiToken(), id))) signal(worker, "SIGTERM");
     signal(worker, "SIGCONT");
   }
   return awaitDrain(workers, draining);
 }
 
-/** The same for workers that were told to drain already. */
+/** Like `drainWorkers`, for workers that were already told to drain. */
 export async function awaitDrain(
   workers: readonly ProcessIdentity[],
   { files, drainMs, say }: Draining,

@@ -3,9 +3,9 @@
  * ends coordinators that have left, starts missing ones, and writes the current members to
  * cluster.json, for the next `up` and for clients that look for an address.
  *
- * F1: a coordinator is ended only after the leader reports that it has left. The leader does so
- * when the others can work without it.
- * F2: a coordinator that is still joining is left alone.
+ * - F1: A coordinator is ended only after the leader reports that it has left. The leader does so
+ *   when the others can work without it.
+ * - F2: A coordinator that is still joining is left alone.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

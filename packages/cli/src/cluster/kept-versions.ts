@@ -1,5 +1,5 @@
 /**
- * `<data-dir>/versions/` keeps the code of each team version that `up` or `deploy` brought. A
+ * `<data-dir>/versions/` keeps the code of each team version that `up` or `deploy` has installed. A
  * restarted worker runs the same code as before, and `deploy --back` can return to an earlier
  * version. `order.json` lists the versions in the order they came; the last one is the current one.
  */
@@ -30,7 +30,7 @@ function order(files: ClusterFiles): readonly string[] {
 const writeOrder = (files: ClusterFiles, versions: readonly string[]): void =>
   writeWhole(orderFile(files), `${JSON.stringify(versions)}\n`, { sync: false });
 
-/** Only the owner may read it: it is the user's source code. */
+/** Stores a version's code. Only the owner may read the file, because it is the user's source. */
 export function keepCode(files: ClusterFiles, kept: KeptVersion): void {
   writeWhole(fileOf(files, kept.version), `${JSON.stringify(kept)}\n`, {
     sync: false,

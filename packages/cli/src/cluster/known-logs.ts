@@ -1,6 +1,6 @@
 /**
- * Finds the logs of a cluster's coordinators on this machine. A coordinator that is down, or was
- * never heard of, can't name its own.
+ * Finds the log files of a cluster's coordinators on this machine. A coordinator normally reports
+ * the path of its log, but one that is down, or was never heard from, can't.
  */
 import { existsSync } from "node:fs";
 import type { ClusterView } from "@triad/client";

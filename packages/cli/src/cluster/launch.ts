@@ -3,11 +3,10 @@
  * until every coordinator has a leader and every worker is up. If this throws, the caller stops
  * whatever was started.
  *
- * L1: a new cluster is up when all of its coordinators are. One that was up before needs only a
- * majority, so a coordinator that lost its store does not keep
- *     the others down.
- * L2: a new cluster is up only when the supervisor has marked it as bootstrapped. A later write
- *     could create a data directory again that the user has just deleted.
+ * - L1: A new cluster is up when all of its coordinators are. One that was up before needs only a
+ *   majority, so a coordinator that lost its store does not keep the others down.
+ * - L2: A new cluster is up only when the supervisor has marked it as bootstrapped. If the mark
+ *   were written later, it could recreate a data directory that the user has just deleted.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
@@ -195,8 +194,9 @@ async function whatIsMissing(
 }
 
 /**
- * L1: old data would wait for every coordinator before it takes commands. If the request fails, the
- * next look repeats it.
+ * Raises the feature level if it is too old for this release to serve. Otherwise the cluster would
+ * wait for every coordinator before it accepts commands, against L1. If the request fails, the next
+ * poll repeats it.
  */
 async function raiseIfUnserved(base: string, token: string | undefined): Promise<void> {
   const view = await clusterView(base, token);

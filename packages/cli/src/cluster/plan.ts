@@ -26,7 +26,7 @@ export interface ClusterPlan {
   readonly host: string;
   /** Ports of the coordinators, in the order of the identity. */
   readonly ports: readonly number[];
-  /** The workers of the default pool, and those of the others. */
+  /** The number of workers in the default pool (`workers`), and in each other pool (`pools`). */
   readonly workers: number;
   readonly pools?: Readonly<Record<string, number>>;
   readonly threads?: number;
@@ -35,7 +35,7 @@ export interface ClusterPlan {
   readonly keyTtlMs?: number;
   readonly holdLevel?: boolean;
   readonly queueWaitMs?: number;
-  /** For `scale` and `restart` without a time of their own, and for a worker that gets SIGTERM. */
+  /** The drain's timeout for `scale` and `restart` without `--drain`, and after a SIGTERM. */
   readonly drainMs?: number;
   /** Absolute path of the team file. */
   readonly team: string;

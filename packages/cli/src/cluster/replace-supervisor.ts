@@ -1,7 +1,8 @@
 /**
- * Moves a running cluster to this installation of Triad. Processes load code from the disk long
- * after their start, so an installation must not change under them. A new release is installed
- * beside the old one. Its supervisor takes the running processes over, and starts their successors.
+ * Moves a running cluster to this installation of Triad, for `triad restart --from-here`. Processes
+ * load code from the disk long after their start, so an installation must not change while they
+ * run. A new release is therefore installed beside the old one. The new release's supervisor takes
+ * over the running processes, and starts their successors.
  */
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
@@ -37,7 +38,7 @@ export async function replaceSupervisor(files: ClusterFiles, team: string): Prom
   noteWanted(files, kept.version);
   const plan = { ...readPlan(files), team, teamVersion: kept.version };
 
-  // Any other signal would make it stop its processes.
+  // SIGKILL, because any other signal would make the old supervisor stop its processes.
   signal(supervisor, "SIGKILL");
   while (isAlive(supervisor)) await pause(POLL_MS);
   writePlan(files, plan);

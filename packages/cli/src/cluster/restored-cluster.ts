@@ -2,10 +2,9 @@
  * Creates a new cluster from a backup in an empty data directory. Everything is written to
  * `restoring/` and then moved into place. `cluster.json` is written last.
  *
- * R1: without `cluster.json`, the directory belongs to no cluster. So whatever lies beside
- * `restoring/` comes from an interrupted restore,
- *     and the next restore removes it.
- * R2: a directory that holds anything else is not touched.
+ * - R1: Without `cluster.json`, the directory belongs to no cluster. So whatever lies beside
+ *   `restoring/` comes from an interrupted restore, and the next restore removes it.
+ * - R2: A directory that holds anything else is not touched.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -92,7 +91,7 @@ function namesIn(folder: string): readonly string[] {
   }
 }
 
-/** R1 */
+/** Returns the names that an interrupted restore has left behind (R1). */
 function remainsIn(names: readonly string[]): readonly string[] {
   if (!names.includes(RESTORING) || names.includes("cluster.json")) return [];
   return names.filter((name) => name === RESTORING || /^c[0-9]+$/.test(name));

@@ -4,8 +4,8 @@
  * the state file and by their environment. Before each signal, the process is checked to still be
  * the same one.
  *
- * D1: the supervisor ends first, so that it can't restart what is killed.
- * D2: workers drain while the coordinators and NATS still run.
+ * - D1: The supervisor ends first, so that it can't restart what is killed.
+ * - D2: Workers drain while the coordinators and NATS still run.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
@@ -118,7 +118,7 @@ export async function stopCluster(
   return ended.size;
 }
 
-/** D1 */
+/** Ends the supervisor before any other process (D1). */
 async function stopSupervisor(
   running: readonly RunningProcess[],
   say: (line: string) => void,

@@ -1,5 +1,6 @@
 /**
- * A pool without an agent is allowed, because the next version may need it. It may be a typo too.
+ * Returns a warning about workers whose pool no agent uses. Such a pool is allowed, because the
+ * next version of the team may need it, but its name may also be a typo.
  */
 import { type ClusterView, DEFAULT_POOL, servesPool } from "@triad/protocol/words";
 

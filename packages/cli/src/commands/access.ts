@@ -1,4 +1,7 @@
-/** `triad keys`, `triad spaces` and `triad audit`. */
+/**
+ * The commands that control access: `triad keys` for API keys, `triad spaces` for tenants and their
+ * limits, and `triad audit` for the audit log.
+ */
 import type { DeedView, KeyRequest, SpaceView } from "@triad/client";
 import { duration, KEY_RIGHTS, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";

@@ -1,4 +1,7 @@
-/** `triad agents`: lists every agent with its triple, one line per skill. */
+/**
+ * `triad agents`: lists every agent with its status, its prompt's version and its statistics, one
+ * line per skill.
+ */
 import { type ClusterFlags, connectCluster } from "../connection/connect.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { data, json, table } from "../terminal/output.ts";

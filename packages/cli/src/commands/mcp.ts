@@ -23,7 +23,7 @@ interface Message {
   };
 }
 
-/** Together longer than an election. */
+/** The tries and their backoff. Together they last longer than an election. */
 const TRIES = 9;
 const PAUSE_MS = 500;
 const ANOTHER_CAN = 503;
@@ -146,7 +146,7 @@ async function printAnswer(response: Response, id: unknown): Promise<void> {
     const message = (await response.json()) as Message;
     if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined)
       throw new Error(JSON.stringify(message));
-    // A wrong key is refused before the id is read.
+    // The server rejects a wrong key before it reads the request's id, so the id is added here.
     return jsonLine({ ...message, id });
   }
   const parser = new SseParser(Number.POSITIVE_INFINITY);

@@ -1,4 +1,7 @@
-/** `triad questions`, `triad usage` and `triad history`. */
+/**
+ * The commands that print reports: `triad questions` (open questions to people), `triad usage`
+ * (costs and errors) and `triad history` (the cluster's crashes, leaders and deployments).
+ */
 import {
   costWords,
   dueWords,
@@ -116,8 +119,8 @@ export async function runHistory(flags: Flags): Promise<number> {
     if (page.length === 0) break;
     history.push(...page.slice(0, limit - history.length));
   }
-  // A silence is noted only after a while, so it may have a later number than what followed from
-  // it.
+  // Sort by time. That a coordinator is down is recorded only after a while, so the entry may have
+  // a later number than the entries that followed from it.
   const rows = history
     .toSorted((a, b) => b.at.localeCompare(a.at))
     .map((entry) => {

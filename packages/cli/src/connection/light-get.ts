@@ -1,6 +1,6 @@
 /**
- * A GET request without `fetch`, which loads a large client first. That would take longer than all
- * requests of a start.
+ * Sends a GET request with `node:http`. `fetch` would first load a large HTTP client, which takes
+ * longer than all the requests that starting a cluster needs.
  */
 import type { IncomingMessage } from "node:http";
 

@@ -1,4 +1,4 @@
-/** Defines `triad signals`. */
+/** Defines the arguments and options of `triad signals`. */
 import type { Command } from "commander";
 
 export function addSignalCommands(

@@ -1,4 +1,4 @@
-/** Defines `triad stops`. */
+/** Defines the arguments and options of `triad stops`. */
 import { Argument, type Command } from "commander";
 
 export function addStopCommands(

@@ -1,4 +1,7 @@
-/** The two uses of the check of waiting tasks: alone with `--check`, and before a deployment. */
+/**
+ * Checks whether the tasks that are waiting now could continue on new code. The check runs alone
+ * with `triad deploy --check`, or as the first stage of a deployment.
+ */
 import { plural, TriadError } from "@triad/protocol/words";
 import type { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type ClusterFlags, clusterUrls } from "../connection/connect.ts";
@@ -25,7 +28,8 @@ export async function runCheck(
 }
 
 /**
- * Prints the result. Returns undefined if the check has failed, which must not hold back a fix.
+ * Prints the result. Returns undefined if the check itself has failed. Such a failure must not
+ * block the deployment of a fix.
  * @throws TriadError TRIAD_USAGE if a person decides against the deployment
  */
 export async function checkBeforeDeploying(
@@ -48,7 +52,7 @@ export async function checkBeforeDeploying(
   return report;
 }
 
-/** A script is never asked, and goes on. */
+/** Asks for a confirmation at a terminal. A script is never asked, and continues. */
 async function askToGoOn(question: string): Promise<void> {
   const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
   if (isTerminal && !(await confirm(question)))

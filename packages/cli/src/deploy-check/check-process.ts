@@ -22,7 +22,7 @@ export interface CheckTarget {
   /** The file with the new code. */
   readonly team: string;
   readonly urls: readonly string[];
-  /** May have the key of the tasks' `runtimeContext`. */
+  /** The data directory, which may have the encryption key of the tasks' `runtimeContext`. */
   readonly dataDir: string;
 }
 

@@ -1,12 +1,16 @@
-/** Collects the forecasts of `triad deploy --check` in groups. Its size has a limit. */
+/**
+ * Builds the report of `triad deploy --check`. The check gives one forecast for each waiting task,
+ * such as "would stop". Forecasts with the same verdict and cause form a group, so the report stays
+ * small however many tasks wait.
+ */
 import type { CheckVerdict, TaskForecast } from "@triad/agent-worker/replay";
 
-/** For each verdict. Tasks with yet another cause share one more group. */
+/** The most groups for each verdict. Tasks with further causes share one more group. */
 const GROUPS_MAX = 100;
 const TASKS_LISTED_MAX = 10_000;
 const TEXT_LENGTH_MAX = 2_000;
 
-/** Its texts are those of the example. */
+/** Tasks with the same verdict and cause. The texts are those of the task `example`. */
 export interface CheckGroup extends Omit<TaskForecast, "task"> {
   count: number;
   readonly example: string;

@@ -4,7 +4,7 @@ import { plural, whole } from "@triad/protocol/words";
 import { clip } from "../terminal/output.ts";
 import type { CheckGroup, CheckReport } from "./check-report.ts";
 
-/** For each verdict. */
+/** The most groups that are shown for each verdict. */
 const GROUPS_SHOWN = 10;
 const INPUT_COLUMNS = 300;
 

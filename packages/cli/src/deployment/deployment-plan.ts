@@ -1,4 +1,4 @@
-/** What the files of a deployment must know about the project. */
+/** Collects what `triad generate` must know about a project to write its deployment files. */
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { TriadError } from "@triad/protocol/words";

@@ -1,4 +1,7 @@
-/** The parts of an image that depend on the project: its files, and how they are installed. */
+/**
+ * Builds the parts of the generated Dockerfile that depend on the project: which files are copied,
+ * and how the dependencies are installed.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { TriadError } from "@triad/protocol/words";

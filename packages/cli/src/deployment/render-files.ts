@@ -1,6 +1,7 @@
 /**
- * Makes a project's deployment from the files of deploy/, which the package contains. Only what
- * names Triad's own checkout is replaced. If a file lacks such a passage, that is an error.
+ * Renders a project's deployment files for `triad generate`. The templates are the files of
+ * deploy/, which the package contains. Only the passages that name Triad's own checkout are
+ * replaced. If a template lacks such a passage, that is an error.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { userInfo } from "node:os";

@@ -2,9 +2,9 @@
  * Creates the secrets of a deployment: its identity, its API token, its key for `runtimeContext`
  * and its NATS passwords. It prints what it does with each file.
  *
- * P1: existing values are never overwritten, because the names of a cluster and its coordinators
- * are permanent. Files of variables only get the missing ones.
- * P2: no secret is printed.
+ * - P1: Existing values are never overwritten, because the names of a cluster and its coordinators
+ *   are permanent. Files of variables only get the missing ones.
+ * - P2: No secret is printed.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -70,7 +70,7 @@ function completeVariables(
 }
 
 /**
- * The addresses are those that the host publishes, so that the page in a browser can switch to
+ * The addresses are those that the host publishes, so that the dashboard in a browser can switch to
  * another coordinator.
  */
 export function prepareCompose(folder: string): void {
@@ -116,7 +116,9 @@ export function prepareKubernetes(folder: string, namespace: string): void {
   });
 }
 
-/** One process makes its identity and its key itself, in its data folder. */
+/**
+ * A single process creates its identity and its `runtimeContext` key itself, in its data folder.
+ */
 export function prepareOneProcess(folder: string): void {
   writeTeamVariables(folder);
   completeVariables(folder, "triad.env", () => ({ TRIAD_API_TOKEN: secret() }));

@@ -47,8 +47,7 @@ export async function lookAt(http: string, token: string | undefined): Promise<C
       };
     }
     const view = (await response.json()) as ClusterView;
-    // Older coordinators tell their version only in the description of the API, which takes them
-    // long to write.
+    // Older coordinators report their version only in the OpenAPI document, which is slow to build.
     const version =
       response.headers.get("triad-api-version") ??
       (
@@ -146,7 +145,7 @@ function judgeReach(looks: readonly CoordinatorLook[], view: ClusterView, said: 
   return ok(CHECK, found, values);
 }
 
-/** The words are those of the dashboard and of `triad status`. */
+/** The messages are the same as in the dashboard and in `triad status`. */
 function faultOf(view: ClusterView, key: ClusterFault["key"]): ClusterFault | undefined {
   return clusterFaults(view, Date.now()).find((fault) => fault.key === key);
 }
@@ -246,8 +245,8 @@ function judgeLag(views: readonly ClusterView[]): Finding {
 }
 
 /**
- * Hashes can be compared only between coordinators that have applied the same entry. Others
- * remember the last hash of one that is gone.
+ * State hashes can be compared only between coordinators that have applied the same entry. A
+ * coordinator that is down is skipped, because the others still report its last hash.
  */
 function judgeHashes(
   views: readonly ClusterView[],

@@ -1,6 +1,6 @@
 /**
- * Finds nats-servers that answer, but lost the routes between them. Coordinators and workers at one
- * of them then don't hear those at the others.
+ * Finds nats-servers that accept connections, but have lost the routes between them. Coordinators
+ * and workers at one such server then can't reach those at the others.
  */
 import { DISCOVER_SUBJECT, decodeMessage, encodeMessage } from "@triad/protocol";
 import { connectNats, newInbox, ServerSearch } from "@triad/protocol/nats";
@@ -11,7 +11,7 @@ const CONNECT_MS = 2_000;
 /** How long to collect the coordinators' answers. */
 const LISTEN_MS = 300;
 
-/** Stays at the server that is checked. */
+/** Keeps the connection at the server that is checked, instead of moving to the local one. */
 class OneServer extends ServerSearch {
   override add(): Promise<void> {
     return Promise.resolve();

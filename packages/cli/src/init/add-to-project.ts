@@ -9,7 +9,7 @@ import { chooseTeamFolder, listDependencies, type UserProject } from "./user-pro
 
 const TEMPLATE = join(PACKAGE_FOLDER, "template-existing");
 
-/** Jest would take a file *.test.ts, and can't load ES modules without further settings. */
+/** Jest would pick up a file *.test.ts, but can't load ES modules without further settings. */
 const chooseTestName = (project: UserProject): string =>
   "jest" in listDependencies(project) && !hasVitest(project) ? "team.check.ts" : "team.test.ts";
 

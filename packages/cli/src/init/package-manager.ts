@@ -1,4 +1,7 @@
-/** What the package manager that runs `triad init` needs in a new project. */
+/**
+ * The files and commands that a new project needs for the package manager (npm, pnpm or yarn) that
+ * runs `triad init`.
+ */
 
 export interface PackageManager {
   /** Its own files in the project, by name. */

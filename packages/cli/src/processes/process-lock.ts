@@ -2,12 +2,12 @@
  * A lock that records its holder's process: a folder with one file in it. If that process is gone,
  * the lock is free.
  *
- * L1: the folder is filled before it is renamed to the lock's path, and a rename never replaces a
- * non-empty folder. So only one of several contenders gets the
- *     lock, and nobody sees it without its holder.
- * L2: a stale lock is first renamed away and then checked again. If a live process took it in
- * between, it is renamed back. A holder that releases the lock at
- *     that moment waits until it is back.
+ * - L1: The folder is filled before it is renamed to the lock's path, and a rename never replaces a
+ *   non-empty folder. So only one of several contenders gets the lock, and nobody sees it without
+ *   its holder.
+ * - L2: A stale lock is first renamed away and then checked again. If a live process took it in
+ *   between, it is renamed back. A holder that releases the lock at that moment waits until it is
+ *   back.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -73,7 +73,7 @@ function letGo(path: string, nonce: string): void {
   }
 }
 
-/** L2 */
+/** Removes a stale lock. It is renamed back if a live process has taken it meanwhile (L2). */
 function takeAway(path: string, busy: (pid: number | undefined) => Error): void {
   const away = besides(path);
   if (!moved(path, away)) return;

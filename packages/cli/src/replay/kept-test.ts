@@ -1,5 +1,6 @@
 /**
- * Turns a task into a test of the user's project: its recording, and a file that `triad test` runs.
+ * Implements `triad replay --keep`, which turns a past task into a test in the user's project. It
+ * writes the task's recording, and a test file that `triad test` runs.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, relative, sep } from "node:path";
@@ -41,7 +42,8 @@ export function keep(
 function testOf(name: string, team: string, { status, output, actions }: ReplaySide): string {
   const source = (value: unknown): string =>
     JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
-  // In two parts, because bundlers for tests replace the whole name even in a text.
+  // `import.meta.url` is written in two parts, because the bundlers of test runners replace the
+  // whole name even inside a string.
   const meta = "import.meta";
   const beside = (ending: string): string =>
     `new URL(${source(`./${encodeURIComponent(name)}${ending}`)}, ${meta}.url)`;

@@ -91,11 +91,11 @@ function factOf(word: string): readonly [string, Json] {
   try {
     return [name, JSON.parse(text) as Json];
   } catch {
-    return [name, text]; // What is no JSON is a text.
+    return [name, text]; // Not JSON, so it is a text.
   }
 }
 
-/** The error quotes nothing of the file, because that has secrets. */
+/** Reads a `runtimeContext`. The error quotes nothing of the file, because the file has secrets. */
 function readContext(file: string): Readonly<Record<string, Json>> {
   let context: Json | undefined;
   try {

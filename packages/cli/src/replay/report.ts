@@ -16,7 +16,7 @@ export interface Report {
   /** The number of tasks with each verdict. */
   readonly verdicts: Readonly<Record<string, number>>;
   readonly scores: readonly ScoreChange[];
-  /** What was really called, also for judges. */
+  /** The live calls that the replay has made, including those of judges. */
   readonly live: { readonly modelCalls: number; readonly reads: number; readonly costUsd: number };
   /** Why the exit code is 1. */
   readonly problems: readonly string[];
@@ -64,7 +64,7 @@ export function reportOf(
   };
 }
 
-/** @param show how many of the tasks that differ */
+/** @param show how many of the differing tasks are listed */
 export function reportText(
   { conversations, verdicts, scores, live, tooLarge, tasks }: Report,
   show: number | "side by side",

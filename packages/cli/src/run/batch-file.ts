@@ -2,10 +2,11 @@
  * Parses and checks a file of tasks with one JSON body per line. It reports the problems of all
  * lines before anything is submitted. Pure.
  *
- * F1: a line's number counts blank lines too, so it matches the number in an editor.
- * F2: exactly the checked bytes are submitted: they stay in memory, and the file is not read again.
- * F3: the hash depends only on the tasks, not on how another program has written them: spaces,
- * empty lines, the order of fields, a list or lines.
+ * - F1: A line's number counts blank lines too, so it matches the number in an editor.
+ * - F2: Exactly the checked bytes are submitted: they stay in memory, and the file is not read
+ *   again.
+ * - F3: The hash depends only on the tasks, not on how another program has written them: spaces,
+ *   empty lines, the order of fields, a list or lines.
  */
 import { createHash } from "node:crypto";
 import type { SubmitRequest } from "@triad/client";
@@ -45,7 +46,7 @@ export interface BatchTask {
 export interface Batch {
   /** SHA-256 of the tasks, in hex (F3). */
   readonly hash: string;
-  /** SHA-256 of the tasks as they are written, which identified the runs of the second release. */
+  /** SHA-256 of the tasks as they are written. The second release identified a run by this hash. */
   readonly writtenHash: string;
   /** SHA-256 of the file's bytes, which the run records of version 0.1 contain. */
   readonly fileHash: string;
@@ -57,11 +58,11 @@ export interface Batch {
    * apart by it.
    */
   readonly sameId?: string;
-  /** About rows that are probably no tasks. */
+  /** Warnings about rows that are probably not tasks. */
   readonly warnings: readonly string[];
   /** `hash` and `writtenHash` of a file that had only these lines. */
   hashesOf(lines: readonly BatchLine[]): Pick<Batch, "hash" | "writtenHash">;
-  /** Tells a task from other ones, like `hash`. */
+  /** A digest that identifies one task, independent of its formatting like `hash`. */
   digestOf(line: BatchLine): string;
   /** Parses a line again (F2). */
   task(line: BatchLine): BatchTask;

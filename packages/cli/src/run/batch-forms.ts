@@ -3,10 +3,10 @@
  * format. Supported are JSON Lines, a JSON array, a table (table.ts), and a .txt file with one
  * input per line.
  *
- * W1: a task keeps its line number. The tasks of a JSON array are numbered in order instead,
- * because one line may hold all of them.
- * W2: plain text is read as inputs only if the file's name ends in .txt. Otherwise a mistake in
- * another file could become paid tasks.
+ * - W1: A task keeps its line number. The tasks of a JSON array are numbered in order instead,
+ *   because one line may hold all of them.
+ * - W2: Plain text is read as inputs only if the file's name ends in .txt. Otherwise a mistake in
+ *   another file could become paid tasks.
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
 import { describeOddRow } from "./odd-rows.ts";
@@ -19,7 +19,7 @@ export interface JsonLines {
   readonly unit: "line" | "task";
   /** The separator between cells, if the file is a table. */
   readonly delimiter?: string;
-  /** About rows that are probably no tasks. */
+  /** Warnings about rows that are probably not tasks. */
   readonly warnings?: readonly string[];
 }
 

@@ -2,11 +2,11 @@
  * Runs a batch: submits lines in the order of the schedule, follows each task to its end, and
  * stores one result per line.
  *
- * B1: a result is counted after it is stored.
- * B2: a permanent refusal becomes the line's result. Overload is waited out. Any other error stops
- * the batch, and the next start resumes it.
- * B3: `stop` lets running tasks finish. Aborting `signal` leaves them running in the cluster,
- * without results here.
+ * - B1: A result is counted after it is stored.
+ * - B2: A permanent rejection becomes the line's result. Overload is waited out. Any other error
+ *   stops the batch, and the next start resumes it.
+ * - B3: `stop` lets running tasks finish. Aborting `signal` leaves them running in the cluster,
+ *   without results here.
  */
 import type { SubmitRequest, Task, TaskView, TriadClient } from "@triad/client";
 import { type ErrorCode, TriadError } from "@triad/protocol/words";
@@ -36,7 +36,7 @@ export interface BatchCounts {
 
 export interface BatchOptions {
   readonly concurrency: number;
-  /** B3 */
+  /** Aborts the batch, and leaves its running tasks in the cluster (B3). */
   readonly signal: AbortSignal;
   readonly now: () => number;
   /** Wall-clock time of this start, which tells earlier tasks apart in the summary. */
@@ -201,7 +201,7 @@ export class BatchRunner {
     return endedResult(line.line, id, view, this.#options.now() - startedAt);
   }
 
-  /** B2 */
+  /** Submits a line, or follows its task from an earlier start. Errors are handled by rule B2. */
   async #submit(line: BatchLine, body: SubmitRequest): Promise<Submitted | undefined> {
     const known = this.#results.tasks.get(line.line);
     const followed = known === undefined ? undefined : await this.#follow(known);
@@ -222,8 +222,8 @@ export class BatchRunner {
         if (!error.retryable) return { kind: "refused", error };
         if (!OVERLOAD.has(error.code)) throw error;
         if (this.#stopped) return undefined;
-        // The client has already backed off for its own time limit. Try again, because overload
-        // passes.
+        // The client has already retried until its own timeout. Try again, because an overload is
+        // transient.
       }
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Finds the tasks that a run already has in an input that may have more. A task is the same if its
- * id and its body are the same.
+ * Matches the input of a resumed `triad run` with the tasks that the run had before. The user may
+ * have added tasks to the input, or reordered them. A task counts as the same if its id and its
+ * body are the same.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { parsedJson } from "@triad/protocol/words";

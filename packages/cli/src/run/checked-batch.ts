@@ -19,7 +19,7 @@ export async function checkBatch(name: string, file: Uint8Array): Promise<Checke
   const { SUBMIT_FIELDS, hasLowerLimits, submitRefusal } = await import(
     "@triad/coordinator/submit-check"
   );
-  // Tables of e-mails have a column Reply-To, which must stay a fact.
+  // `replyTo` is left out, because tables of e-mails have a column Reply-To that must stay a fact.
   const columns = SUBMIT_FIELDS.filter((field) => field !== "replyTo");
   const checkLowerLimits: BodyCheck = (body) => submitRefusal(body, false);
   let hasLargeTask = false;

@@ -1,8 +1,10 @@
 /**
- * Finds out whether the second release began to run this input without `--out`. Its idempotency
- * keys depended on how the file is written, and such a run must go on after an upgrade. The cluster
- * has no route that looks a key up. So one task is submitted with its old key and for an agent that
- * can't exist: the answer says whether the key is known, and no task is created.
+ * Finds out whether the second release of Triad has begun to run this input without `--out`. Such a
+ * run must continue after an upgrade, but that release's idempotency keys were different: they
+ * depended on how the file is written.
+ *
+ * The cluster has no route that looks a key up. So one task is submitted with its old key, for an
+ * agent that can't exist. The response says whether the key is known, and no task is created.
  */
 import { TriadError } from "@triad/protocol/words";
 import type { Batch } from "./batch-file.ts";

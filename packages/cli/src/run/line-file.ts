@@ -2,11 +2,11 @@
  * An append-only file of lines. It can be read back after any crash of its writer. A line that was
  * reported as written is on disk.
  *
- * L1: a line counts only with its newline. Anything after the last newline is cut off before the
- * next append.
- * L2: lines that arrive during a sync share the next sync.
- * L3: after a failed write nothing more is written, because the file may end in the middle of a
- * line.
+ * - L1: A line counts only with its newline. Anything after the last newline is cut off before the
+ *   next append.
+ * - L2: Lines that arrive during a sync share the next sync.
+ * - L3: After a failed write nothing more is written, because the file may end in the middle of a
+ *   line.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";

@@ -1,4 +1,7 @@
-/** Finds the rows of a table or a list that are probably no tasks. They run all the same. */
+/**
+ * Finds the rows of a batch's input that are probably not tasks, such as a total or a repeated
+ * header, so that `triad run` can warn of them. Such rows still run.
+ */
 
 interface Row {
   readonly line: number;

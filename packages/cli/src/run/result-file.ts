@@ -1,10 +1,10 @@
 /**
  * Stores a batch's results, in a file that can be resumed or on stdout.
  *
- * R1: a line that has a result is never run again.
- * R2: a file that this command did not create is never written to, whatever the flags.
- * R3: an editor may have saved the results again: a byte-order mark, other line endings and empty
- * lines are accepted.
+ * - R1: A line that has a result is never run again.
+ * - R2: A file that this command did not create is never written to, whatever the flags.
+ * - R3: An editor may have saved the results again: a byte-order mark, other line endings and empty
+ *   lines are accepted.
  */
 import {
   appendFileSync,
@@ -203,7 +203,7 @@ function sizeOf(out: string): number {
   return found.size;
 }
 
-/** R2 */
+/** Reads the earlier results. Throws if the file is not a results file of this command (R2). */
 function readResults(out: string): { before: Map<number, string>; wholeBytes: number } {
   const before = new Map<number, string>();
   endLastLine(out);

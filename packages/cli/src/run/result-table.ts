@@ -1,12 +1,12 @@
 /**
  * Writes the results as a table for spreadsheets, if `--out` ends in `.csv` or `.tsv`.
  *
- * T1: text that a spreadsheet would read as a formula gets an apostrophe in front.
- * T2: a person may have saved the table with another separator, reordered its columns or added
- * some. New rows follow the header in the file.
- * T3: a row counts only with its line ending. A row that a crash left incomplete is cut off, and
- * its result is written again from its task. Any other damage is
- *     refused, and the file stays unchanged.
+ * - T1: Text that a spreadsheet would read as a formula gets an apostrophe in front.
+ * - T2: A person may have saved the table with another separator, reordered its columns or added
+ *   some. New rows follow the header in the file.
+ * - T3: A row counts only with its line ending. A row that a crash left incomplete is cut off, and
+ *   its result is written again from its task. Any other damage is an error, and the file stays
+ *   unchanged.
  */
 import { open } from "node:fs/promises";
 import { END_STATUSES } from "@triad/protocol/words";

@@ -7,7 +7,7 @@ export interface LineResult {
   readonly line: number;
   /** The user's own id, if the line has one. */
   readonly id?: OwnId;
-  /** null: the cluster refused the line, so there is no task. */
+  /** null: the cluster rejected the line, so there is no task. */
   readonly task: string | null;
   readonly conversation: string | null;
   /** The task's final status, or `refused`. */

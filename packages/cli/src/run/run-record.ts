@@ -3,16 +3,15 @@
  * each further line records a task that the cluster accepted. An interrupted batch uses it to
  * continue with the same tasks.
  *
- * K1: the record is on disk before the first submission, so a run keeps its identity however often
- * it is started.
- * K2: a line's idempotency key depends only on that identity, the line's place and its body. So a
- * task that was accepted but not yet recorded when the process
- *     was killed is found again.
- * K3: a recorded task is followed by its id, even after the cluster has forgotten its key.
- * K4: a run keeps the line numbers of its first start, because its results contain them. Another
- * program may have written the same tasks to other lines.
- * K5: the input may get more tasks. They are numbered after the earlier ones, and are in the record
- * before one of them is submitted.
+ * - K1: The record is on disk before the first submission, so a run keeps its identity however
+ *   often it is started.
+ * - K2: A line's idempotency key depends only on that identity, the line's position and its body.
+ *   So a task that was accepted but not yet recorded when the process was killed is found again.
+ * - K3: A recorded task is followed by its id, even after the cluster has forgotten its key.
+ * - K4: A run keeps the line numbers of its first start, because its results contain them. Another
+ *   program may have written the same tasks to other lines.
+ * - K5: The input may get more tasks. They are numbered after the earlier ones, and are in the
+ *   record before one of them is submitted.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
@@ -33,7 +32,7 @@ interface Header extends Begun {
 /** The record's path, beside the results file. */
 export const recordFileOf = (out: string): string => `${out}.run`;
 
-/** Begins the identity of runs whose keys don't depend on how the tasks are written. */
+/** The prefix of the identity of runs whose keys don't depend on how the tasks are written. */
 const BY_TASKS = "tasks-";
 
 /** K2. Runs that the second release began keep its keys. */
@@ -59,7 +58,10 @@ export function runOfInput(batch: Batch, fresh: boolean): string {
 /** The identity that the second release gave to this input. */
 export const earlierRunOfInput = (batch: Batch): string => `input-${batch.writtenHash}`;
 
-/** K4, K5. An input that does not fit the record stays as it is, and openRecord refuses it. */
+/**
+ * Gives the input's tasks the numbers that they had in the run's earlier starts (K4, K5). An input
+ * that does not fit the record is returned unchanged, and openRecord rejects it.
+ */
 export function numberedAsBegun(out: string, batch: Batch): Batch {
   const file = recordFileOf(out);
   const header = existsSync(file) ? contentOf(file).header : undefined;

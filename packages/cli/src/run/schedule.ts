@@ -2,13 +2,12 @@
  * Decides which line of a batch is submitted next. Pure: the caller reports accepted and ended
  * lines, and asks for the next one.
  *
- * S1: at most `concurrency` lines run at once.
- * S2: a line is given out only after every earlier line of its conversation was accepted or
- * refused, so that the cluster gets them in order.
- * S3: of the lines that may run, the first one in the file is next.
- * S4: a conversation has at most PER_CONVERSATION lines in the cluster. The cluster runs them one
- * after another, so more would only take places from other
- *     conversations.
+ * - S1: At most `concurrency` lines run at once.
+ * - S2: A line is given out only after every earlier line of its conversation was accepted or
+ *   rejected, so that the cluster gets them in order.
+ * - S3: Of the lines that may run, the first one in the file is next.
+ * - S4: A conversation has at most PER_CONVERSATION lines in the cluster. The cluster runs them one
+ *   after another, so more would only take slots from other conversations.
  */
 
 /** One runs and one waits, so that the conversation is never idle for a round trip. */
@@ -98,7 +97,7 @@ export class Schedule<T extends Schedulable> {
     return line;
   }
 
-  /** Call this when the cluster has accepted the line or refused it for good. */
+  /** Call this when the cluster has accepted the line or rejected it permanently. */
   accepted(line: T): void {
     const conversation = this.#of(line);
     if (conversation === undefined) return;
@@ -119,7 +118,7 @@ export class Schedule<T extends Schedulable> {
     return line.conversation === undefined ? undefined : this.#conversations.get(line.conversation);
   }
 
-  /** S2, S4 */
+  /** Puts the conversation's next line into the heap, if rules S2 and S4 allow it to run. */
   #list(conversation: Conversation<T>): void {
     const next = conversation.waiting[conversation.next];
     if (

@@ -1,12 +1,12 @@
 /**
- * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, or with columns
- * such as `input.euros`, then one task per row.
+ * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, or with
+ * columns such as `input.euros`, then one task per row.
  *
- * T1: a cell keeps its text, so 007 and dates stay unchanged. Only fields that are not texts are
- * parsed as JSON.
- * T2: a column that is not a field of a task becomes a fact of that name.
- * T3: the cells of a typed input are sent as texts, by the names of their columns. Only the worker
- * has the agent's schema, so it converts them.
+ * - T1: A cell keeps its text, so 007 and dates stay unchanged. Only fields that are not texts are
+ *   parsed as JSON.
+ * - T2: A column that is not a field of a task becomes a fact of that name.
+ * - T3: The cells of a typed input are sent as texts, by the names of their columns. Only the
+ *   worker has the agent's schema, so it converts them.
  */
 import { INPUT_COLUMN_PREFIX } from "@triad/protocol/internal";
 import { longNumberIn, TriadError } from "@triad/protocol/words";

@@ -1,6 +1,7 @@
 /**
- * What callers with the right `chat` may do. It is set through the environment only, and is the
- * same for all coordinators.
+ * The settings for callers with the permission `chat`: which agents they may use, and how many
+ * tasks a minute they may open. They are set through the environment only, and are the same for all
+ * coordinators.
  */
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { CHAT_TASKS_PER_MINUTE_DEFAULT, isToken } from "@triad/protocol/words";

@@ -158,7 +158,10 @@ export async function readConfigFile(folder: string): Promise<Readonly<Record<st
   }
 }
 
-/** Every command reads this file, so the loader is left out where Node needs no help. */
+/**
+ * Imports the config file. Every command reads it, so the slow project loader is used only if Node
+ * can't import the file by itself.
+ */
 async function importConfig(file: string): Promise<{ default?: unknown }> {
   const url = pathToFileURL(file).href;
   const isModule = Object(readJson(join(dirname(file), "package.json"))).type === "module";
@@ -184,7 +187,10 @@ export function apiToken(
   return token;
 }
 
-/** Coordinators accept this token too. TRIAD_API_TOKEN_NEXT_FILE may name an empty file. */
+/**
+ * A second token that coordinators also accept, so that the token can be rotated.
+ * TRIAD_API_TOKEN_NEXT_FILE may name an empty file.
+ */
 export function readNextToken(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {

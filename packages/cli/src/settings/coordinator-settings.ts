@@ -1,4 +1,7 @@
-/** The settings that a coordinator takes in a cluster and in one process alike. */
+/**
+ * Reads the settings of a coordinator that are the same whether it runs in a cluster or in one
+ * process with its worker.
+ */
 
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { chatRules } from "./chat-settings.ts";

@@ -1,6 +1,7 @@
 /**
- * Reads files of variables. `.env` is read without being named, so it gives only the team's
- * variables, such as the keys of models. A file of `--env-file` may also have Triad's settings.
+ * Reads environment variables from `.env` and from the files of `--env-file`. `.env` is read
+ * without being asked for, so only the team's variables are taken from it, such as the API keys of
+ * models. A file of `--env-file` may also have Triad's own settings.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
@@ -8,8 +9,8 @@ import { messageOf, TriadError } from "@triad/protocol/words";
 import { utf8Of } from "../run/text-bytes.ts";
 
 /**
- * Settings of Triad and of Node. A project's `.env` often has those of production, which a trial
- * must not use.
+ * Settings of Triad and of Node. A project's `.env` often has the values for production, which a
+ * local run must not use.
  */
 const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
 const NAME = /^[A-Za-z_][\w.-]*$/;
@@ -41,7 +42,7 @@ export function unreadEnvFile(file: string): readonly string[] {
  * Adds the file's variables to `env`, and returns what to tell the user. That never includes a
  * value. A file that can't be read is reported and left out, because it may belong to another
  * program.
- * @param takeSetting returns true if the caller sees to this setting
+ * @param takeSetting returns true if the caller handles this setting
  */
 export function loadEnvFile(
   file: string,

@@ -1,3 +1,4 @@
+/** The setting TRIAD_HTTP_ORIGINS, which allows cross-origin requests from browsers. */
 import type { Setting } from "./configuration.ts";
 import { parseOrigins } from "./values.ts";
 

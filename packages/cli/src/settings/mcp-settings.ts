@@ -5,7 +5,7 @@
 import type { Setting } from "./configuration.ts";
 import { parseSwitch } from "./settings.ts";
 
-/** Refuses requests that lack what the specification demands. */
+/** Rejects requests that lack what the MCP specification demands. */
 export const mcpStrict: Setting<boolean> = {
   flag: "TRIAD_MCP_STRICT",
   env: "TRIAD_MCP_STRICT",

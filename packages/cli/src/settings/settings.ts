@@ -146,7 +146,7 @@ export const keyTtl: Setting<number, undefined> = optional({
   parse: parseAgeMs,
 });
 
-/** How long a new task may wait before further ones are refused. Absent: no limit. */
+/** How long a new task may wait before further ones are rejected. Absent: no limit. */
 export const queueWait: Setting<number, undefined> = optional({
   flag: "--queue-wait",
   env: "TRIAD_QUEUE_WAIT",

@@ -41,7 +41,7 @@ const DURATION_MS_MAX = 30 * 24 * 3_600_000;
 
 /**
  * `500ms`, `30s`, `1.5m`, `2h`. Twelve digits are enough for every duration up to the limit in
- * milliseconds. A number without a unit is refused, because it is ambiguous.
+ * milliseconds. A number without a unit is rejected, because it is ambiguous.
  */
 export function parseDurationMs(word: string): Parsed<number> {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h)$/.exec(word);
@@ -120,7 +120,8 @@ export function parseToken(word: string): Parsed<string> {
 }
 
 /**
- * Drops a user and a password. Coordinators take only keys, and their addresses stand in messages.
+ * Removes a user and a password from the URL. Coordinators accept only API keys, and their
+ * addresses appear in messages.
  */
 export function parseHttpUrl(word: string): Parsed<string> {
   const protocol = URL.canParse(word) ? new URL(word).protocol : "";

@@ -1,16 +1,16 @@
 /**
  * Keeps one process running until it is stopped.
  *
- * C1: at most one process of a child runs at a time. The next one starts only after the last one's
- * exit was seen.
- * C2: after `stop()`, no process is started again. The promise resolves when the last one has
- * ended.
- * C3: if `mayFinish` is set and the process exits with code 0, the child counts as stopped and is
- * not started again.
- * C4: a child that reached `giveUpAfter` failures stays in the state file as given up. Only
- * `revive()` starts it again.
- * C5: after `letGo()`, the child runs until it ends by itself, in whatever way, and is not started
- * again.
+ * - C1: At most one process of a child runs at a time. The next one starts only after the last
+ *   one's exit was seen.
+ * - C2: After `stop()`, no process is started again. The promise resolves when the last one has
+ *   ended.
+ * - C3: If `mayFinish` is set and the process exits with code 0, the child counts as stopped and is
+ *   not started again.
+ * - C4: A child that reached `giveUpAfter` failures stays in the state file as given up. Only
+ *   `revive()` starts it again.
+ * - C5: After `letGo()`, the child runs until it ends by itself, in whatever way, and is not
+ *   started again.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -43,7 +43,7 @@ type Phase =
 export interface ChildSurroundings {
   /** Called when the child's state has changed. */
   readonly changed: () => void;
-  /** C3 */
+  /** Called when the child has finished its work, and is not started again (C3). */
   readonly finished: () => void;
   readonly log: (line: string) => void;
 }
@@ -165,7 +165,7 @@ export class SupervisedChild {
     this.#changed();
   }
 
-  /** C5 */
+  /** Lets the child run until it ends by itself, and does not restart it (C5). */
   letGo(isSurplus: boolean = false): void {
     if (this.#leaving || this.#stopping) return;
     this.#leaving = true;
@@ -179,7 +179,7 @@ export class SupervisedChild {
     return this.#leaving;
   }
 
-  /** C3 */
+  /** Counts the child as stopped, because it has finished its work (C3). */
   #finish(): void {
     this.#stopping = true;
     this.#died({ how: "exit 0", kind: "mendable" }, 0);

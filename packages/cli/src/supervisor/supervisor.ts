@@ -1,12 +1,11 @@
 /**
  * Keeps a set of processes running, and lists them in a state file.
  *
- * S1: the state file is updated before the current turn of the event loop ends. If it can't be
- * written (a full disk), the processes keep running and the write
- *     is retried until it succeeds.
- * S2: `stop()` stops one kind after another, in STOP_ORDER. After the call no child is added, and a
- * child that was stopped is not started again. A coordinator
- *     that dies while workers still drain is restarted, because they need it.
+ * - S1: The state file is updated before the current turn of the event loop ends. If it can't be
+ *   written (a full disk), the processes keep running and the write is retried until it succeeds.
+ * - S2: `stop()` stops one kind after another, in STOP_ORDER. After the call no child is added, and
+ *   a child that was stopped is not started again. A coordinator that dies while workers still
+ *   drain is restarted, because they need it.
  */
 
 import { messageOf } from "@triad/protocol/words";
@@ -104,7 +103,7 @@ export class Supervisor {
     for (const { spec } of this.#children.values()) rotateLog(spec.logFile);
   }
 
-  /** S2 */
+  /** Stops all children, one kind after another (S2). */
   stop(): Promise<void> {
     this.#stopped ??= this.#stopAll();
     return this.#stopped;
@@ -137,7 +136,7 @@ export class Supervisor {
     };
   }
 
-  /** S1 */
+  /** Writes the state file, and retries if that fails (S1). */
   #write(): void {
     try {
       writeState(this.#options.stateFile, this.state);

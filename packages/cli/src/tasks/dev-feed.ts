@@ -27,7 +27,9 @@ export interface DevFeedOptions {
   readonly open: () => Promise<AsyncIterable<string>>;
   readonly taskOf: (id: string) => Promise<TaskView>;
   readonly signal: AbortSignal;
-  /** Why the team does not load. A chat's page can't show that, so each task that waits says it. */
+  /**
+   * Why the team does not load. A chat UI can't show that, so it is printed with each waiting task.
+   */
   readonly readLoadError?: () => string | undefined;
 }
 

@@ -33,11 +33,14 @@ export async function cancelOpenTasks(
   client: TriadClient,
   conversations: Iterable<string>,
 ): Promise<void> {
-  // The queued ones come first, so that none of them starts.
+  // Reversed, so that queued tasks are cancelled first and none of them starts.
   await cancelTasks(client, (await findOpenTasks(client, conversations)).toReversed());
 }
 
-/** The cluster also knows the tasks of a chat's other branches, and those that have just begun. */
+/**
+ * Removes a conversation, and cancels each task that the cluster still reports as open. These can
+ * be tasks of a chat's other branches, or tasks that have just begun.
+ */
 export async function cancelAndRemove(client: TriadClient, conversation: string): Promise<void> {
   for (;;) {
     try {

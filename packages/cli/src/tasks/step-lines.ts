@@ -70,7 +70,7 @@ export function stepLines(step: ShownStep, columns: number): readonly string[] {
     }),
   );
   const parts = [...effects, ...failed].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
-  // Of a step that runs, this says at least where.
+  // A running step without calls still gets its title, which says where it runs.
   if (parts.length === 0)
     return step.outcome === "open" && step.agent !== null ? [styled("bold", titleOf(step))] : [];
   return [

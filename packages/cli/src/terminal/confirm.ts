@@ -1,3 +1,4 @@
+/** Asks the user for a confirmation. */
 import { createInterface } from "node:readline";
 
 /** Asks a question that is answered with yes or no. Without a terminal, the answer is no. */

@@ -1,4 +1,7 @@
-/** Commands that the user can paste. They name the cluster as the running command did. */
+/**
+ * Formats `triad` commands that the user can paste. They select the cluster with the same flags as
+ * the running command, such as `--url`.
+ */
 import { shellWord } from "@triad/protocol/words";
 import type { ClusterFlags } from "../connection/connect.ts";
 

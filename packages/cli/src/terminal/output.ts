@@ -2,9 +2,9 @@
  * Writes data to stdout and everything else to stderr. Tables are aligned, and colours are used
  * only on a terminal that wants them.
  *
- * T1: printed text can't control the terminal. Everything goes through {@link shown}, which makes
- * control characters visible; only the styles of {@link styled}
- *     pass. JSON is for programs and is printed unchanged.
+ * - T1: Printed text can't control the terminal. Everything goes through {@link shown}, which makes
+ *   control characters visible; only the styles of {@link styled} pass. JSON is for programs and is
+ *   printed unchanged.
  */
 import { randomUUID } from "node:crypto";
 import { stripVTControlCharacters, styleText } from "node:util";
@@ -20,7 +20,7 @@ const ESCAPE = "\u001b";
  */
 const OWN_ESCAPE = `<${randomUUID()}>`;
 
-/** T1 */
+/** Makes a text safe for the terminal, and restores our own styles (T1). */
 export function shown(text: string): string {
   return visibleText(text).replaceAll(OWN_ESCAPE, ESCAPE);
 }

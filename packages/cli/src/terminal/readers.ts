@@ -3,9 +3,9 @@
  * disk behind a redirection. Must not import anything, because it is loaded before the compile
  * cache is enabled.
  *
- * O1: a command whose output nobody can read ends. A process that others depend on (a cluster in
- * the foreground) goes on.
- * O2: a failed write to stderr changes neither the work nor the exit code.
+ * - O1: A command whose output nobody can read ends. A process that others depend on (a cluster in
+ *   the foreground) goes on.
+ * - O2: A failed write to stderr changes neither the work nor the exit code.
  */
 
 let outlives = false;

@@ -1,8 +1,8 @@
 /**
  * Renders the screen of `top` as lines of text, none wider than the terminal. Pure.
  *
- * V1: a line is cut before it is styled, so that no escape sequence is broken.
- * V2: if rows don't fit, the screen says how many there are.
+ * - V1: A line is cut before it is styled, so that no escape sequence is broken.
+ * - V2: If rows don't fit, the screen says how many there are.
  */
 import type { Style } from "../terminal/output.ts";
 import { cut, widthOf } from "../terminal/terminal-text.ts";
@@ -34,7 +34,7 @@ interface Span {
   readonly style?: Style;
 }
 
-/** V1 */
+/** Cuts each span to the remaining width, and only then styles it (V1). */
 function paintLine(spans: readonly Span[], columns: number, paint: Paint): string {
   let left = columns;
   let line = "";

@@ -94,7 +94,10 @@ export function runCoordinator(flags: CoordinatorFlags): Promise<number> {
   return withFinalExit(isSupervised("coordinator"), () => coordinate(flags));
 }
 
-/** A folder of `triad up` has all coordinators of its machine. */
+/**
+ * In a data directory of `triad up`, all coordinators share one folder for files. Returns that
+ * folder, if `dataDir` lies in such a directory.
+ */
 function sharedFilesFolder(dataDir: string): string | undefined {
   const around = new ClusterFiles(dirname(resolve(dataDir)));
   return existsSync(around.clusterFile) ? around.filesFolder : undefined;

@@ -46,7 +46,7 @@ export async function runDown(flags: {
   return EXIT.done;
 }
 
-/** The supervisor must not replace them. */
+/** Drains all workers. The plan is first set to 0 workers, so the supervisor replaces none. */
 function drainAll(draining: Draining): Promise<number> {
   const { files } = draining;
   const running = runningProcesses(files);

@@ -18,14 +18,14 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
 
-/** Without the time of a drain. A start with a large state takes long. */
+/** How long a replacement may take, not counting the drain. A start with a large state is slow. */
 const REPLACE_MS_MAX = 120_000;
 const POLL_MS = 100;
 
 interface Restarted {
   readonly name: string;
   readonly pid: number;
-  /** The steps that the process before it had to cut. */
+  /** How many running steps the replaced process had to abort. */
   readonly cut: number;
 }
 
@@ -94,7 +94,10 @@ function childrenOf(files: ClusterFiles): readonly ChildState[] {
   );
 }
 
-/** A process of this version would not work with the others, so none is stopped. */
+/**
+ * Throws if the cluster's feature level is too old for this version. A restarted process could not
+ * work with the others then, so no process is stopped.
+ */
 async function assertServed(plan: ClusterPlan): Promise<void> {
   const views = await Promise.all(
     plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())),

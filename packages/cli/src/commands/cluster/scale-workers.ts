@@ -17,7 +17,7 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { data, json } from "../../terminal/output.ts";
 import { withProgress } from "../../terminal/progress.ts";
 
-/** Without the time of a drain. A start takes a few seconds. */
+/** How long scaling may take, not counting the drain. A start takes a few seconds. */
 const SCALE_MS_MAX = 45_000;
 const POLL_MS = 100;
 
@@ -108,7 +108,7 @@ async function settled(
         ? [one.process]
         : [],
     );
-    // The supervisor lets them go one after the other.
+    // The supervisor marks surplus workers one after the other, so wait until it has marked all.
     if (surplus.length > 0 && workers.filter((one) => one.surplus !== true).length <= count) {
       cut += await drainWorkers(surplus, leaving);
       until = performance.now() + SCALE_MS_MAX;

@@ -58,7 +58,10 @@ export async function runStart(team: string | undefined, flags: StartFlags): Pro
   return cause instanceof Error ? EXIT.failed : EXIT.done;
 }
 
-/** Reads `.env`. Whether its token counts must be known before the server listens. */
+/**
+ * Reads `.env`. Whether its API token is used depends on the team's `defaults`, and must be known
+ * before the server listens. So the team may have to be loaded here first.
+ */
 async function loadVariables(team: string, log: Logger): Promise<void> {
   const hasToken = TOKEN_NAMES.some((name) => process.env[name]);
   const tokens: Record<string, string> = {};

@@ -205,10 +205,10 @@ function reloadPlan(
 }
 
 /**
- * Starts workers or lets them go, until each version has as many in each pool as the plan says. New
- * workers get free ids, and the newest ones go first. So do workers of versions that the plan does
- * not name.
- * The command that has changed the plan drains them.
+ * Starts workers or marks them as surplus, until each version has as many in each pool as the plan
+ * says. New workers get free ids, and the newest workers become surplus first. Workers of versions
+ * that the plan does not name are surplus too. The command that has changed the plan drains the
+ * surplus workers.
  */
 function setWorkers(
   supervisor: Supervisor,

@@ -58,7 +58,10 @@ const EXIT_INTERRUPTED = 130;
  */
 const KERNEL_PORTS = 32_768;
 
-/** Refuses data whose level can't be held, before anything in its folder is changed. */
+/**
+ * Throws if the stored data's feature level is too old for `--hold-level`. This runs before
+ * anything in the data directory is changed.
+ */
 async function assertHoldable(files: ClusterFiles): Promise<void> {
   const { assertServed } = await import("@triad/coordinator/main");
   for (const { id } of files.readIdentity()?.coordinators ?? [])

@@ -80,7 +80,7 @@ export async function runBackup(word: string, flags: BackupFlags): Promise<numbe
 const WITHOUT_KEY =
   "a backup lacks context.key; if open tasks have a `runtimeContext`, keep that key too, or add --context-key FILE";
 
-/** No route gives the key away, so it must be on this machine. */
+/** Copies the key for `runtimeContext`. No HTTP route reveals it, so it must be on this machine. */
 async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Promise<void> {
   const { countLockedInBackup } = await import("@triad/coordinator/backup");
   const layers = {
@@ -161,7 +161,7 @@ export function pathOf(name: string, word: string): string {
   return resolve(parsed.value);
 }
 
-/** In a pipe, each update is a line, so there are few. */
+/** Reports the progress. In a pipe, each update is a new line, so updates are throttled. */
 export function progressOf(say: (line: string) => void): Required<BackupProgress> {
   const shown = process.stderr.isTTY ? say : throttleProgress(say);
   return {

@@ -1,6 +1,6 @@
 /**
- * `triad data export` and `triad data delete`: everything about a user or a conversation, with the
- * tasks that agents called.
+ * `triad data export` and `triad data delete`: export or delete everything that the cluster stores
+ * about a user or a conversation, including the tasks of subagents.
  */
 import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
 import {
@@ -22,7 +22,7 @@ import { eachTask } from "../tasks/list.ts";
 export interface WhoseFlags extends ClusterFlags {
   readonly user?: string;
   readonly conversation?: string;
-  /** False: what is in no space. */
+  /** The tenant. False selects the data that belongs to no tenant. */
   readonly space?: string | false;
   readonly json?: boolean;
   readonly cancel?: boolean;
@@ -32,7 +32,7 @@ interface Found {
   readonly client: TriadClient;
   readonly conversations: Set<string>;
   readonly schedules: readonly ScheduleView[];
-  /** The user's, with the uploads that no conversation has. */
+  /** The user's files, including the uploads that belong to no conversation. */
   readonly files: readonly ListedFile[];
   /** Set if the team remembers the user. */
   readonly remembered?: UserView | undefined;
@@ -63,7 +63,7 @@ async function find(flags: WhoseFlags): Promise<Found> {
   };
 }
 
-/** A person is a name within a space. The same name in another space is somebody else. */
+/** A user is a name within a tenant (`space`). The same name in another tenant is somebody else. */
 async function ofUser(
   client: TriadClient,
   user: string,
@@ -77,7 +77,7 @@ async function ofUser(
   } catch (error) {
     ofEarlierRelease(error);
   }
-  // That list lacks the tasks of feature level 3.
+  // The list above lacks the tasks from feature level 3, so the tasks are searched too.
   const filter = { user, oldChats: false, ...(space ? { space } : {}) };
   await eachTask(client, filter, ({ conversation }) => {
     if (isWanted(conversation)) conversations.add(conversation);
@@ -105,7 +105,7 @@ async function ofUser(
   return { conversations, schedules, files, remembered: people[0] };
 }
 
-/** Such a cluster has no such list. */
+/** Returns an empty list if the cluster's release is too old to have the route. */
 function ofEarlierRelease(error: unknown): readonly never[] {
   if (
     error instanceof TriadError &&
@@ -211,7 +211,10 @@ async function stepsOf(
   }
 }
 
-/** Before anything is deleted. The cluster checks each conversation again. */
+/**
+ * Throws if a conversation has an open task. This runs before anything is deleted, and the cluster
+ * checks each conversation again when it deletes it.
+ */
 async function refuseIfBusy(
   client: TriadClient,
   conversations: ReadonlySet<string>,
@@ -229,18 +232,18 @@ async function refuseIfBusy(
 export async function runDataDelete(flags: WhoseFlags): Promise<number> {
   const { client, conversations, schedules, remembered, files } = await find(flags);
   if (flags.cancel !== true && flags.user !== undefined) await refuseIfBusy(client, conversations);
-  // First, so that they open no more tasks.
+  // Remove the schedules first, so that they open no more tasks.
   for (const { id } of schedules) await client.removeSchedule(id);
   if (flags.cancel === true) await cancelOpenTasks(client, conversations);
   for (const id of conversations) {
     try {
       await (flags.cancel === true ? cancelAndRemove(client, id) : client.removeConversation(id));
     } catch (error) {
-      // It was removed with the conversation that had called it.
+      // A subagent's conversation may have been removed together with that of its caller.
       if (!isGone(error) || flags.user === undefined) throw error;
     }
   }
-  // After the conversations, because a task that ends adds to it.
+  // Forget the user after the conversations, because a task that ends adds to the memory.
   if (remembered !== undefined)
     await client.users.forget(remembered.user, { space: remembered.space });
   const upload = files.find((file) => file.conversation === undefined);

@@ -111,7 +111,10 @@ async function openInspector(word: string = `${INSPECTOR_PORT}`): Promise<() => 
   return inspector.close;
 }
 
-/** A value that can't be read is no error here, because the setting is not used. */
+/**
+ * Returns a warning if `holdLevel` is set, which `triad dev` ignores. For that reason, an invalid
+ * value is no error here.
+ */
 export function unheldLevel({ env, file }: Pick<Layers, "env" | "file">): readonly string[] {
   const { env: variable, key, parse } = settings.holdLevel;
   const parsed = parse(String(env[variable] || file[key] || false));

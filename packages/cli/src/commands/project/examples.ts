@@ -1,4 +1,7 @@
-/** `triad examples`: the team's model drafts the router's examples, for the author to review. */
+/**
+ * `triad examples`: asks the team's model to draft example messages for each agent, which the
+ * router compares with real messages. The drafts go into a file for the author to review.
+ */
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";

@@ -46,7 +46,10 @@ export async function runGenerate(
   return EXIT.done;
 }
 
-/** The unit has the user and the Node of this command. */
+/**
+ * Warns if the systemd unit would run as root or with a Node in a cache. The unit uses the same
+ * user and the same Node as this command.
+ */
 function warnOfUnit(): void {
   if (process.getuid?.() === 0)
     note(

@@ -137,7 +137,7 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
   return refusals.length === 0 ? EXIT.done : EXIT.failed;
 }
 
-/** Goes on after a refusal. The exit code is that of the first refusal. */
+/** Changes each task, and continues after an error. The exit code is that of the first error. */
 async function eachOf(
   ids: readonly string[],
   flags: Flags,

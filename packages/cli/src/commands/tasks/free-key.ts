@@ -1,4 +1,7 @@
-/** `triad tasks free-key`: shows the keys that a task's failed calls hold, and frees one of them. */
+/**
+ * `triad tasks free-key`: shows the idempotency keys that a task's failed calls hold, and frees one
+ * of them, so that the next equal call gets a new key.
+ */
 import { TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { EXIT } from "../../terminal/exit-code.ts";

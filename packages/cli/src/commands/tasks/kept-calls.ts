@@ -1,6 +1,7 @@
 /**
- * A retry repeats only the calls that were undone. An undo may have destroyed the work of others
- * too, such as the files in a folder that it has removed. So `triad tasks retry` names those.
+ * Lists the calls that `triad tasks retry` will not repeat. The retry of an undone task repeats
+ * only the calls that were undone. But an undo may also have destroyed the work of other calls,
+ * such as the files in a folder that it has removed. So the operator is told which calls stay done.
  */
 import type { TriadClient } from "@triad/client";
 import type { RunTree } from "@triad/protocol";
@@ -14,7 +15,7 @@ export async function readKeptCalls(
   try {
     return describeKeptCalls(await client.tree(task));
   } catch (error) {
-    // A token may have the right to retry, but not to read.
+    // A token may have the permission to retry, but not to read.
     if (!(error instanceof TriadError)) throw error;
     return `the calls of ${task} that stay done can't be listed: ${error.message}`;
   }

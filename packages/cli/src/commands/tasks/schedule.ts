@@ -80,7 +80,10 @@ export async function runScheduleList(flags: Flags): Promise<number> {
   return EXIT.done;
 }
 
-/** Only a worker has an agent's schema, so an input that can never fit first shows here. */
+/**
+ * Describes the schedules whose last task has failed. Only a worker has an agent's input schema, so
+ * an invalid input is not rejected when the schedule is added, and first shows up here.
+ */
 export function listScheduleFailures(schedules: readonly ScheduleView[]): readonly string[] {
   return schedules.flatMap(({ id, last, lastError }) =>
     lastError === undefined

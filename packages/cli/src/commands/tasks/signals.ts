@@ -1,4 +1,7 @@
-/** `triad signals send`, `show` and `delete`. */
+/**
+ * `triad signals send`, `show` and `delete`. A signal is a named event for which tasks wait with
+ * `turn.waitFor`.
+ */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../../connection/connect.ts";
 import { describeSignalWait } from "../../tasks/standstill.ts";
@@ -26,7 +29,7 @@ export async function runSignalsSend(
   return EXIT.done;
 }
 
-/** Broken JSON is refused. As a plain text it could end a wait, which can't be taken back. */
+/** Invalid JSON is rejected. If it were sent as plain text, it could irreversibly end a wait. */
 function parseData(text: string): unknown {
   const value = parsedJson(text);
   if (value === undefined && /^\s*[{["]/.test(text))

@@ -1,4 +1,7 @@
-/** `triad stops`: the tasks whose code no longer fits their records, in groups of equal ones. */
+/**
+ * `triad stops`: shows and answers the tasks that have stopped because their changed code no longer
+ * fits their recorded calls. Tasks that stopped for the same reason form one group.
+ */
 import type { TriadClient } from "@triad/client";
 import {
   type DiffLine,
@@ -64,7 +67,10 @@ export async function runStopsList(flags: StopFlags): Promise<number> {
   return EXIT.done;
 }
 
-/** A list of questions has no changes. Undefined also if the stop was answered meanwhile. */
+/**
+ * Reads what has changed at a stop from its task, because the list of questions leaves that out.
+ * Undefined if no change is recorded, or the stop was answered in the meantime.
+ */
 async function readChange(
   client: TriadClient,
   task: string,

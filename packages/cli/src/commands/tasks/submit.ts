@@ -42,7 +42,7 @@ export interface SubmitFlags extends ClusterFlags, StrategyFlags, Labels {
   readonly json?: boolean;
 }
 
-/** An election is over before this time. */
+/** After this time, the user is told that the submission is slow. An election takes less. */
 const SLOW_MS = 3_000;
 
 export async function runSubmit(text: string, flags: SubmitFlags): Promise<number> {
@@ -81,7 +81,8 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
 }
 
 /**
- * The client repeats a refused request for half a minute. A person at a terminal should know that.
+ * The client retries a rejected request for half a minute. This tells a person at a terminal why
+ * nothing happens.
  */
 function withNoteIfSlow(submitted: Promise<Task>): Promise<Task> {
   if (!process.stderr.isTTY) return submitted;
