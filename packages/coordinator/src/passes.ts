@@ -1,6 +1,6 @@
 /**
- * Schedules work that repeats. To wake up costs an idle process more than such a pass, so the
- * passes of a process share their timers.
+ * Schedules periodic work (passes). Waking up costs an idle process more than such a pass does, so
+ * all passes of a process share their timers.
  */
 import type { Clock, NextPass } from "./ports.ts";
 

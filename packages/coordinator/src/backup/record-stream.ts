@@ -103,7 +103,7 @@ export class RecordStream implements AsyncIterable<Buffer> {
     const path = `${temporaryFolder}/triad-backup-${randomUUID()}`;
     const file = await open(path, "wx+", 0o600);
     this.file = file;
-    // Without a name, the file goes with the process, however that ends.
+    // The file is unlinked, so it disappears with the process, however the process ends.
     await unlink(path);
     for (let position = 0; cursor.isOpen; ) {
       const slice = cursor.readSlice();

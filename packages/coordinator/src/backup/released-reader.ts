@@ -1,4 +1,7 @@
-/** `readBackup` as releases have offered it: `take` gets the state as a file of lmdb. */
+/**
+ * The public form of `readBackup`, as earlier releases offered it: `take` gets the state as an LMDB
+ * file.
+ */
 import { createReadStream } from "node:fs";
 import { readStateOfBackup } from "./backup-files.ts";
 import type { BackupContents } from "./backup-format.ts";

@@ -1,4 +1,4 @@
-/** Gives a leader the conversation that a recorded task began with. */
+/** For a replay: gives an in-memory leader the conversation that a recorded task began with. */
 import type { RecordedCall, Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
 import { mergeFacts } from "../rules/state/conversations/facts.ts";

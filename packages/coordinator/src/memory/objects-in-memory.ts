@@ -1,4 +1,4 @@
-/** A store of files for tests of teams. */
+/** An in-memory file store for tests of teams. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { MissingObject, type ObjectStore } from "../log/files/object-store.ts";

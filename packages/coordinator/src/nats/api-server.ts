@@ -101,7 +101,7 @@ export class NatsApiServer {
   }
 
   /**
-   * Refuses new requests, so that clients try another coordinator at once. Running requests end
+   * Rejects new requests, so that clients try another coordinator at once. Running requests end
    * with the HTTP server, which must be closed next.
    */
   close(): void {

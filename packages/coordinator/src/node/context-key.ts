@@ -1,4 +1,7 @@
-/** What a coordinator does with TRIAD_CONTEXT_KEY. The key is read at its first use. */
+/**
+ * Encrypts `runtimeContext` values and signs texts with TRIAD_CONTEXT_KEY. The key is read at its
+ * first use.
+ */
 
 import { createCipheriv, createHmac, hash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";

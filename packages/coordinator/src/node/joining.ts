@@ -33,7 +33,7 @@ export interface JoinOptions {
   readonly nats: string;
   /** The cluster to join, if several answer. */
   readonly cluster?: string;
-  /** The address at which the other coordinators and the page reach this one. */
+  /** The address at which the other coordinators and the dashboard reach this one. */
   readonly http: string;
   /** The member that leaves once this one is a voter. */
   readonly replaces?: string;

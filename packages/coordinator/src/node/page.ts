@@ -3,7 +3,7 @@ import { originsOf } from "../api/http/cluster-origins.ts";
 import type { PageOptions } from "../api/http/routes/page-routes.ts";
 import type { MemberDirectory } from "../leader/members/member-directory.ts";
 
-/** The files of the page at `/`, and the origins of all coordinators that it may switch to. */
+/** The files of the dashboard, and the origins of all coordinators that it may switch to. */
 export function createPage(directory: MemberDirectory): PageOptions {
   let known:
     | { readonly members: MemberDirectory["members"]; readonly origins: readonly string[] }

@@ -59,7 +59,7 @@ export async function startWebhooks(
 function addressOf(word: string): string {
   const url = URL.canParse(word) ? new URL(word) : undefined;
   if (url?.protocol === "http:" || url?.protocol === "https:") return url.href;
-  // Not repeated, because it may hold a password.
+  // The URL is left out of the error message, because it may hold a password.
   throw new TriadError(
     "TRIAD_CONFIG_INVALID",
     "TRIAD_WEBHOOKS must be http:// or https:// addresses, separated by commas.",

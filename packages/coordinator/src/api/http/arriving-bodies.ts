@@ -1,6 +1,7 @@
 /**
  * Bounds the memory of large JSON bodies. Tenants (`space`) share the limit, so one of them can't
  * keep the others out. Small requests pass at once.
+ *
  * A body takes several times its size until it is stored. So a burst of them is read a few at a
  * time, and the others wait in their senders' sockets.
  */

@@ -168,8 +168,8 @@ export class ClusterKnowledge {
   }
 
   /**
-   * Whether new work must be refused. It is asked for each new task, so the usual answer needs no
-   * view.
+   * Whether new work must be rejected because the disks are full. This runs for each new task, so
+   * the usual case avoids building the cluster's view.
    */
   isDiskFull(ownIsFull: boolean): boolean {
     let isAnyFull = ownIsFull;

@@ -1,4 +1,8 @@
-/** Counts the chats that a shorter retention will remove, while it can still be taken back. */
+/**
+ * When a team shortens `chats.retention`, old chats are removed only after a grace period. During
+ * that period, this counts the chats that will be removed and warns the operator, who can still
+ * revert the change.
+ */
 import type { ClusterView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";

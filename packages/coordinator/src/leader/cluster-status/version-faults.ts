@@ -1,4 +1,4 @@
-/** What is wrong with a deployment, for `triad status`, the dashboard and `triad_fault`. */
+/** Lists what is wrong with a deployment, for `triad status`, the dashboard and `triad_fault`. */
 import type { VersionFault } from "@triad/protocol/words";
 import { listCountedFailures } from "../../rules/state/records/version-records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";

@@ -3,8 +3,8 @@
  * deterministic, so whatever depends on clocks, load or chance is decided here and written into the
  * command.
  *
- * The planner rehearses the command: it applies it to a copy of the state, as a dry run. If that
- * shows a refusal or a duplicate, the sender usually gets its answer without a log entry. If it
+ * The planner first applies the command to a copy of the state, as a dry run (`rehearse`). If that
+ * shows a rejection or a duplicate, the sender usually gets its answer without a log entry. If it
  * opens a step, the router makes a pick: an agent and a worker for it. So one entry can both finish
  * step 1 of a task and assign step 2. A step needs a pick for each member (participating agent).
  *
@@ -46,7 +46,7 @@ export type Plan =
   | { readonly kind: "append"; readonly command: Command; readonly picks: readonly Assignment[] };
 
 /**
- * These refusals must go through the log. A deposed leader that does not know it yet could
+ * These rejections must go through the log. A deposed leader that does not know it yet could
  * otherwise deny what its successor has accepted.
  */
 const NEEDS_LOG = new Set([
@@ -163,7 +163,7 @@ export class Planner {
     return { result, events, tx };
   }
 
-  /** Refuses a new task for which the cluster has no disk, no agent or no time. */
+  /** Rejects a new task for which the cluster has no disk, no agent or no time. */
   private checkAdmission(
     tx: StateReader,
     command: Command,
@@ -257,7 +257,7 @@ export class Planner {
     return service === undefined ? undefined : { by: "outage", service };
   }
 
-  /** Refuses a request that no agent can ever take, instead of letting it wait. */
+  /** Rejects a request that no agent can ever take, instead of letting it wait. */
   private checkRoutable(
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
@@ -286,7 +286,9 @@ export class Planner {
     return undefined;
   }
 
-  /** A message that answers a question or repeats a request opens no task, so it is not refused. */
+  /**
+   * A message that answers a question or repeats a request opens no task, so it is not rejected.
+   */
   private checkQueueWait(
     tx: StateReader,
     command: Extract<Command, { type: "OpenTask" }>,
@@ -330,7 +332,7 @@ export class Planner {
 
   /**
    * The leader's clock plus backoffMs, doubled for each earlier attempt that counts, at most 30 s.
-   * Or the pause that the endpoint asked for if longer. Adds up to 25 % jitter.
+   * Or the delay that the endpoint asked for if longer. Adds up to 25 % jitter.
    */
   private computeRetryAt(command: Extract<Command, { type: "StepFailed" }>, nowMs: number): number {
     const tx = this.state;
@@ -346,7 +348,7 @@ export class Planner {
   }
 }
 
-/** Plans a command that would change nothing: a refusal, a duplicate or a stale result. */
+/** Plans a command that would change nothing: a rejection, a duplicate or a stale result. */
 function planWithoutChange(tx: StateReader, command: Command, result: CommandResult): Plan {
   const needsLogEntry =
     result.outcome === "refused"
@@ -361,7 +363,10 @@ function listDueMembers({ step }: TaskRecord, at: number): readonly Member[] {
   return step?.members.filter(({ state, retryAt }) => state === "waiting" && retryAt <= at) ?? [];
 }
 
-/** Whether the task would start only to try a service again. Its last try is never held back. */
+/**
+ * Whether the task would start only to probe an unavailable service. Its last probe is never held
+ * back.
+ */
 function isProbeDue(task: TaskRecord, at: number): boolean {
   const due = listDueMembers(task, at);
   return due.length > 0 && due.every(({ outage }) => outage !== undefined && at < outage.until);

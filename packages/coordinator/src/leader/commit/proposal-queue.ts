@@ -1,7 +1,7 @@
 /**
  * Batches commands into Raft entries (group commit). It collects the commands of one iteration of
  * the event loop, plans them in order, and appends them in as few entries as possible. Planning
- * refuses a command or adds its picks: the agents and workers for the steps that it opens. The
+ * rejects a command or adds its picks: the agents and workers for the steps that it opens. The
  * result of an appended command comes from applying its entry, never from the plan.
  *
  * - Q1: If an entry was overwritten or its leader stepped down, its commands are rejected as
@@ -12,9 +12,10 @@
  * - Q4: One iteration plans a limited number of commands for a limited time, and a limited number
  *   is in flight. So a burst can't keep the leader from its heartbeats. On a slow processor the
  *   entries get smaller, and so each is applied in a short time too.
- * - Q5: Commands of running work go before new tasks. Those keep a share of each iteration, because
- *   accepting one costs little. If even they wait for too long, further ones are refused.
- * - Q6: If the log refuses a call's result, the end of its step is rejected too. A finished step
+ * - Q5: Commands of running work go before new tasks. New tasks keep a share of each iteration,
+ *   because accepting one costs little. If new tasks still wait for too long, further ones are
+ *   rejected.
+ * - Q6: If the log rejects a call's result, the end of its step is rejected too. A finished step
  *   would not accept the result when the worker sends it again.
  */
 import {
@@ -78,7 +79,10 @@ export interface ProposalQueuePorts {
   readonly appliedIndex: () => number;
   /** The log time to keep until the leader's settings are in the log, else undefined. */
   readonly heldLogTime: () => number | undefined;
-  /** The same for the team (team-wait.ts). That takes longer, so new tasks wait for a true time. */
+  /**
+   * The log time to keep until a worker has registered the team (team-wait.ts), else undefined.
+   * That takes longer, so new tasks wait until entries get the real time again.
+   */
   readonly timeBeforeTeam: () => number | undefined;
 }
 
@@ -90,8 +94,8 @@ const SLICE_MS = 5;
 const IN_FLIGHT_MAX = 512;
 /**
  * While new tasks wait, every second command of a batch is one (Q5). Accepting a burst costs less
- * than refusing its requests again and again. If they keep waiting, more arrive than the cluster
- * can run, and they get every fourth place.
+ * than rejecting its requests again and again. If they keep waiting, more arrive than the cluster
+ * can run, and they get every fourth position.
  */
 const NEW_TASK_EVERY = { burst: 2, overload: 4 } as const;
 const BURST_MS_MAX = 30_000;
@@ -243,7 +247,7 @@ export class ProposalQueue {
 
   /**
    * Appends one entry, or splits the items in halves if it would be too large. Stops at the first
-   * entry that the log refuses, and returns the reason.
+   * entry that the log rejects, and returns the reason.
    */
   private append(items: readonly PlannedProposal[], nowMs: number): ProposalFailure | undefined {
     if (items.length === 0) return undefined;

@@ -13,7 +13,7 @@ export function sortFactsByAge(tx: StateReader, all: Facts): FactsDelta {
   const facts = Object.entries(all);
   const places = new Map<string, number>();
   for (const [, { task }] of facts) {
-    // A task that has been deleted is older than all others.
+    // A deleted task gets position 0, so its facts count as the oldest.
     if (!places.has(task)) places.set(task, tx.task(task)?.place ?? 0);
   }
   const getTaskPosition = ({ task }: Fact): number => places.get(task) ?? 0;

@@ -43,8 +43,8 @@ export function buildScoringFields(
 }
 
 /**
- * Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are
- * not among them.
+ * Lists the agents and calls of the task's last steps, including the one in which it failed. The
+ * calls of an ensemble's members are left out.
  */
 function describeWork(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];

@@ -80,8 +80,9 @@ const CAPACITY_EVENTS: ReadonlySet<StateEvent["kind"]> = new Set<StateEvent["kin
 ]);
 
 /**
- * A pick (a proposed assignment) reserves capacity until its entry is applied. If its command comes
- * too late, such as a hand-off after a cancellation, no event says that the capacity is free again.
+ * Whether some of the commands' picks (proposed assignments) were not used. A pick reserves
+ * capacity until its entry is applied. If its command comes too late, such as a hand-off after a
+ * cancellation, no event says that the capacity is free again.
  */
 function hasUnusedPicks(commands: readonly Command[], events: readonly StateEvent[]): boolean {
   let unused = 0;
@@ -164,7 +165,7 @@ export class LeaderDuties {
     const tx = state;
     const before = tx.config();
     const { retentionMs = before.retentionMs, keyTtlMs = before.keyTtlMs } = wanted;
-    // Only allowed before the first team. Apply would refuse it every time after that.
+    // Only allowed before the first team. Apply would reject it every time after that.
     const experiment =
       wanted.experiment === true && before.experiment !== true && tx.team() === undefined;
     if (
@@ -260,7 +261,7 @@ export class LeaderDuties {
   private handleTaskChange(task: TaskRecord, writes: Writes): void {
     this.assigner.changed(task.id);
     if (task.phase === "ended") return;
-    // A resting task only waits for a person, a signal or a time.
+    // A suspended task only waits for a person, a signal or a time.
     if (task.rests !== undefined) {
       this.stops.noteIdle(task.id);
       if (task.rests.dueAt !== null) this.timers.add({ at: task.rests.dueAt, task: task.id });

@@ -10,7 +10,7 @@ import {
   SERVED_LEVEL_MIN,
 } from "@triad/protocol";
 
-/** Worker ids come from outside. */
+/** Bounds the map, because worker ids come from outside. */
 const WORKERS_KEPT = 4_096;
 const REGISTRATIONS: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
   "StageTeam",

@@ -130,7 +130,7 @@ function listSlotsUntil(
   return found;
 }
 
-/** Without a slot, `apply` refuses the schedule. */
+/** Without a slot, `apply` rejects the schedule. */
 export function addFirstSlot(command: AddSchedule, nowMs: number): AddSchedule {
   const { cron, zone } = command;
   const nextAt =

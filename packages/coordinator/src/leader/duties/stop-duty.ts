@@ -9,7 +9,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { getWorkerVersion, selectWorkers } from "../../rules/state/store/version-choice.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 
-/** The same event loop also sends heartbeats. */
+/** Limits one pass, because the same event loop also sends heartbeats. */
 const TASKS_PER_PASS = 32;
 
 interface StopPorts {

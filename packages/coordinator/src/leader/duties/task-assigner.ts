@@ -29,7 +29,7 @@ export class TaskAssigner {
   private isScheduled = false;
   private isAssigning = false;
   /**
-   * The last Assign was refused, so no applied entry will trigger the next one. The coming pass
+   * The last Assign was rejected, so no applied entry will trigger the next one. The coming pass
    * does.
    */
   private isRefused = false;

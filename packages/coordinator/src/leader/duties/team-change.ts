@@ -1,9 +1,9 @@
 /**
- * What happens when a worker brings a team with another name.
+ * Handles a worker that registers a team with another name than the cluster's current team.
  *
- * Such a team is refused while workers of the current team are up. After a crash of the whole
+ * Such a team is rejected while workers of the current team are up. After a crash of the whole
  * cluster, those workers are dead, but the state shows them as up until the leader declares them
- * lost. Such a refusal is not final.
+ * lost. The rejection is then only transient.
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -16,7 +16,7 @@ export interface TeamChangePorts {
   readonly send: (command: Command) => void;
 }
 
-/** Marks the refusal as transient if no worker of the current team is known to be alive. */
+/** Marks the rejection as transient if no worker of the current team is known to be alive. */
 export function reviewTeamRefusal(
   { state, isAlive, send }: TeamChangePorts,
   sender: string,

@@ -1,9 +1,10 @@
 /**
- * After a start or a restore, the team may come with a longer retention than the state has. So
- * nothing expires by the team's settings until a worker has registered, or for an hour.
+ * Keeps retention from deleting data too early after a start or a restore. The team may come back
+ * with a longer retention than the state has. So nothing expires by the team's settings until a
+ * worker has registered, or for an hour.
  *
- * Each command first removes what is due at its time. So log time stands still until a tick has
- * told the state of the wait.
+ * Each command first removes whatever is due at its log time. So the leader holds log time still
+ * until a tick has recorded the wait in the state.
  */
 import type { Command } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";

@@ -72,12 +72,12 @@ export class TimerQueue {
 }
 
 /**
- * Per space and pass. A million reminders may be due at nine o'clock, and the leader can't propose
- * so many commands at once.
+ * The most timers per tenant and pass. A million reminders may be due at nine o'clock, and the
+ * leader can't propose so many commands at once.
  */
 const DUE_MAX = 256;
 
-/** Timers by space, so that those of one space don't make those of another late. */
+/** Timers by tenant (`space`), so that one tenant's timers don't make those of another late. */
 export class SpaceTimers {
   private readonly spaces = new Map<string, TimerQueue>();
 

@@ -1,9 +1,9 @@
 /**
  * Holds the tasks that have found an agent full, and says whose turn it is. waiting-queue.ts tries
- * them when a place (capacity for one step) is freed.
+ * them when a slot (capacity for one step) is freed.
  *
  * Each agent has a line. A line consists of groups, whose tasks have the same needs (`wants`). The
- * next task is that of the party (a tenant's space and a user) with the fewest places at the agent,
+ * next task is that of the queue key (a tenant and a user) with the fewest slots at the agent,
  * whatever its group. The order of each map is the order of the turns, and decides a tie.
  */
 
@@ -13,7 +13,7 @@ import { QueueKeyCounts } from "./queue-key-counts.ts";
 
 /** Stands for the name of the full agent if the task waits for no particular one. */
 export const NO_AGENT = "";
-/** Groups of one line that are compared for a place. */
+/** Groups of one line that are compared for a slot. */
 const GROUPS_COMPARED_MAX = 16;
 
 export interface TaskGroup {
@@ -99,7 +99,7 @@ export class AgentLines {
     return best;
   }
 
-  /** The party and the group have had their turn. */
+  /** The queue key and the group have had their turn. */
   markServed(group: TaskGroup, queueKey: QueueKey): void {
     group.tasks.markServed(queueKey);
     const line = this.lines.get(group.agent);
@@ -113,9 +113,9 @@ export class AgentLines {
 
   /**
    * Estimates how many tasks the agent would serve before this one: those of the same user, plus
-   * one of each other user and space per turn. `task` is "" for a new task.
+   * one of each other user and tenant per turn. `task` is "" for a new task.
    *
-   * For a task that is in this agent's line already, the result is 0 if a place is free, because it
+   * For a task that is in this agent's line already, the result is 0 if a slot is free, because it
    * is next. Otherwise the rest of the line counts, so that the router may prefer another agent.
    */
   countAhead(task: string, agent: string, placeFree: boolean, { space, user }: QueueKey): number {
@@ -128,7 +128,7 @@ export class AgentLines {
     return estimateTasksAhead(atAgent, space, aheadInSpace);
   }
 
-  /** How many tasks wait for a place at each agent. */
+  /** How many tasks wait for a slot at each agent. */
   countByAgent(): readonly (readonly [agent: string, tasks: number])[] {
     const agents = this.listAgents().filter((agent) => agent !== NO_AGENT);
     return agents.map((agent) => [agent, this.counts.of(agent).count]);

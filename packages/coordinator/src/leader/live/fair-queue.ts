@@ -1,14 +1,16 @@
 /**
- * A fair queue, so that one busy customer can't starve the others. Spaces (tenants) take turns, and
- * so do the users within a space. If Ann adds a1, a2 and a3, and then Bob adds b1, the order is a1,
- * b1, a2, a3.
+ * A fair queue, so that one busy customer can't starve the others. Tenants (`space`) take turns,
+ * and so do the users within a tenant. If Ann adds a1, a2 and a3, and then Bob adds b1, the order
+ * is a1, b1, a2, a3.
  *
- * The items of one user keep their order. Work without a space counts as one more space, and work
+ * The items of one user keep their order. Work without a tenant counts as one more tenant, and work
  * without a user as one more user.
  */
 import { spaceOf } from "@triad/protocol";
 
-/** Whose work something is. "" stands for no space, and for no user. */
+/**
+ * The tenant (`space`) and user whose work an item is. "" stands for no tenant, and for no user.
+ */
 export interface QueueKey {
   readonly space: string;
   readonly user: string;
@@ -27,11 +29,11 @@ export function getQueueKey({
 }
 
 /**
- * How many places (concurrency slots) each party occupies now. Whoever has the fewest comes first,
- * so slow steps earn no larger share than quick ones.
+ * How many concurrency slots each queue key occupies now. Whoever has the fewest comes first, so
+ * slow steps earn no larger share than quick ones.
  */
 export interface SlotCounts {
-  /** Infinity: the space may not have another place. */
+  /** Infinity: the tenant may not have another slot. */
   ofSpace(space: string): number;
   ofUser(queueKey: QueueKey): number;
 }
@@ -39,12 +41,12 @@ export interface SlotCounts {
 const EQUAL: SlotCounts = { ofSpace: () => 0, ofUser: () => 0 };
 
 /**
- * Only so many parties are compared, to bound the time of a choice. The others move up in the
+ * Only so many queue keys are compared, to bound the time of a choice. The others move up in the
  * rotation.
  */
 const COMPARED_MAX = 16;
 
-/** Returns the name with the fewest places among the first few. Those with Infinity are skipped. */
+/** Returns the name with the fewest slots among the first few. Those with Infinity are skipped. */
 function findLeastServed(
   names: Iterable<string>,
   countSlots: (name: string) => number,
@@ -68,7 +70,7 @@ export function moveToEnd<V>(map: Map<string, V>, key: string): void {
 }
 
 export class FairQueue {
-  /** Space → user → items. The order of each map is the order of the turns. */
+  /** Tenant → user → items. The order of each map is the order of the turns. */
   private readonly spaces = new Map<string, Map<string, Set<string>>>();
   private readonly queueKeys = new Map<string, QueueKey>();
 
@@ -102,7 +104,7 @@ export class FairQueue {
     if (users.size === 0) this.spaces.delete(queueKey.space);
   }
 
-  /** The party has had its turn. */
+  /** The queue key has had its turn. */
   markServed({ space, user }: QueueKey): void {
     const users = this.spaces.get(space);
     if (users !== undefined) moveToEnd(users, user);

@@ -1,7 +1,7 @@
 /**
- * The arithmetic of fairness at a busy agent. A place is its capacity for one step. A party is the
- * owner of a task: a space (tenant) and a user. The party with the fewest places gets the next one,
- * so spaces take turns, and so do the users within a space.
+ * The arithmetic of fairness at a busy agent. A slot is the agent's capacity for one step. A queue
+ * key is the owner of a task: a tenant (`space`) and a user. The queue key with the fewest slots
+ * gets the next one, so tenants take turns, and so do the users within a tenant.
  */
 
 import type { QueueKey, SlotCounts } from "./fair-queue.ts";
@@ -10,14 +10,15 @@ import { QueueKeyCounts } from "./queue-key-counts.ts";
 /** The steps that run. */
 export interface RunningSteps {
   readonly steps: QueueKeyCounts;
-  /** Whether the space runs as many as it may. */
+  /** Whether the tenant runs as many steps as it may. */
   isFull(space: string): boolean;
 }
 
 export const NOTHING_RUNS: RunningSteps = { steps: new QueueKeyCounts(), isFull: () => false };
 
 /**
- * The places that each party occupies at the agent. `more` are steps that are not in `steps` yet.
+ * The slots that each queue key occupies at the agent. `more` are steps that are not in `steps`
+ * yet.
  */
 export function countSlots(
   agent: string,
@@ -35,7 +36,7 @@ export function countSlots(
 }
 
 /**
- * How many places `a` has more than `b`. Users are compared within a space, and spaces otherwise.
+ * How many slots `a` has more than `b`. Users are compared within a tenant, and tenants otherwise.
  */
 export function compareSlotCounts(a: QueueKey, b: QueueKey, places: SlotCounts): number {
   return a.space === b.space
@@ -44,8 +45,8 @@ export function compareSlotCounts(a: QueueKey, b: QueueKey, places: SlotCounts):
 }
 
 /**
- * Estimates how many waiting tasks are served before a new one of `name`, a user or a space. If Ann
- * has 2 tasks ahead of it and Bob has 100, Bob gets 3 turns first, so the result is 5.
+ * Estimates how many waiting tasks are served before a new one of `name`, a user or a tenant. If
+ * Ann has 2 tasks ahead of it and Bob has 100, Bob gets 3 turns first, so the result is 5.
  * @param waiting the waiting tasks of all who take turns with `name`, and its own
  */
 export function estimateTasksAhead(

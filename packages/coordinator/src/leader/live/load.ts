@@ -1,13 +1,12 @@
 /**
- * Tells the router how busy each agent, worker and space is. The state alone lags behind: in a
- * burst, every decision would see the same idle agent and choose it.
+ * Tells the router how busy each agent, worker and tenant (`space`) is. The state alone lags
+ * behind: in a burst, every decision would see the same idle agent and choose it.
  *
  * So the load has three parts: assignments in the state, picks (assignments that this leader has
  * proposed but not yet applied), and tasks that wait for capacity. The argument `entryPicks` adds
  * the picks of the entry that is being planned.
  *
- * A space is a tenant, and a party is a space with one of its users. A place is capacity for one
- * step.
+ * A queue key is a tenant with one of its users. A slot is capacity for one step.
  */
 
 import { type Assignment, spaceOf } from "@triad/protocol";
@@ -130,7 +129,7 @@ export class Load {
     );
   }
 
-  /** How many more steps the space may run. */
+  /** How many more steps the tenant may run. */
   countFreeSlots(tx: StateReader, space: string, entryPicks: readonly Assignment[]): number {
     const stepsMax = space === "" ? undefined : tx.space(space)?.limits.steps;
     if (stepsMax === undefined) return Number.POSITIVE_INFINITY;
@@ -151,7 +150,7 @@ export class Load {
 
   /**
    * Whether a new step must queue behind the tasks that already wait for the agent.
-   * @param hasPlace its task continues with the same agent. It then yields only to a party that
+   * @param hasPlace its task continues with the same agent. It then yields only to a queue key that
    *   runs at least two steps fewer
    */
   mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {

@@ -3,12 +3,13 @@
  * because their model calls are already paid for. This is in the leader's memory, and no part of
  * the state.
  *
- * A space is a tenant, a pool is a named group of workers, and a place is capacity for one step.
+ * A pool is a named group of workers, and a slot is capacity for one step.
  *
  * - N1: While the leader is overloaded, few tasks begin (start-limit.ts). The others wait in the
- *   queue for places, which costs no commands.
- * - N2: If the operator has set a limit for waiting, and a space's oldest new task has exceeded it,
- *   further tasks of that space are refused. If it waits for a pool, only the tasks for that pool are.
+ *   queue for slots, which costs no commands.
+ * - N2: If the operator has set a limit for waiting, and the oldest new task of a tenant (`space`)
+ *   has exceeded it, further tasks of that tenant are rejected. If it waits for a pool, only the
+ *   tasks for that pool are.
  */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
@@ -34,7 +35,7 @@ function isNew({ steps, step, parent, steers, check, undoing }: TaskRecord): boo
 
 export class NewTasks {
   private readonly ports: NewTaskPorts;
-  /** Space → pool → task → since when it waits, oldest first. */
+  /** Tenant → pool → task → since when it waits, oldest first. */
   private readonly waiting = new Map<string, Map<string, Map<string, number>>>();
   private readonly startLimit: StartLimit;
   private hasHeldBack = false;
@@ -64,7 +65,7 @@ export class NewTasks {
     return (this.hasHeldBack && isNew(task)) || this.holdsBack(task, plannedSteps);
   }
 
-  /** @param task undefined if it waits for no place */
+  /** @param task undefined if it waits for no slot */
   changed(id: string, task: TaskRecord | undefined): void {
     if (this.ports.waitMsMax === undefined) return;
     if (task === undefined || task.scores !== undefined || !isNew(task)) this.remove(id);
@@ -72,7 +73,7 @@ export class NewTasks {
       this.add(id, ANY_POOL, this.ports.clock.monotonicMs());
   }
 
-  /** The task has found no place in this pool. */
+  /** The task has found no slot in this pool. */
   notePool(id: string, pool: string): void {
     const wait = this.findWait(id);
     if (wait === undefined || wait.pool === pool) return;
@@ -106,7 +107,8 @@ export class NewTasks {
   }
 
   /**
-   * Returns a refusal if the queue is too slow (N2). A task with a later start time is not refused.
+   * Returns a rejection if the queue is too slow (N2). A task with a later start time is not
+   * rejected.
    * @param findPool the pool that would get the new task
    */
   checkWaitLimit(

@@ -1,7 +1,7 @@
 /**
- * An index in memory of the unfinished tasks of each space (tenant), so that they can be listed and
- * counted without reading their records. Millions may wait for a person or a time, so it keeps only
- * a few fields of each. Tasks that compute scores are left out.
+ * An index in memory of the unfinished tasks of each tenant (`space`), so that they can be listed
+ * and counted without reading their records. Millions may wait for a person or a time, so it keeps
+ * only a few fields of each. Tasks that compute scores are left out.
  */
 import { spaceOf } from "@triad/protocol";
 import type { ListedQuestion, Rest } from "../../rules/state/records/rest-records.ts";
@@ -11,7 +11,7 @@ export interface OpenTask {
   readonly openedAt: number;
   /** It has a question for a person. */
   readonly isAsking: boolean;
-  /** Of a resting task. See `Rest`. */
+  /** Set for a suspended task. See `Rest`. */
   readonly dueAt: number | null;
   readonly isForSignal?: true;
   readonly questions: readonly ListedQuestion[] | undefined;
@@ -35,7 +35,7 @@ export function toIdleTask(
 
 export class OpenIndex {
   private readonly spaces = new Map<string, Map<string, OpenTask>>();
-  /** The resting tasks that have stopped at a code change, with these questions. */
+  /** The suspended tasks that have stopped at a code change, with these questions. */
   readonly stops: Map<string, readonly ListedQuestion[]> = new Map();
   size = 0;
   asking = 0;

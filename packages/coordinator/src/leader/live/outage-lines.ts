@@ -3,7 +3,7 @@
  * wait in one line for each service. Who waits follows from the state. The pace is in the leader's
  * memory, and a new leader begins with the slowest.
  *
- * - L1: While a service is away, one task a second tries it, however many wait.
+ * - L1: While a service is unavailable, one task a second probes it, however many wait.
  * - L2: Each answer of the service lets a few more go on, as in the slow start of TCP. So a service
  *   that is only half back gets little, and a request that always fails holds up no others.
  */

@@ -1,5 +1,5 @@
 /**
- * A tree of counters: agent, then space (tenant), then user. Fair queuing uses it to see how many
+ * A tree of counters: agent, then tenant (`space`), then user. Fair queuing uses it to see how many
  * steps or tasks each of them has at an agent, and serves the one with the fewest first.
  */
 import type { QueueKey } from "./fair-queue.ts";
@@ -13,14 +13,14 @@ export class QueueKeyCounts {
   }
 
   /**
-   * The counts of an agent, of one of its spaces, or of a user there:
+   * The counts of an agent, of one of its tenants, or of a user there:
    * `of(agent).of(space).of(user)`.
    */
   of(name: string): QueueKeyCounts {
     return this.parts?.get(name) ?? NONE;
   }
 
-  /** How many of the next level have anything, except for this one. */
+  /** How many children of this node have a count, apart from the one with this name. */
   countOthers(name: string): number {
     return (this.parts?.size ?? 0) - (this.parts?.has(name) === true ? 1 : 0);
   }

@@ -60,7 +60,7 @@ export class MembersClient implements MembersApi {
     return (await this.ask({ ask: "remove", id, force })).view;
   }
 
-  /** @throws TriadError with the leader's reason for refusing, or TRIAD_NO_LEADER */
+  /** @throws TriadError with the leader's reason for rejecting, or TRIAD_NO_LEADER */
   async ask(question: MembersQuestion): Promise<MembersReply> {
     const { self, clock, leader, isMember, here, there } = this.ports;
     // If a try gets no answer and the coordinator is no member afterwards, that try has removed it.
@@ -86,7 +86,7 @@ export class MembersClient implements MembersApi {
   }
 }
 
-/** @throws TriadError with the leader's reason for refusing */
+/** @throws TriadError with the leader's reason for rejecting */
 export function toAttempt(answer: MembersAnswer | undefined): Attempt<MembersReply> {
   switch (answer?.kind) {
     case "membersAre":

@@ -1,14 +1,15 @@
 /**
  * A rate limiter for one model, over the whole cluster. Workers report their waiting calls, and
  * this decides which may begin within the endpoint's limits on concurrency, calls and tokens. A
- * place is the permission for one call. Pure: time is an argument.
+ * slot is the permission for one call. Pure: time is an argument.
  *
- * T1: Spaces and their users take turns. The calls of one user begin in the order in which they
- * were first heard of.
- * T2: A worker that is silent for SILENT_MS counts as gone, and so do its calls.
- * T3: A new leader has not seen the calls of the last minute, so each worker's first report
- * includes how many of them were its own.
- * T4: A call's estimated tokens are reserved when it begins. Its real ones replace them at its end.
+ * - T1: Tenants (`space`) and their users take turns. The calls of one user begin in the order in
+ *   which they were first heard of.
+ * - T2: A worker that is silent for SILENT_MS counts as gone, and so do its calls.
+ * - T3: A new leader has not seen the calls of the last minute, so each worker's first report
+ *   includes how many of them were its own.
+ * - T4: A call's estimated tokens are reserved when it begins. Its real ones replace them at its
+ *   end.
  */
 import type { GateRequest, ModelLimits } from "@triad/protocol";
 import { FairQueue } from "../live/fair-queue.ts";
@@ -17,9 +18,9 @@ import { FairQueue } from "../live/fair-queue.ts";
 const SILENT_MS = 8_000;
 const MINUTE_MS = 60_000;
 /**
- * After an endpoint has refused a call, fewer run at a time. More are tried each time the
- * endpoint has refused nothing for this long: 1, 4, 16 and so on. So a real limit is passed by only
- * one call, and a refusal by chance is forgotten within half a minute.
+ * After an endpoint has rejected a call, fewer run at a time. More are tried each time the endpoint
+ * has rejected nothing for this long: 1, 4, 16 and so on. So a real limit is passed by only one
+ * call, and a chance rejection is forgotten within half a minute.
  */
 const TRY_MORE_MS = 5_000;
 const MORE_GROWTH = 4;
@@ -80,14 +81,14 @@ export class ModelSlots {
   private heardAtMs: number;
   private pausedUntilMs = 0;
   /**
-   * The number of concurrent calls that the endpoint accepts, learned from refusals. Undefined if
-   * it has refused nothing.
+   * The number of concurrent calls that the endpoint accepts, learned from rejections. Undefined if
+   * it has rejected nothing.
    */
   private learned: number | undefined;
-  /** When `learned` last changed. 0 after a refusal, until `learned` has been lowered. */
+  /** When `learned` last changed. 0 after a rejection, until `learned` has been lowered. */
   private triedMoreAtMs = 0;
   private nextIncrease = 1;
-  /** Calls that ended since the endpoint last refused one. */
+  /** Calls that ended since the endpoint last rejected one. */
   private endedSincePause = 0;
 
   constructor(nowMs: number) {
@@ -242,7 +243,7 @@ export class ModelSlots {
     this.tokens.refill(this.limits.tokensPerMinute, nowMs, this.reservedTokens);
   }
 
-  /** Calls that were sent together are refused together. That counts as one refusal. */
+  /** Calls that were sent together are rejected together. That counts as one rejection. */
   private noteRefusal(pauseMs: number, nowMs: number): void {
     if (nowMs >= this.pausedUntilMs) this.endedSincePause = 0;
     this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + pauseMs);
@@ -251,11 +252,13 @@ export class ModelSlots {
     this.nextIncrease = 1;
   }
 
-  /** After a pause, sets the limit to the number of calls that the endpoint accepted during it. */
+  /**
+   * After a backoff, sets the limit to the number of calls that the endpoint accepted during it.
+   */
   private adaptConcurrency(nowMs: number): void {
     if (this.learned === undefined || nowMs < this.pausedUntilMs) return;
     if (this.triedMoreAtMs === 0) {
-      // The old limit was refused, so the new one is lower by at least one.
+      // The old limit was rejected, so the new one is lower by at least one.
       this.learned = Math.max(1, Math.min(this.learned - 1, this.underWay + this.endedSincePause));
       this.triedMoreAtMs = nowMs;
     }
@@ -267,7 +270,7 @@ export class ModelSlots {
     }
   }
 
-  /** Frees the places of workers that have stopped reporting (T2). */
+  /** Frees the slots of workers that have stopped reporting (T2). */
   private dropSilentWorkers(nowMs: number): void {
     for (const [name, { waiting, heardAtMs }] of this.workers) {
       if (nowMs - heardAtMs < SILENT_MS) continue;

@@ -1,4 +1,7 @@
-/** A long question is stored as a body, and so are the long arguments of an approval. */
+/**
+ * A long question is stored outside the log as a body, and so are the long arguments of an
+ * approval. The effect's record has only their beginnings, and this file restores the whole texts.
+ */
 import type { BodyRef, StoredBody } from "@triad/protocol";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 

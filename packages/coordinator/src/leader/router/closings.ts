@@ -1,9 +1,10 @@
 /**
  * Tells "Which order?", which waits for a reply, from "Anything else?", which ends a matter.
  *
- * A closing has no subject of its own. All its words are courtesies, and one of them asks for more
- * or for an end. So "May I be of further service?" is one, and "Is anything else broken?" is not.
- * The words are English. Any other question counts as open.
+ * The router uses this to decide how firmly the next message stays with the same agent. A closing
+ * has no subject of its own. All its words are courtesies, and one of them asks for more or for an
+ * end. So "May I be of further service?" is one, and "Is anything else broken?" is not. The words
+ * are English. Any other question counts as open.
  */
 import { gistOf } from "@triad/protocol/meaning";
 

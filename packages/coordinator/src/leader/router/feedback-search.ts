@@ -1,10 +1,10 @@
 /**
- * A nearest-neighbour search over lessons: the vectors of past messages that were right for an
- * agent (`fits`), wrong for it (`misfits`), or rated by a user.
+ * A nearest-neighbour search over routing feedback (`lessons`): the vectors of past messages that
+ * were right for an agent (`fits`), wrong for it (`misfits`), or rated by a user.
  *
  * It serves teams that route with their own embedding model. Only a worker has that model, and only
- * a coordinator has the lessons. So the worker sends the vector of a new message, and gets the few
- * lessons that are nearest to it.
+ * a coordinator has the feedback. So the worker sends the vector of a new message, and gets the few
+ * feedback items that are nearest to it.
  */
 import { hash } from "node:crypto";
 import { type LessonQuery, limits, type NearLessons, type TextRating } from "@triad/protocol";
@@ -61,7 +61,7 @@ export class FeedbackSearch {
       return {
         agent,
         ...splitByKind(near),
-        // Right lessons that are not sent are counted: too far away, or without this model's
+        // Positive feedback that is not sent is counted: it is too far away, or lacks this model's
         // vector.
         distant: countRight(comparable) - countRight(near),
         unembedded: right - countRight(comparable),

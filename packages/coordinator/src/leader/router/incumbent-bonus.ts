@@ -40,11 +40,13 @@ export function computeIncumbentBonus(
   followsQuestion = false,
 ): number {
   const { english, hasChineseSigns } = readability;
-  // Chinese signs give wrong agents high affinities too, so a lower bonus loses more than it gains.
+  // Chinese characters give wrong agents high affinities too, so a lower bonus loses more than it
+  // gains.
   const clarity = reader === "model" || hasChineseSigns ? 1 : scaleToUnit(english, ...ENGLISH);
   const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
   const bonus = REPLY_BONUS + measureSubstance(readability) * (forSentence - REPLY_BONUS);
-  // With more, "Where is my parcel?" could not leave an agent that has asked something.
+  // The bonus is capped, or "Where is my parcel?" could not leave an agent that has asked
+  // something.
   return followsQuestion ? Math.min(REPLY_BONUS, QUESTION_FACTOR * bonus) : bonus;
 }
 

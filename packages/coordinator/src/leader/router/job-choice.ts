@@ -25,7 +25,7 @@ import { LOOKED_AT_MAX } from "./shortlist.ts";
 
 export interface ModelStates {
   isUnavailable(service: string): boolean;
-  /** Undefined unless the model has limits, declared or learned from its refusals. */
+  /** Undefined unless the model has limits, declared or learned from its rejections. */
   readLoad(model: string): ModelLoad | undefined;
 }
 
@@ -77,7 +77,7 @@ export function chooseByMatrix(
   return "refused" in chosen ? undefined : chosen;
 }
 
-/** Undefined if the agent has no places: no worker runs it, or all of its models are unavailable. */
+/** Undefined if the agent has no slots: no worker runs it, or all of its models are unavailable. */
 function addModelLoad(
   tx: StateReader,
   candidate: RoutingCandidate,

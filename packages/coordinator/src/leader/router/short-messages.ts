@@ -30,7 +30,7 @@ const SMALL_TALK_CONTENT_MAX = 0.55;
 /** "Hello" or "Hi there". "Good morning" says as much as "Keep reading", so it may be a request. */
 const BARE_GREETING_CONTENT_MAX = 0.5;
 const BARE_GREETING_LETTERS_MAX = 9;
-/** Four signs. The table lacks many signs, so a longer text only seems to say little. */
+/** Four Chinese characters. The table lacks many, so a longer text only seems to say little. */
 const CHINESE_GREETING_LETTERS_MAX = 10;
 const WORDS = new Intl.Segmenter("en", { granularity: "word" });
 

@@ -15,7 +15,9 @@ const WINDOW = 100;
 /** The warning begins and ends at these counts. They differ, so that it does not come and go. */
 const WARNS_FROM = 20;
 const ENDS_BELOW = 10;
-/** A text is unread if the table knows few of its words, and no example or lesson is near. */
+/**
+ * A text is unread if the table knows few of its words, and no example or routing feedback is near.
+ */
 const KNOWN_MIN = 0.4;
 const AFFINITY_MIN = 0.25;
 /** A shorter text may be a name or a code. */

@@ -99,7 +99,7 @@ export class ShownTask {
   /**
    * Streams the response to a message.
    * @param answered the id of the question that the message has answered. The tool calls before
-   * that answer are skipped, because the client has already received them
+   *   that answer are skipped, because the client has already received them
    */
   async *answer(
     signal: AbortSignal,

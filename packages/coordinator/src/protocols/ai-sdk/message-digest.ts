@@ -27,7 +27,7 @@ export function digestMessage(message: SentMessage): string {
  * Compares a sent message with the digest of its first version. File URLs are ignored, because a
  * URL may be signed again or replace a data URL.
  * @param task the task that the first version opened. If its guardrails rewrote the text, the
- * rewritten text matches too, because the chat UI may show and resend it
+ *   rewritten text matches too, because the chat UI may show and resend it
  */
 export function isSameMessage(
   state: StateReader,

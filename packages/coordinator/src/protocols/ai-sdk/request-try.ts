@@ -112,7 +112,7 @@ export class RequestTry {
  * is cancelled.
  * @param send returns whether the client has received the whole answer
  * @returns whether the client has abandoned its task. False if it has retried at another
- * coordinator
+ *   coordinator
  */
 export async function answerTry(
   ports: AdapterPorts,

@@ -78,7 +78,7 @@ export function* listQuestions(
 /**
  * The latest question of the task or of one of its subagents. An open question is preferred.
  * @param message must name the question by its id, or contain its text. If absent, any question
- * counts
+ *   counts
  */
 export function findQuestion(
   state: StateReader,

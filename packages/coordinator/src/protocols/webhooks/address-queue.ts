@@ -94,7 +94,7 @@ export class AddressQueue {
 
   /**
    * @param mayRepeat false after a failure, so that a receiver that is down is not retried as fast
-   * as it rejects requests
+   *   as it rejects requests
    */
   private sendMore(mayRepeat: boolean): void {
     const nowMs = this.ports.clock.monotonicMs();

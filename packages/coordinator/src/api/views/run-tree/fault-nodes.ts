@@ -79,7 +79,7 @@ export const hasEndedAttempt = (
 
 /**
  * @param effects the effects of the attempt's step. If one of them has ended the attempt, the
- * failure is counted there and not here
+ *   failure is counted there and not here
  */
 export function createAttemptNode(
   failure: FailureRecord,

@@ -16,7 +16,7 @@ import { replayContinuedMessage } from "./continued-message.ts";
  * request. Returns the task of the newest such request, or undefined if there is none.
  * @param question the id of the user's message
  * @param asked the task whose request ended with that message. It is undefined if Triad has only
- * seen the continuation, as in a chat that began before the application moved to Triad
+ *   seen the continuation, as in a chat that began before the application moved to Triad
  */
 export async function findContinuation(
   ports: PartPorts,

@@ -24,7 +24,7 @@ const hashLatestMessage = ({ sha256 }: AdapterPorts, task: string): string =>
 /**
  * Records the assistant message that answers this request, and returns its mark (page-ids.ts).
  * @param place the typed message's position in the chat, which tells apart several rejected answers
- * to one question
+ *   to one question
  */
 export async function noteTypedAnswer(
   ports: AdapterPorts,

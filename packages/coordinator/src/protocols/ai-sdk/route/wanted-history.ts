@@ -108,7 +108,7 @@ export class WantedHistory {
 
   /**
    * @param previous the task before the next exchange. The route may have dropped that task's user
-   * message and kept its answer
+   *   message and kept its answer
    */
   private async addExchange(
     { message, known, rest, replies }: Exchange,

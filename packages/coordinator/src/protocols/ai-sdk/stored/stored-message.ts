@@ -160,7 +160,7 @@ export class StoredMessage {
 
   /**
    * @param earlier goes into the request's digest, so that a message that is run again gets a new
-   * task. It identifies the earlier tasks or the request
+   *   task. It identifies the earlier tasks or the request
    */
   protected request(
     earlier = "",
