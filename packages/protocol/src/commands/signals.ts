@@ -40,11 +40,13 @@ export const removeSignals = z.object({ type: z.literal("RemoveSignals"), space,
 
 export const signalWaitSchema = z.object({
   name,
-  /** The `seq` of the last signal that the step has rejected, or 0. Only later signals count. */
+  /**
+   * The `seq` of the last signal whose data did not fit the schema, or 0. Only later signals count.
+   */
   after: whole,
-  /** Why the step has rejected that signal. */
+  /** Why that signal's data did not fit. */
   misfit: optional(text(limits.SIGNAL_MISFIT_LENGTH_MAX)),
-  /** After a rejected signal: the log time at which the first wait would have ended. */
+  /** After a signal that did not fit: the log time at which the first wait would have ended. */
   until: optional(whole),
 });
 /** What an effect of `turn.waitFor` waits for. */

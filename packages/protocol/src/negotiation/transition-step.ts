@@ -1,7 +1,7 @@
 /**
- * The state transition of the negotiation (docs/internals/theory.md): the field F, and the step C ←
- * C − α F(C) for the members that move. C_i is member i's context vector, E_i its evidence, w_ij
- * the weight that it gives to member j, and d_i the sum of those weights.
+ * The state transition of the negotiation (docs/internals/theory.md). The members that move take
+ * the step C ← C − α F(C), where F is the field below. C_i is member i's context vector, E_i its
+ * evidence, w_ij the weight that it gives to member j, and d_i the sum of those weights.
  *
  * F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i)
  *
