@@ -10,7 +10,7 @@ export interface RoutingCandidate {
   readonly skills: Readonly<Record<string, MatrixRow>>;
   /** Steps assigned to it, including those appended but not yet applied. */
   readonly inFlight: number;
-  /** Places for its steps on all live workers, free and used. */
+  /** Its slots for steps on all live workers, both free and used. */
   readonly capacity: number;
   /** How well the text fits it. 0 if the text does not decide. */
   readonly affinity: number;

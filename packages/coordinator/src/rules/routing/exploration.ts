@@ -1,6 +1,7 @@
 /**
  * Decides when a task goes to an agent that is not the best. The matrix learns only from the work
- * that an agent gets. Without such tries, one whose model was down could never win its work back.
+ * that an agent gets. Without such exploration, one whose model was down could never win its work
+ * back.
  */
 import { ANONYMOUS, type MatrixRow, mayHaveRecovered } from "./matrix-row.ts";
 import type { RoutingRequest } from "./request.ts";
@@ -33,7 +34,7 @@ export function pickForExploration(
   );
   if (recovering !== undefined || explore >= exploreShare) return recovering;
 
-  // A fallen agent has a very low score, and yet it may be the best again by now.
+  // An agent that has broken has a very low score, and yet it may be the best again by now.
   const bestScore = ranked[0]?.score ?? 0;
   const weights = others.map((scored) =>
     listRows(scored).some(({ trend }) => trend?.hasFallen)

@@ -1,7 +1,7 @@
 /**
- * Keeps one customer (a user, or a space) from bringing an agent down. Its tasks may all fail or be
- * huge, or it may rate every answer badly. So it may worsen a mean of the capability matrix only by
- * as much as all other customers together, and by a small allowance.
+ * Keeps one customer (a user, or a tenant) from bringing an agent down. Its tasks may all fail or
+ * be huge, or it may rate every answer badly. So it may worsen a mean of the capability matrix only
+ * by as much as all other customers together, and by a small allowance.
  *
  * Harm is how much worse a result is than the mean. It is enough to remember the one customer whose
  * harm the others have not matched, as in the majority vote of Boyer and Moore. This runs while the

@@ -15,6 +15,6 @@ export interface RoutingRequest {
    * A random number in [0, 1). If it is below `exploreShare`, another agent is tried. Absent: never.
    */
   readonly explore?: number;
-  /** The hash of the task's user or space. */
+  /** The hash of the task's user or tenant. */
   readonly customer?: number;
 }

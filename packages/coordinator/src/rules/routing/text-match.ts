@@ -26,7 +26,9 @@ export interface TextAffinity {
 export interface MatchResult {
   /** The nearest agents that may take the text, and the incumbent. */
   readonly fits: ReadonlyMap<string, TextAffinity>;
-  /** How sure the choice of this agent is, and which lessons from feedback speak for it. */
+  /**
+   * How sure the choice of this agent is, and how much routing feedback (`lessons`) speaks for it.
+   */
   readonly assessChoice?: (agent: string) => {
     readonly confidence: number;
     readonly lessons: number;

@@ -1,5 +1,5 @@
 /**
- * Migrates the state from feature level 2 to 3. Level 3 counts open tasks and costs by space, and
+ * Migrates the state from feature level 2 to 3. Level 3 counts open tasks and costs by tenant, and
  * lists the tasks that only wait, so this fills in those records for the open tasks. One pass is
  * enough, because level 2 has at most 65,536 of them.
  */

@@ -11,7 +11,7 @@ import { isCheckpointDue, type SinceCheckpoint } from "./store/checkpoint.ts";
 import type { StateSource } from "./store/state-reader.ts";
 import { Transaction } from "./store/transaction.ts";
 
-/** The result of a rehearsed command, and the state after it. */
+/** The result of a command's dry run, and the state after it. */
 export interface DryRunResult {
   readonly result: CommandResult;
   readonly events: readonly StateEvent[];

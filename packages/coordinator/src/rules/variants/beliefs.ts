@@ -1,13 +1,15 @@
 /**
- * P of the paper: for each variant of an agent, the gain that the agent believes it brings.
- * Equation 4 moves it towards the measured gain and towards the opinion of the neighbours. The
- * shares of the conversations follow from it. docs/internals/theory.md has the formulas.
+ * For each variant of an agent, computes the gain in score that the agent believes the variant
+ * brings (P in the paper on which Triad is based). The paper's equation 4 moves this belief towards
+ * the measured gain, and towards the opinion of the neighbours, which are the other agents with the
+ * same variant. Each variant's share of the conversations follows from the beliefs.
+ * docs/internals/theory.md has the formulas.
  */
 import { type Evidence, latest, WINDOW } from "./evidence.ts";
 
 export interface Belief {
   readonly evidence: Evidence;
-  /** P. */
+  /** The believed gain (P). */
   readonly gain: number;
   readonly isStopped: boolean;
   /**
@@ -17,7 +19,7 @@ export interface Belief {
   readonly neighbours: readonly [count: number, gains: number];
 }
 
-/** Of one score. */
+/** The variance of one score. */
 const VARIANCE = 0.2;
 /**
  * Before any score, a variant is believed to be as good as the others, as firmly as by this many
@@ -32,7 +34,7 @@ const NEIGHBOURS = 8;
 /** The weights of a step add up to 1, so L is at most 2. This is below 1/(2L). */
 export const ALPHA = 0.24;
 const ROUNDS = 4;
-/** 1 would be Thompson sampling, which tries more than pays. */
+/** With 1, this would be Thompson sampling, which explores more than pays off. */
 const BOLDNESS = 0.45;
 /**
  * One conversation in twenty gets the prompt as written, and another one the variant with the

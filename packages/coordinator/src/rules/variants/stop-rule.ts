@@ -1,4 +1,7 @@
-/** The paper's limits: when a variant is stopped. */
+/**
+ * Decides when a variant is stopped automatically, because its scores are too low or its cost is
+ * too high. The limits come from the paper on which Triad is based.
+ */
 import {
   type ScoreSums,
   type VariantsManifest,

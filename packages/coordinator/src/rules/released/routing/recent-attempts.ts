@@ -3,8 +3,8 @@
  *
  * Short-term statistics of an agent: success rate, latency and cost of its latest attempts, with
  * exponential decay. The long-term ones (the capability matrix) average hundreds of steps, and
- * react too slowly when a model breaks or comes back. So the router uses these to choose among
- * agents that do the same job. A committed attempt is a successful one.
+ * react too slowly when a model breaks or comes back. So the router uses the short-term statistics
+ * to choose among agents that do the same job. A committed attempt is a successful one.
  */
 import { CUSTOMER_MAX } from "../../variants/evidence.ts";
 

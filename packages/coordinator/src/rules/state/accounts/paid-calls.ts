@@ -1,7 +1,7 @@
 /**
  * Charges costs that no recorded result carries. For example, a model answers after its task was
  * cancelled. The provider bills that call, so the worker reports it with `CallPaid`. It counts for
- * the task, for the tasks that called it, and for its space.
+ * the task, for the tasks that called it, and for its tenant (`space`).
  */
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import { noteChatChange } from "../features/chats/chat-store.ts";

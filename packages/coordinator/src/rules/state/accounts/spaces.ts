@@ -1,9 +1,9 @@
 /**
- * A space is a tenant. This counts what each one uses, and enforces its limits. Only tasks that
- * were opened from outside count. The tasks that they call belong to them.
+ * Counts what each tenant (`space`) uses, and enforces its limits. Only tasks that were opened from
+ * outside count. The tasks that they call belong to them.
  *
- * Each call of a model counts when it ends, and no step begins once the month's money is spent. So
- * only the steps that run can exceed the limit.
+ * Each call of a model counts when it ends, and no step begins once the month's budget is spent. So
+ * only steps that are already running can exceed the limit.
  */
 import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
 import type { SpaceRecord } from "../records/access-records.ts";
@@ -22,7 +22,7 @@ const NEW: SpaceRecord = {
   month: { from: 0, usd: 0 },
 };
 
-/** The space as it is at this log time: a new minute and a new month begin with nothing. */
+/** The tenant as it is at this log time: a new minute and a new month begin with nothing. */
 export function readSpace(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
   const { minute, month, ...rest } = tx.space(space) ?? NEW;
   const minuteFrom = at - (at % MINUTE_MS);
@@ -34,14 +34,14 @@ export function readSpace(tx: Pick<StateReader, "space">, space: string, at: num
   };
 }
 
-/** Returns which limit forbids another task in this space, or undefined. */
+/** Returns which limit forbids another task in this tenant, or undefined. */
 export function checkSpaceLimits(
   tx: StateReader,
   id: string,
   at: number,
 ): CommandResult | undefined {
   const space = spaceOf(id);
-  // The default space has the empty name, and no limits.
+  // The default tenant has the empty name, and no limits.
   if (space === "") return undefined;
   const { limits, tasks, minute, month } = readSpace(tx, space, at);
   const refuse = (message: string, details: object): CommandResult =>
@@ -95,7 +95,7 @@ export function chargeSpace(
 }
 
 /**
- * Whether the task's next step waits, because its space has spent the money of this month. Undoing
+ * Whether the task's next step waits, because its tenant has spent the money of this month. Undoing
  * and scores must not wait for that.
  */
 export function waitsForBudget(

@@ -101,7 +101,7 @@ function needsOwnReport(tx: StateReader, call: FoundCall, wasTold: boolean): boo
     const isOfCustomCode = call.input === undefined;
     return isOfCustomCode ? wasTold : !isCommitted;
   }
-  // The answer of a called agent comes with a report of its calls.
+  // The answer of a subagent comes with a report of its calls.
   const hasAnswered =
     isAgentCall(outermostCall) &&
     (outermostCall.state === "done" || outermostCall.state === "failed");

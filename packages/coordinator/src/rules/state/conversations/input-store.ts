@@ -1,6 +1,6 @@
 /**
  * Writes and removes the record of a task's request. Its bodies stay as long as it does, and count
- * as files in the quotas of its user and its space (tenant).
+ * as files in the quotas of its user and its tenant (`space`).
  */
 
 import { spaceOf } from "@triad/protocol";

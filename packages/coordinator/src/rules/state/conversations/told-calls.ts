@@ -7,8 +7,8 @@
  * the conversation last heard of. Before a step starts, one new note reports the differences.
  * Stored events never change, so the provider's prompt cache stays valid.
  *
- * A task is settled once it has ended and all its calls are reported. A rehearsal (the leader's dry
- * run of a command) skips all this.
+ * A task is settled once it has ended and all its calls are reported. The leader's dry run of a
+ * command (`rehearsal`) skips all this.
  */
 
 import type { WatchedTask } from "../records/effect-records.ts";

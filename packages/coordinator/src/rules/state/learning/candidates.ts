@@ -14,7 +14,8 @@ export type Asker = "user" | "agent";
 
 /**
  * Who asks for the task's open step, or for its first one. The request names the agent that joins
- * an ensemble's answers. The staff's try of a step reaches what an agent does.
+ * an ensemble's answers. An operator's trial run of a step can reach the same agents as an agent
+ * can.
  */
 export function getAsker({ parent, step, isStaffTry }: TaskRecord): Asker {
   if (step?.askedBy !== undefined || isStaffTry) return "agent";

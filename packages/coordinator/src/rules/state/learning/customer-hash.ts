@@ -9,8 +9,8 @@ import { hashToFraction } from "../store/version-choice.ts";
 const CUSTOMER_HASHES = 65_535;
 
 /**
- * The customer is the task's space (tenant) if it has one, because a tenant can invent any number
- * of users. Otherwise it is the user. The hash has 16 bits, and 0 means anonymous.
+ * The customer is the task's tenant if it has one, because a tenant can invent any number of users.
+ * Otherwise it is the user. The hash has 16 bits, and 0 means anonymous.
  */
 export function hashCustomer({ id, user }: TaskRecord): number {
   const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;

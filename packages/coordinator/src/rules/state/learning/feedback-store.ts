@@ -1,10 +1,11 @@
 /**
- * Stores lessons: examples from which the router learns which messages belong to an agent. If
- * "Where is my parcel?" was corrected from sales to shipping, it is among the `misfits` of sales
- * and the `fits` of shipping. Users' `ratings` are a third list. Each list has a limit.
+ * Stores routing feedback (`lessons`): examples from which the router learns which messages belong
+ * to an agent. If "Where is my parcel?" was corrected from sales to shipping, it is among the
+ * `misfits` of sales and the `fits` of shipping. Users' `ratings` are a third list. Each list has a
+ * limit.
  *
  * Only vectors are stored, never texts. The vector of the built-in embedding identifies a text. If
- * the team has an embedding model, its vector is kept too, as long as a lesson needs it.
+ * the team has an embedding model, its vector is kept too, as long as a feedback item needs it.
  */
 import {
   effectKind,
@@ -21,7 +22,7 @@ import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { checkReachable } from "./candidates.ts";
 
-/** What a lesson is about. `text` is the built-in vector of the task's input. */
+/** What a feedback item is about. `text` is the built-in vector of the task's input. */
 export interface FeedbackSubject {
   readonly task: TaskRecord;
   readonly agent: string;
@@ -40,7 +41,7 @@ export function listTexts({ fits, misfits, ratings = [] }: LessonsRecord): reado
 const isSameVector = (a: Uint8Array, b: Uint8Array): boolean =>
   a.every((value, i) => value === b[i]);
 
-/** The lessons that count: a good and a bad rating of the same text cancel each other. */
+/** The feedback items that count: a good and a bad rating of the same text cancel each other. */
 export function readNetFeedback(tx: StateReader, agent: string): Required<LessonsRecord> {
   const lessons = readFeedback(tx, agent);
   const ratings: TextRating[] = [];
@@ -54,7 +55,9 @@ export function readNetFeedback(tx: StateReader, agent: string): Required<Lesson
   return { ...lessons, ratings };
 }
 
-/** Replaces all that the agent has learned about the same text. The oldest lesson makes room. */
+/**
+ * Replaces all that the agent has learned about the same text. The oldest feedback item makes room.
+ */
 export function addFeedback(
   app: Application,
   subject: FeedbackSubject,

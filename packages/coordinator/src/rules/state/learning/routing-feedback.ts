@@ -1,8 +1,8 @@
 /**
  * Decides what the router learns from hand-offs, ratings and corrections. For example, it sends
- * "Where is my parcel?" to sales, which hands it straight to shipping. That becomes a lesson for
- * shipping, so that similar messages go there directly. A lesson is the vector of a text; the text
- * itself is not kept.
+ * "Where is my parcel?" to sales, which hands it straight to shipping. That becomes routing
+ * feedback (a `lesson`) for shipping, so that similar messages go there directly. A feedback item
+ * is the vector of a text; the text itself is not kept.
  *
  * ROUTING_AGENT is a built-in agent. It takes the first step if a model or the user must help to
  * choose.
@@ -30,8 +30,8 @@ const BAD_UP_TO = 0.3;
 const RATER_LENGTH = 6;
 
 /**
- * Tasks of a space (tenant) teach nothing. All spaces share the lessons, so one could misroute the
- * messages of the others.
+ * A tenant's tasks give no routing feedback. All tenants share the feedback, so one could misroute
+ * the messages of the others.
  */
 const mayTeach = ({ id, isStaffTry, isTemporary }: TaskRecord): boolean =>
   spaceOf(id) === "" && !isStaffTry && !isTemporary;
@@ -90,7 +90,7 @@ export function learnFromFeedback(
   addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
 }
 
-/** A digest, because lessons outlive the user's other records. */
+/** A digest, because routing feedback outlives the user's other records. */
 function identifyRater(app: Application, task: TaskRecord, agent: string): string {
   const person = task.user === undefined ? task.conversation : `user ${task.user}`;
   return app.sha256(utf8Bytes(`${agent} ${person}`)).slice(0, RATER_LENGTH);

@@ -1,7 +1,7 @@
 /**
  * Estimates how many bytes the state needs for the team's agents. An agent's state is called its
  * triple: prompt, context vector (`profile`) and capability matrix. The vectors by which messages
- * are routed to it (prototypes and lessons) count too.
+ * are routed to it (prototypes and routing feedback) count too.
  */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";

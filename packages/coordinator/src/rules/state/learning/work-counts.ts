@@ -13,8 +13,8 @@ import { listRequiredSkills } from "./candidates.ts";
 const RECEIVERS_MAX = 32;
 
 /**
- * @param to undefined if the router must choose, and finds no free place now. Such a hand-off is
- *   not counted.
+ * @param to undefined if the router must choose, and finds no free slot now. Such a hand-off is not
+ *   counted.
  */
 export function countHandOff(
   app: Application,

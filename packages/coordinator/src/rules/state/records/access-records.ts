@@ -1,17 +1,17 @@
 /**
- * Record types for API keys, spaces (tenants) with their limits, and the audit log of who did what.
- * "From level 4 on" names the feature level that added a field; older records lack it.
+ * Record types for API keys, tenants (`space`) with their limits, and the audit log of who did
+ * what. "From level 4 on" names the feature level that added a field; older records lack it.
  */
 import type { Right, SpaceLimits } from "@triad/protocol";
 
 export interface AccessKeyRecord {
-  /** Its name and space, like any id. */
+  /** Its name and tenant, like any id. */
   readonly id: string;
   readonly digest: string;
   readonly can: readonly Right[];
-  /** It has the right `chat` too. From level 4 on. */
+  /** It has the permission `chat` too. From level 4 on. */
   readonly chat?: true;
-  /** It has the right `signal` too. From level 5 on. */
+  /** It has the permission `signal` too. From level 5 on. */
   readonly signal?: true;
   readonly addedAt: number;
   /** Log time, or null. */
@@ -39,11 +39,11 @@ export interface SpaceRecord {
 
 export interface AuditRecord {
   /**
-   * Its number in its list. A space counts its own records, so that it learns nothing about those
+   * Its number in its list. A tenant counts its own records, so that it learns nothing about those
    * of others.
    */
   readonly n: number;
-  /** In the cluster's list: its number in the list of its space. If absent, that is `n` too. */
+  /** In the cluster's list: its number in the list of its tenant. If absent, that is `n` too. */
   readonly inSpace?: number;
   readonly at: number;
   /** As checked by the coordinator that received the request. */

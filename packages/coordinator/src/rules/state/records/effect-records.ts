@@ -2,7 +2,7 @@
  * Record types of a step's journal, which makes the step durable. An effect is something that a
  * replay must not repeat: a call of a tool, a model or a subagent, a question, or a sleep. A refund
  * is recorded as `intended` before the call, and as `done` with its outcome afterwards. If the
- * worker dies in between, the effect is in doubt.
+ * worker dies in between, the effect's outcome is unknown.
  *
  * A start is one run of the step's code, and a fence (fencing token) identifies its assignment to a
  * worker. "From level 2 on" names the feature level that added a field; older records lack it.
@@ -26,7 +26,8 @@ export interface EffectRecord {
   readonly name: string;
   readonly inputDigest: string;
   /**
-   * What follows a doubt: a call with the `sameKey`, a `repeat` with a new one, or `ask` a person.
+   * What follows an unknown outcome: a call with the `sameKey`, a `repeat` with a new key, or `ask`
+   * a person.
    */
   readonly onDoubt: OnDoubt;
   /** The question to a person, if this effect is a question and not a call. */
@@ -64,7 +65,8 @@ export interface EffectRecord {
   /** Who sent the answer, as checked. From level 2 on. */
   readonly who?: string;
   /**
-   * The result ended the attempt, or its service was away. The next start calls the effect again.
+   * The result ended the attempt, or its service was unavailable. The next start calls the effect
+   * again.
    */
   readonly again?: true;
   /** The task that this call opened for another agent. */
@@ -136,7 +138,7 @@ export interface EffectRecord {
   readonly keyUse?: KeyUse;
   readonly writes?: readonly string[];
   readonly isWatchDoubt?: true;
-  /** The staff has decided that its repeat gets a new key. */
+  /** An operator has decided that the call's repeat gets a new key. */
   readonly isKeyFreed?: true;
   /** For a call: a person has set its arguments. For an approval: it proposes that edit again. */
   readonly edit?: NonNullable<EffectIntended["edit"]>;
@@ -162,7 +164,7 @@ export interface EffectRecord {
   readonly keyHeir?: number;
   /** So many tries in place have failed, and the call has not ended (call-tries.ts). */
   readonly failedTries?: number;
-  /** It pauses until this time. `outcome` is that of its last try, which nobody gets. */
+  /** It is in backoff until this time. `outcome` is that of its last try, which nobody gets. */
   readonly retryAt?: number;
   /** It has had all its tries. */
   readonly isSpent?: true;
@@ -322,7 +324,7 @@ export interface WatchedTask {
   readonly task: string;
   /**
    * `own`: a task of this conversation. `source`: one of the branch that this one comes from.
-   * `otherVersion`: one that an edit has replaced. `earlierRequest`: one of the same called agent.
+   * `otherVersion`: one that an edit has replaced. `earlierRequest`: one of the same subagent.
    */
   readonly origin: "own" | "source" | "otherVersion" | "earlierRequest";
   /** The conversation's last event before it began to watch. */

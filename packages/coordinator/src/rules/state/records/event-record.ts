@@ -1,3 +1,4 @@
+/** The stored form of an event in a conversation's transcript. */
 import type { TranscriptEvent } from "@triad/protocol";
 
 /** An event as it is stored. Only the history of a route has these fields (shaped-history.ts). */

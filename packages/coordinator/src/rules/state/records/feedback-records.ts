@@ -1,6 +1,6 @@
 /**
- * Record types for lessons: what the router has learned about which texts belong to an agent. Only
- * the vector of a text is kept.
+ * Record types for routing feedback (`lessons`): what the router has learned about which texts
+ * belong to an agent. Only the vector of a text is kept.
  */
 import type { TextRating } from "@triad/protocol";
 
@@ -15,7 +15,7 @@ export interface LessonsRecord {
   readonly ratings?: readonly TextRating[];
 }
 
-/** A lesson's text as the team's embedding model has read it. From level 5 on. */
+/** A feedback item's text as the team's embedding model has read it. From level 5 on. */
 export interface LessonVectorRecord {
   readonly model: string;
   /** int8, as base64. */

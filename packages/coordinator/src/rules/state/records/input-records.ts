@@ -24,11 +24,11 @@ export interface InputRecord {
   readonly inputBody?: StoredBody;
   /** The `shown` of all imported messages, one in each line. */
   readonly shownBody?: StoredBody;
-  /** What its bodies take of the file quotas of its user and its space. */
+  /** What its bodies take of the file quotas of its user and its tenant. */
   readonly storedBytes?: number;
   /** Messages that enter the conversation before the input, such as a caller's history. */
   readonly observations: readonly Heard[];
-  /** Earlier messages of an application's chat, as its page shows them. */
+  /** Earlier messages of an application's chat, as its chat UI shows them. */
   readonly imported?: readonly ImportedMessage[];
   readonly facts: FactsDelta;
   readonly files?: readonly FileView[];
@@ -48,8 +48,8 @@ export interface InputRecord {
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
   /**
-   * The places of the observations that the check has kept out of the conversation. Their files are
-   * no longer in `files`.
+   * The positions of the observations that the check has kept out of the conversation. Their files
+   * are no longer in `files`.
    */
   readonly dropped?: readonly number[];
   /**

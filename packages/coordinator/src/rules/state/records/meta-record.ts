@@ -37,7 +37,7 @@ export interface MetaRecord {
   /** A signal has waiters left for ticks (send-signal.ts). From level 5 on. */
   readonly hasPendingSignals?: true;
   /**
-   * The team has changed, and the open and resting tasks after this key are not checked yet
+   * The team has changed, and the open and suspended tasks after this key are not checked yet
    * (gone-agents.ts). From level 4 on.
    */
   readonly goneAgents?: { readonly names: readonly string[]; readonly after: string };

@@ -1,7 +1,7 @@
 /**
- * Record types for resting tasks: those that only wait for a person, a signal or a time. There may
- * be millions, such as approvals that stay open for weeks, so coordinators keep only a summary of
- * each in memory. From feature level 3 on.
+ * Record types for suspended tasks (`rests`): those that only wait for a person, a signal or a
+ * time. There may be millions, such as approvals that stay open for weeks, so coordinators keep
+ * only a summary of each in memory. From feature level 3 on.
  */
 
 /** An open question without its texts. */
@@ -42,14 +42,14 @@ export interface RestRecord extends Rest {
   readonly openedAt: number;
 }
 
-/** How much of the cluster's capacity one space (tenant) uses. */
+/** How much of the cluster's capacity one tenant (`space`) uses. */
 export interface ShareRecord {
   /** Unfinished tasks, also those that agents have called. */
   readonly open: number;
   readonly resting: number;
-  /** The size of the inputs of the tasks that are not resting. */
+  /** The size of the inputs of the tasks that are not suspended. */
   readonly bytes: number;
-  /** Resting tasks that were opened from outside, and wait for a person. */
+  /** Suspended tasks that were opened from outside, and wait for a person. */
   readonly forPeople: number;
   /** Tasks that compute scores. They are in none of the other numbers. */
   readonly scorings: number;

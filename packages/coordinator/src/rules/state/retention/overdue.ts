@@ -1,4 +1,8 @@
-/** Says what the team's settings would remove at a later time than the state has. */
+/**
+ * Predicts whether the team's retention settings would remove a chat or a user's memory at a later
+ * time than the state's log time. After a restart, the leader uses this to hold log time still
+ * until the team has registered (leader/duties/team-wait.ts).
+ */
 import { addRetention, readRetentionRecord } from "../features/chats/chat-retention.ts";
 import { readChat } from "../features/chats/chat-store.ts";
 import type { ChatRecord } from "../records/chat-records.ts";

@@ -121,7 +121,7 @@ export class Application {
   readonly sha256: Sha256;
   readonly events: StateEvent[] = [];
   /**
-   * True if the leader rehearses the command on a copy that it discards. Then everything that
+   * True in the leader's dry run of the command, on a copy that it discards. Then everything that
    * neither its answer nor its routing reads is skipped.
    */
   readonly rehearsal: boolean;
@@ -139,7 +139,7 @@ export class Application {
   readonly overdueChats: string[] = [];
   /** Ended tasks with their last events. After the command, they are scored. */
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
-  /** The tasks that were written and may rest now, or no longer. See resting.ts. */
+  /** The tasks that were written, and may have become suspended or woken up. See idle-tasks.ts. */
   readonly mayRest: string[] = [];
   /** What this command has spent on ends of called tasks (cancel-calls.ts). */
   cancelledRecords = 0;

@@ -2,11 +2,11 @@
  * A transactional outbox for webhooks. The command in which a task ends or asks a question also
  * stores a numbered message, so no crash can lose it. The leader sends it later
  * (protocols/webhooks). Each address has a cursor, and a message is removed when all cursors have
- * passed it. Commands call these messages notices.
+ * passed it. In the names of commands, these messages are called notices.
  *
- * Each space (tenant) has an outbox. That of the space "" also lists the cluster's addresses, which
- * get the messages of all spaces, and those about stopped variants. Subagent tasks send none: their
- * questions are reported by their outermost caller.
+ * Each tenant (`space`) has an outbox. That of the tenant "" also lists the cluster's addresses,
+ * which get the messages of all tenants, and those about stopped variants. Subagent tasks send
+ * none: their questions are reported by their outermost caller.
  */
 import {
   type CommandResult,
@@ -124,7 +124,7 @@ export function setSpaceWebhook(
     : before?.old;
   if (webhook === undefined) tx.remove(keys.webhook(space));
   else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
-  // So that the list of spaces has it.
+  // So that the list of tenants has it.
   tx.put(keys.space(space), readSpace(tx, space, app.at));
   syncAddresses(tx, space);
   app.emit({ kind: "webhook", space });

@@ -1,13 +1,13 @@
 /**
  * A deployment may remove an agent or a skill that open tasks need. This fails those tasks, which
  * would otherwise wait for ever. There may be millions to check, so each command reads only a piece
- * (a batch) of them. A tick is an empty command that the leader proposes for such work. A resting
+ * (a batch) of them. A tick is an empty command that the leader proposes for such work. A suspended
  * task only waits for a person, a signal or a time.
  *
- * - G1: The command that changes the team reads the first piece, and each tick the next. The tasks
- *   that rest come last.
- * - G2: Until the last piece, a resting task is also checked when a command changes it. So it can't
- *   wake and be missed.
+ * - G1: The command that changes the team reads the first piece, and each tick the next. Suspended
+ *   tasks come last.
+ * - G2: Until the last piece, a suspended task is also checked when a command changes it. So it
+ *   can't wake and be missed.
  * - G3: Until then, any other task is checked before a command for it is applied.
  */
 
@@ -35,7 +35,7 @@ export function continueGoneAgentScan(app: Application): void {
   const check = (id: string): number => (failIfGone(app, id, names) ? RECORDS_OF_END : 1);
   const prefix = goneAgents.after.startsWith(keys.opens) ? keys.opens : keys.rests;
   let after = visitPiece(tx, prefix, goneAgents.after, check);
-  // A resting step has its agent, so it is read only if an agent is gone.
+  // A suspended step has its agent, so it is read only if an agent is gone.
   if (after === undefined && prefix === keys.opens && names.length > 0)
     after = visitPiece(tx, keys.rests, keys.rests, check);
   const { goneAgents: _, ...meta } = tx.meta();
@@ -53,7 +53,7 @@ export function failIfUnchecked(app: Application, id: string): boolean {
 }
 
 /**
- * Checks a resting task that this command has written, and its callers, which wake with it (G2).
+ * Checks a suspended task that this command has written, and its callers, which wake with it (G2).
  */
 export function failIfWoken(app: Application, id: string, gone: readonly string[]): void {
   const task = app.tx.task(id);

@@ -70,7 +70,7 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const manifest = command.manifest ?? knownManifest ?? readStagedTeam(app, digest);
   if (manifest === undefined)
     return refuseCommand("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
-  // The leader's rehearsal stops here. Installing thousands of agents on its copy as well would be
+  // The leader's dry run stops here. Installing thousands of agents on its copy as well would be
   // too expensive, and apply decides anyway.
   if (command.manifest === undefined && app.rehearsal) return ok;
   if (manifest.agents.length > limits.AGENTS_MAX)

@@ -50,7 +50,10 @@ export function checkChatAgent(tx: StateReader, agent: string): string | undefin
     : undefined;
 }
 
-/** The page shows only the application's own chunks. So it would wait for ever for a question. */
+/**
+ * The chat UI shows only the application's own chunks, so a question would never be seen or
+ * answered.
+ */
 export function checkChatQuestion(
   tx: StateReader,
   task: TaskRecord,

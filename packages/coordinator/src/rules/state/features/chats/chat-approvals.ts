@@ -1,10 +1,11 @@
 /**
- * Lets a call that a chat agent's user has approved run once. The question ends one task, and the
- * click opens another, perhaps in another chat. From feature level 8 on.
+ * Ensures that a call which a chat agent's user has approved runs only once. The question ends one
+ * task, and the user's approval opens another, perhaps in another chat.
  *
- * - The task that has asked keeps the state. So deleting another chat reopens nothing, and without
- *   that task there is no approval.
- * - The AI SDK draws a new approval id in each start of a step. All ids of one call share its state.
+ * - The task that has asked stores the approval's state. So deleting another chat does not make the
+ *   approval usable again, and without that task there is no approval.
+ * - The AI SDK creates a new approval id in each start of a step. All ids of one call share its
+ *   state.
  */
 import type { CommandResult, EffectOutcome } from "@triad/protocol";
 import { CHAT_APPROVALS_MAX, type ChatApproval } from "@triad/protocol/internal";

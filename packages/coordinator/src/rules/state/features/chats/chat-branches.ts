@@ -11,7 +11,7 @@ import type { TaskRecord } from "../../records/records.ts";
 import type { StateReader } from "../../store/state-reader.ts";
 import { findConversationChat, readTaskAt } from "./chat-store.ts";
 
-/** For each branch on the way to this task: the place of its last task on that way. */
+/** For each branch on the way to this task: the position of its last task on that way. */
 export function tracePath(
   tx: StateReader,
   { branches }: ChatRecord,

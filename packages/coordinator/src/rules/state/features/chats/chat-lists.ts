@@ -1,7 +1,8 @@
 /**
- * Lists the chats of all users, for the cluster and for each space. Searches and removals go by
- * their last use. Exports go by their last change, because a rating may come weeks after the use.
- * Temporary chats are only in a list of their own, from which the leader deletes them.
+ * Lists the chats of all users, for the cluster and for each tenant (`space`). Searches and
+ * removals go by their last use. Exports go by their last change, because a rating may come weeks
+ * after the use. Temporary chats are only in a list of their own, from which the leader deletes
+ * them.
  */
 
 import { spaceOf } from "@triad/protocol";

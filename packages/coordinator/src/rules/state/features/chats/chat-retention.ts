@@ -10,7 +10,7 @@
  *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.
  * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next
  *   message on, and not before EARLIER_RETENTION_MS have passed. So a version with a wrong setting
- *   can be taken back. With newer defaults, it then also reaches resting chats (old-chats.ts).
+ *   can be taken back. With newer defaults, it then also reaches idle chats (old-chats.ts).
  * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next
  *   one due, and those that it called.
  */

@@ -82,7 +82,7 @@ function unlistChat(app: Application, chat: ChatRecord): void {
   cancelExpiry(app, "chat", chat.key, chat.dueAt);
 }
 
-/** The caller sees to it that its conversations go. */
+/** The caller must remove the chat's conversations. */
 export function dropChat(app: Application, chat: ChatRecord): void {
   unlistChat(app, chat);
   app.tx.remove(keys.chat(chat.key));

@@ -28,7 +28,8 @@ export function beginTitle(
 }
 
 /**
- * If the model has failed, the first words stay. A title that a person gave meanwhile stays too.
+ * If the model has failed, the title from the chat's first words stays. A title that a person gave
+ * meanwhile stays too.
  */
 export function noteTitle(app: Application, { output }: TaskRecord, about: string): void {
   const chat = findTaskChat(app.tx, app.tx.task(about));

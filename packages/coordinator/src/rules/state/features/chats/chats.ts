@@ -9,8 +9,8 @@
  * - C1: Every task of a branch is a message of the chat, whoever has opened it.
  * - C2: A branch copies no events and no files. It reads those of the conversations that it comes
  *   from, which stay as long as the chat (chat-retention.ts).
- * - C3: The places of its tasks go on from the task that it follows. So a task's place is its depth
- *   in the tree.
+ * - C3: The positions (`place`) of its tasks go on from the task that it follows. So a task's
+ *   position is its depth in the tree.
  */
 
 import {

@@ -1,5 +1,5 @@
 /**
- * A chat page may send an answer, such as an approval, together with a new message. If the answered
+ * A chat UI may send an answer, such as an approval, together with a new message. If the answered
  * step resumed at once, its model would write a reply without knowing the message. So the step is
  * delayed until the message has arrived, for at most WAIT_MS.
  */

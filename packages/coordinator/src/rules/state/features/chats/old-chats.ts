@@ -1,3 +1,11 @@
+/**
+ * Removes chats that are no longer used once a team has shortened `chats.retention`. Such chats get
+ * no new message that would apply the new retention to them, so a sweep goes through the list of
+ * all chats, the oldest first, in batches. It removes nothing before a grace period has passed, so
+ * that a wrong setting can be reverted. chat-retention.ts has the rules.
+ *
+ * This file also applies `RemoveChats`, with which the leader or an operator removes given chats.
+ */
 import { type CommandResult, getDefaults, limits, type RemoveChats } from "@triad/protocol";
 import type { ChatRetentionRecord } from "../../records/chat-records.ts";
 import { hasPendingRemoval } from "../../records/deletion.ts";
@@ -17,7 +25,9 @@ import { readChat } from "./chat-store.ts";
 
 const ALL_CHATS = keys.chatsBy("used", "");
 
-/** Notes the retention of a team of level 6, so that its next change has something to compare. */
+/**
+ * Records the retention of a team from feature level 6, so that its next change can be detected.
+ */
 export function recordChatRetention(tx: Transaction): void {
   if (tx.team() !== undefined)
     tx.put(keys.chatRetention, { keepMs: readChatRetention(tx, "chat"), earlier: [] });
@@ -53,7 +63,7 @@ function putRetention(app: Application, record: ChatRetentionRecord): void {
   if (record.sweep !== undefined) scheduleExpiry(app, "oldChats", "", record.sweep.dueAt);
 }
 
-/** Removes the next chats of the sweep, and schedules its next piece. */
+/** Removes the next batch of chats, and schedules the batch after it. */
 export function sweepOldChats(app: Application): void {
   const { tx, at } = app;
   const stored = readRetentionRecord(tx);
@@ -62,7 +72,7 @@ export function sweepOldChats(app: Application): void {
   const meta = tx.meta();
   let { after } = sweep;
   let dueAt = at + 1;
-  // The list must be whole, and the records of the last piece must be gone.
+  // Waits until the list of all chats is complete, and the previous batch's records are gone.
   if (meta.unlistedChatsAfter === undefined && !hasPendingRemoval(meta)) {
     const next = [...tx.first(ALL_CHATS, limits.CHATS_REMOVED_MAX, after)];
     const entries = next.filter(([, entry]) => entry.at <= sweep.upTo);
@@ -84,7 +94,10 @@ export function sweepOldChats(app: Application): void {
   putRetention(app, { ...record, sweep: { ...sweep, after, dueAt } });
 }
 
-/** During a grace period: its end, by which the chats that were last used before `usedBefore` go. */
+/**
+ * During a grace period, returns its end (`until`). By then, the chats that were last used before
+ * `usedBefore` will be removed.
+ */
 export function findGracePeriod(
   tx: StateReader,
   at: number,
@@ -98,7 +111,7 @@ export function findGracePeriod(
 export function removeChats(app: Application, { chats, usedBefore }: RemoveChats): CommandResult {
   for (const key of chats) {
     const chat = readChat(app.tx, key);
-    // Its user may have come back since it was chosen.
+    // Checks again, because the user may have come back since the chat was chosen for removal.
     if (chat?.open === 0 && chat.updatedAt < usedBefore) removeChat(app, chat);
   }
   return ok;

@@ -1,3 +1,12 @@
+/**
+ * Tracks the files that users upload and agents create, and enforces the file quotas of tenants
+ * (`space`) and users. The state has only their metadata. The bytes are an object in the file
+ * store.
+ *
+ * An object is first an upload (`beginUpload`), and becomes a file once it is complete (`addFile`).
+ * The file is kept while a conversation holds it (`holdFiles`), or until it expires unused. Its
+ * object is then marked as garbage, which a coordinator deletes from the store.
+ */
 import {
   type AddFile,
   type BeginUpload,
@@ -33,7 +42,9 @@ const MIB = 1024 * 1024;
 export const readFileRecord = (tx: StateReader, id: string): FileRecord | undefined =>
   tx.get(keys.file(id));
 
-/** The file, if the task's conversation has it, or that of a caller. */
+/**
+ * Returns the file if the task's conversation holds it, or the conversation of one of its callers.
+ */
 export function findTaskFile(
   tx: StateReader,
   task: TaskRecord,
@@ -44,7 +55,7 @@ export function findTaskFile(
     : undefined;
 }
 
-/** A branch of a chat also has the files of those that it comes from. */
+/** A branch of a chat also has the files of the branches that it comes from. */
 function hasFile(tx: StateReader, conversation: string, id: string): boolean {
   const holds = (one: string): boolean => tx.get(keys.heldFile(one, id)) !== undefined;
   return (
@@ -92,7 +103,7 @@ function checkUserQuota(
 
 function checkSpaceQuota(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
   const bytesMax = getSpaceLimit(tx, space);
-  // The default space has the empty name, and no quota.
+  // The default tenant has the empty name, and no quota.
   if (space === "" || readStoredBytes(tx, space) + bytes <= bytesMax) return undefined;
   return refuseCommand(
     "TRIAD_FILES_FULL",
@@ -157,8 +168,8 @@ export function addFile(
     (made && checkCreatingTask(tx, creatingTask, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
-  // The same bytes are now stored twice. The new object goes, unless it is meant to replace the
-  // old.
+  // The same bytes are now stored twice. The new object becomes garbage, unless it is meant to
+  // replace the old one.
   const keepsOldObject = existing !== undefined && existing.object !== replaces;
   if (existing === undefined) addStoredBytes(app, spaceOf(file.id), file.bytes);
   else
@@ -175,7 +186,7 @@ export function addFile(
   const isShared = record.until !== undefined && !isSameUploader;
   tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
   if (user !== undefined) noteUploader(app, user, file, until);
-  // A called agent makes its files for its callers too.
+  // A subagent makes its files for its callers too.
   for (const task of creatingTask === undefined ? [] : listCallChain(tx, creatingTask)) {
     holdFiles(app, task, [file]);
     if (made?.attach === true && made.atCommit !== true && task.phase !== "ended")
@@ -213,8 +224,8 @@ export function dropObjects(app: Application, { objects, abandoned }: DropObject
 }
 
 /**
- * Returns why a request can't have its files. A file of another space does not exist for it. Nor
- * does another person's, with `byUser`.
+ * Returns an error if one of a request's files does not exist. Another tenant's file counts as
+ * missing, and with `byUser` so does another user's.
  */
 export function checkRequestFiles(
   tx: StateReader,
@@ -264,8 +275,10 @@ export function holdFiles(
 }
 
 /**
- * The conversation is removed. Releases at most `countMax` of its files, and returns their number.
- * @param isForgotten on request. Then a later upload of the same bytes does not keep a file either
+ * Call this when the conversation is removed. Releases at most `countMax` of its files, and returns
+ * their number.
+ * @param isForgotten whether it is deleted on request. A file that no other conversation holds is
+ *   then removed at once, even if the same bytes were uploaded again
  */
 export function releaseFiles(
   app: Application,
@@ -301,7 +314,7 @@ export function forgetUploads(app: Application, { user, files }: ForgetUploads):
   return ok;
 }
 
-/** No task has taken the latest upload of the file. */
+/** Call this when no task has taken the file's latest upload in time. */
 export function expireFile(app: Application, id: string): void {
   const file = readFileRecord(app.tx, id);
   if (file === undefined) return;

@@ -134,7 +134,7 @@ export function listUserFactNames(
 
 /**
  * Records that a user has answered a question, and so has written in the conversation. Approvals
- * don't count. Neither do answers of outside staff, whose `by` is only a label.
+ * don't count. Neither do answers of outside reviewers, whose `by` is only a label.
  */
 export function noteAnswerer(
   app: Application,

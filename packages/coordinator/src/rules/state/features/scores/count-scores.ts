@@ -55,7 +55,7 @@ const isSameSubject = (a: ScoreSubject, b: ScoreSubject): boolean =>
 /** Stores the outcome, and brings all that counts it up to date (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.rehearsal) return;
-  // The tasks of subagents, those that compute scores, and the staff's tries don't count.
+  // The tasks of subagents, those that compute scores, and an operator's trial runs don't count.
   const isUserRequest = task.parent === undefined && task.scores === undefined && !task.isStaffTry;
   const counted = isUserRequest ? listScoreValues(app, task, outcome) : [];
   for (const [subject, before] of outcome.counted)

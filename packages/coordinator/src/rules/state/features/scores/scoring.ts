@@ -63,7 +63,7 @@ export function handleTaskEnded(app: Application, id: string, sees: number): voi
   });
 }
 
-/** Open scoring tasks are limited, and each tenant (space) gets only a share of that limit. */
+/** Open scoring tasks are limited, and each tenant gets only a share of that limit. */
 const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
   hasShare(readShare(tx, spaceOf(id)).scorings, tx.meta().scorings ?? 0, SCORINGS_OPEN_MAX);
 

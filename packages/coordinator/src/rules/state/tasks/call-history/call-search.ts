@@ -168,7 +168,10 @@ export const hasLastingEffect = (call: Call): boolean =>
 export const mayChangeSomething = (call: Call): boolean =>
   !isAgentCall(call) && !isSuperseded(call) && (!call.hasBegun || call.effects.some(mayAct));
 
-/** A deed is a call of a tool or a service. An open question may still lead to one. */
+/**
+ * Whether the effect may change something outside: a call of a tool or a service, or an open
+ * question, which may still lead to such a call.
+ */
 const mayAct = (effect: Call["effect"]): boolean =>
   effect.readOnly !== true &&
   (isAgentsDeed(effect) || kindOf(effect) === "browser" || effect.state === "asked");

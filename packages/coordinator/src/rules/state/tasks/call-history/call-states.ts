@@ -1,6 +1,6 @@
 /**
  * Derives the state of a tool call, such as waiting, done or undone, from the records (effects) in
- * its step's journal. The model's history, chat pages, approvals, `once` and the dashboard all read
+ * its step's journal. The model's history, chat UIs, approvals, `once` and the dashboard all read
  * it here, so they agree. For example, a refund without an outcome is `running` while a worker has
  * its step, and `unknown` once that step has failed.
  *

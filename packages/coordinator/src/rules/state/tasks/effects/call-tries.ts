@@ -1,7 +1,8 @@
 /**
- * A worker may try a failed call again in place, before the step gets its error. All tries share one
- * effect: each has its intent and its outcome, and the next intent replaces that outcome. The count
- * is stored, so it goes on after a crash. It also tells a new command from one that is sent again.
+ * Records the retries of a call. A worker may retry a failed call within the same attempt, before
+ * the step gets its error. All tries share one effect record: each try has its intent and its
+ * outcome, and the next intent replaces that outcome. The number of tries is stored, so counting
+ * continues after a crash. The number also tells a new command from one that is sent again.
  */
 import { type EffectDone, type EffectIntended, limits } from "@triad/protocol";
 import { shortenError } from "../../accounts/call-outcomes.ts";

@@ -11,8 +11,8 @@
  * - J1: One (step, member, n) never has two outcomes.
  * - J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
  *   nothing.
- * - J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is
- *   called again only as the rule recorded with it allows.
+ * - J3: If another fence recorded an intent without an outcome, the effect's outcome is unknown. It
+ *   is called again only as the rule recorded with it allows.
  */
 
 import type { CallOrder, CommandResult, EffectIntended } from "@triad/protocol";

@@ -1,4 +1,7 @@
-/** Prepares the record of a call for another outcome than the one that it has. */
+/**
+ * Resets the record of a call that already has an outcome, so that the call can be repeated or get
+ * another outcome.
+ */
 import { listOutcomeBodies } from "@triad/protocol";
 import type { EffectRecord } from "../../records/records.ts";
 import type { Application } from "../../store/application.ts";

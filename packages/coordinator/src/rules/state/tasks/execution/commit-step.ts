@@ -5,7 +5,7 @@
  *
  * A member is one agent's part in the step, and `partial` is its result. Of an ensemble,
  * ensemble.ts passes the deciding one. Picks are the agent and worker that the leader has chosen
- * for the next step. A rehearsal is the leader's dry run of the command.
+ * for the next step. `rehearsal` marks the leader's dry run of the command.
  */
 
 import {
@@ -286,7 +286,7 @@ function storeStep(
   text: string,
 ): void {
   const { tx } = app;
-  // A rehearsal has no event for the output.
+  // A dry run has no event for the output.
   if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
   else addStep(tx, task.id, conversation.id, { seq: conversation.events, text }, record);
   // A task that is retried after an undo may still have an old record of the next step.

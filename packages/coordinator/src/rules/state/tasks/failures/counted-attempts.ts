@@ -1,7 +1,8 @@
 /**
- * A failed attempt counts until all calls that ended it are settled: they have an outcome that
- * stays. So each call of a long job has the step's attempts for itself. An attempt that no call has
- * ended always counts.
+ * Decides which failed attempts count towards a step's limit of attempts. An attempt that failed
+ * because of a call stops counting once all calls that ended it are settled, which means that they
+ * have a final outcome. So in a long job, each call gets the step's full number of attempts. If the
+ * step's own code throws, for example because of a bug, that attempt always counts.
  */
 import { limits, type StepFailed } from "@triad/protocol";
 import { OUTAGE_ATTEMPTS, OUTAGE_BACKOFF_MS } from "@triad/protocol/internal";

@@ -136,8 +136,9 @@ export function failOverAtOnce(
 }
 
 /**
- * The replacement's models are away too, and nobody knows which come back first. So the agents take
- * turns at the step's tries. Returns the task with the next one, unless there is none or R2 forbids it.
+ * The replacement's models are unavailable too, and nobody knows which come back first. So the
+ * agents take turns at the step's tries. Returns the task with the next one, unless there is none
+ * or R2 forbids it.
  */
 export function rotateUnavailableAgents(
   { tx }: Application,

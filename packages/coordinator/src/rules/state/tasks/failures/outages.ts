@@ -25,13 +25,13 @@ import type { OwnedStep } from "../execution/step-owner.ts";
 import { failOverAtOnce, findReplacement, rotateUnavailableAgents } from "./failover.ts";
 
 /**
- * The pauses between tries. The last one repeats, and bounds how long a task still waits after the
- * service is back.
+ * The backoffs between retries. The last one repeats, and bounds how long a task still waits after
+ * the service is back.
  */
 const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
 /**
- * A strike is a failure of this request while the service answers a test request. After enough
- * strikes the request itself is blamed, so a longer pause would only delay that.
+ * A strike is a failure of this request while the service answers a probe. After enough strikes the
+ * request itself is blamed, so a longer backoff would only delay that.
  */
 const STRIKE_BACKOFF_MS = 2_000;
 
@@ -92,7 +92,8 @@ export function waitForService(
       ...(needsOperator && { needsOperator }),
     };
     next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
-    // With a strike, the model is there, and the same agent must find out what it refuses.
+    // With a strike, the model is available, so the same agent must find out which request it
+    // rejects.
     if (kind === "model" && suspicion === undefined) {
       const services = [...new Set([...(member.outage?.services ?? []), ...awaitedServices])];
       const forAll = { ...wait, services: services.sort().slice(0, limits.SERVICES_MAX) };
@@ -103,7 +104,7 @@ export function waitForService(
   if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
 }
 
-/** A call of the step has an outcome. That ends its wait, unless a service is still away. */
+/** A call of the step has an outcome. That ends its wait, unless a service is still unavailable. */
 export function noteCallEnded(
   app: Application,
   { task, member }: OwnedStep,

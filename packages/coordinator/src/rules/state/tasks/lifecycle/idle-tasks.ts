@@ -1,13 +1,13 @@
 /**
- * A task is resting if it only waits for a person, a signal or a time. That may take weeks, and
- * there may be millions. So resting tasks don't count against the limit of running ones, and
- * coordinators keep them on disk.
+ * A task is suspended (`rests`) if it only waits for a person, a signal or a time. That may take
+ * weeks, and there may be millions. So suspended tasks don't count against the limit of running
+ * ones, and coordinators keep them on disk.
  *
- * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record
- * has `rests`.
- * R2: A caller rests if all tasks that it waits for do.
- * R3: `rests` changes only at the end of a command. So the rules may write a task's record again
- * and again without regard to it.
+ * - R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. In the second
+ *   case, its record has `rests`.
+ * - R2: A caller is suspended if all tasks that it waits for are.
+ * - R3: `rests` changes only at the end of a command. So the rules may write a task's record again
+ *   and again without regard to it.
  */
 import { isSleep, spaceOf } from "@triad/protocol";
 import { addToShare } from "../../accounts/shares.ts";
@@ -20,8 +20,8 @@ import type { StateReader } from "../../store/state-reader.ts";
 import type { Transaction } from "../../store/transaction.ts";
 
 /**
- * Moves the task between the open and the resting ones, and updates the counts. Call this for each
- * task that a command has written.
+ * Moves the task between the open and the suspended ones, and updates the counts. Call this for
+ * each task that a command has written.
  */
 export function updateIdleState(tx: Transaction, id: string): void {
   const task = tx.task(id);
@@ -39,7 +39,7 @@ export function updateIdleState(tx: Transaction, id: string): void {
     tx.remove(keys.open(id));
     tx.put(keys.rest(id), { ...rests, openedAt });
   }
-  // Each change is 1, 0 or -1. The input of a resting task does not count among the open bytes.
+  // Each change is 1, 0 or -1. The input of a suspended task does not count among the open bytes.
   const idleChange = Number(rests !== undefined) - Number(before !== undefined);
   const forPeopleChange =
     Number(rests?.isForPerson === true) - Number(before?.isForPerson === true);
@@ -57,18 +57,21 @@ export function updateIdleState(tx: Transaction, id: string): void {
     forPeople: parent === undefined ? forPeopleChange : 0,
   });
   if (parent === undefined) return;
-  // Its caller may now rest or wake too (R2). A task that wakes changes nothing for a caller that
-  // is awake.
+  // Its caller may now be suspended or wake too (R2). A task that wakes changes nothing for a
+  // caller that is awake.
   const hasWoken = rests === undefined && task.phase !== "ended";
   if (!hasWoken || tx.task(parent.task)?.rests !== undefined) updateIdleState(tx, parent.task);
 }
 
-/** What the task waits for, and when it must be woken (`dueAt`). Undefined if it does not rest. */
+/**
+ * What the task waits for, and when it must be woken (`dueAt`). Undefined if the task is not
+ * suspended.
+ */
 function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
   if (phase === "queued" && startAt !== undefined)
     return { isForPerson: false, dueAt: pickEarlierTime(deadlineAt, startAt), questions: [] };
-  // A member in the state "waiting" waits for a worker. Only a "parked" one can rest.
+  // A member in the state "waiting" waits for a worker. Only a "parked" one can be suspended.
   if (
     phase !== "open" ||
     step === null ||
@@ -104,7 +107,7 @@ function computeRest(tx: StateReader, task: TaskRecord): Rest | undefined {
   };
 }
 
-/** The task's questions for the staff's inbox, without those that only the user may answer. */
+/** The task's questions for the reviewers' inbox, without those that only the user may answer. */
 export function listInboxQuestions(
   tx: StateReader,
   { id, step, openedAt, deadlineAt }: TaskRecord,

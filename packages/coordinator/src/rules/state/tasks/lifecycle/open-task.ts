@@ -3,7 +3,7 @@
  * replaces, and stores the new records. task-lifecycle.ts then starts the task, or queues it behind
  * the earlier ones of its conversation.
  *
- * A space is a tenant. A task's `place` is its number in the conversation, and its `check` is the
+ * A `space` is a tenant. A task's `place` is its number in the conversation, and its `check` is the
  * extra first step that runs input guardrails. Picks (`assign`) are the agents and workers that the
  * leader has chosen for the steps that open now.
  */
@@ -38,7 +38,7 @@ import { endTask, getConversation, startOrEnqueue } from "./task-lifecycle.ts";
 
 /**
  * @param parent the effect that calls this task
- * @param inherit fills a called agent's new conversation
+ * @param inherit fills a subagent's new conversation
  */
 export function openTask(
   app: Application,

@@ -1,7 +1,8 @@
 /**
  * Updates all counters of tasks in one place when a task opens or ends: those of the cluster, of
- * its space (tenant) and of its stored chat. Limits and status pages read these instead of scanning
- * tasks. Tasks that compute scores are counted apart, so that they take no room from users' tasks.
+ * its tenant (`space`) and of its stored chat. Limits and status pages read these instead of
+ * scanning tasks. Tasks that compute scores are counted apart, so that they take no room from
+ * users' tasks.
  */
 import { END_STATUSES, type EndStatus, spaceOf, type TaskStatus } from "@triad/protocol";
 import { addToShare } from "../../accounts/shares.ts";

@@ -1,9 +1,9 @@
 /**
  * Adds to an approval what its reader must know of earlier calls, in all versions of its chat.
- * leader/questions/waiting-view.ts puts that into words.
+ * leader/questions/waiting-view.ts turns that into text.
  *
- * - W1: It shows the equal calls that stand, and this user's recent calls of the tool whatever their
- *   arguments. That includes those that run while it is open.
+ * - W1: It shows the equal calls that stand, and this user's recent calls of the tool whatever
+ *   their arguments. That includes those that run while it is open.
  * - W2: It says whether the call will have the idempotency key of an earlier one.
  * - W3: If a person had edited that earlier call, it proposes the edited arguments. The model may
  *   ask for 650 euros again, but the key belongs to the 65 that were approved.
@@ -151,7 +151,8 @@ function addWarnings(app: Application, root: TaskRecord, asked: PlacedEffect): E
   const keys = [...(promisedKeys ?? []), ...(holder ? listKeys(app, holder) : [])];
   if (calls.length === 0) return approval;
 
-  // The question of an older team keeps its words, unless something could be paid twice unnoticed.
+  // The question of an older team keeps its wording, unless something could be paid twice
+  // unnoticed.
   const { listsRecentCalls } = getTaskDefaults(tx, asked.task);
   const isRisky = ({ state, effect }: ListedCall): boolean =>
     state === "unknown" || (state === "failed" && effect.writes !== undefined);

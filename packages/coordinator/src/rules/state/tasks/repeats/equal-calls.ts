@@ -114,7 +114,7 @@ export function compareWithEqualCalls(
   if (equality !== undefined && kindOf(effect) === "approval")
     return indexApproval(app, begun, equality.digest);
   if (equality !== undefined && isLookup(effect)) noteLookup(app, begun, equality.digest);
-  // A deed is a call of a tool or a service.
+  // Only calls of a tool or a service are listed.
   if (!isAgentsDeed(effect)) return effect;
 
   // Without a rule, the call is only listed, so that approvals can show it (Q1).

@@ -1,4 +1,7 @@
-/** A provider replays a stored error for its key. So the staff can let the repeat have a new one. */
+/**
+ * A provider replays a stored error for the same idempotency key, so a repeat of the call would
+ * fail again. This lets an operator free the key, so that the repeat gets a new one.
+ */
 import type { CommandResult } from "@triad/protocol";
 import type { FreeKey } from "@triad/protocol/internal";
 import { type Application, ok, refuseCommand } from "../../store/application.ts";

@@ -7,10 +7,10 @@
  * - K2: Later messages of the same user inherit a key for a day. That is judged when the model
  *   calls, because the approval may take much longer.
  * - K3: A key belongs to its arguments. If a person sets others, the call gets a new one.
- * - K4: An approval that has said "the same key" keeps its word, also if another repeat is approved
- *   first.
- * - K5: While a task waits, another message may take over the key of its failed call. Its model does
- *   not know that, so its own repeat still gets that key.
+ * - K4: An approval that has said "the same key" keeps that promise, also if another repeat is
+ *   approved first.
+ * - K5: While a task waits, another message may take over the key of its failed call. Its model
+ *   does not know that, so its own repeat still gets that key.
  */
 import { type EffectDone, encodeEffectKey, kindOf } from "@triad/protocol";
 import { addTry, isQuestionOutcome, type KeyUse, WRITES_KEPT } from "@triad/protocol/internal";

@@ -101,7 +101,7 @@ function keepsKey(effect: EffectRecord, state: CallState, hasToolFailed: boolean
     case "unknown":
       return outcome === null || keyUse !== "refused";
     case "failed":
-      // Before level 7, nobody watched whether a failure was a refusal.
+      // Before level 7, nobody watched whether a failure was a rejection by the service.
       return keyUse !== undefined && keyUse !== "refused" && onDoubt !== "repeat";
     case "done":
       // The tool has paid, and then failed. Its repeat runs this effect again.

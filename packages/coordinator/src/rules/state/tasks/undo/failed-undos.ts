@@ -1,7 +1,7 @@
 /**
- * The question about a call that could not be undone (undo-work.ts of the worker). An operator
- * either undoes the call by hand, or has its undo run again. The question's `input` is the number
- * of that call.
+ * Handles the question that an operator gets about a call whose undo has failed (undo-work.ts of
+ * the worker). The operator either undoes the call by hand, or has its undo run again. The
+ * question's `input` is the number of that call.
  */
 import { cutWithMark, type EffectIntended } from "@triad/protocol";
 import { UNDO_BY_HAND } from "@triad/protocol/internal";

@@ -1,8 +1,8 @@
 /**
  * An undo goes through its task twice, so that no question holds back the undo of another call. For
  * example, step 1 has booked a hotel, and step 2 has got a 503 for a flight. The first pass asks
- * nobody: it puts step 2 off, and cancels the hotel. The second pass opens step 2 again, and asks the
- * staff about the flight.
+ * nobody: it puts step 2 off, and cancels the hotel. The second pass opens step 2 again, and asks
+ * an operator about the flight.
  *
  * A subagent makes both passes itself. Once it waits for a person, its caller goes on without it,
  * and waits for it in its own second pass.
@@ -30,7 +30,7 @@ interface NextUndo {
 export const isInFirstPass = ({ undoing }: TaskRecord): boolean =>
   undoing !== undefined && undoing.mayAsk !== true;
 
-/** Whether the task's undo waits for an answer. A pause between two tries does not count. */
+/** Whether the task's undo waits for an answer. A backoff before a retry does not count. */
 export const isUndoWaiting = (tx: StateReader, task: TaskRecord | undefined): boolean =>
   task?.undoing?.mayAsk === true && waitsForPeople(tx, task);
 
@@ -116,6 +116,6 @@ function awaitsOnlyPeople(tx: StateReader, place: JournalAddress): boolean {
       return false;
     }
   }
-  // An open wait is a pause between two tries of an undo, after which the step starts anyway.
+  // An open wait is the backoff before a retry of an undo, after which the step starts anyway.
   return awaitsAny && readAskedEffects(tx, place).length === 0;
 }

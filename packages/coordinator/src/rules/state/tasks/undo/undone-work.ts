@@ -49,7 +49,7 @@ export function revertUndoneWork(
   conversation: ConversationRecord,
   progress?: UndoWalks,
 ): ConversationRecord | { readonly walks: UndoWalks } {
-  // A rehearsal is the leader's dry run of a command.
+  // `rehearsal` marks the leader's dry run of a command.
   const firstStep = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
   if (firstStep === undefined) return conversation;
   const stepCache = new Map<number, UndoneStep | undefined>();
@@ -141,7 +141,7 @@ function readUndoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneSte
   };
 }
 
-/** A call of a tool or a service (a deed), or of a subagent. */
+/** A call of a tool, a service or a subagent. */
 
 const listFactNames = ({ outcome }: EffectRecord): readonly string[] =>
   outcome?.kind === "returned" ? Object.keys(outcome.facts ?? {}) : [];

@@ -1,6 +1,7 @@
 /**
- * A step stops if its code no longer fits its records. It then asks the staff. Only the state has
- * the input of the recorded call, so the question gets both calls here.
+ * A step stops if its code was changed and no longer matches its recorded calls. It then asks an
+ * operator what to do. Only the state has the input of the recorded call, so both the recorded and
+ * the new call are added to the question here.
  */
 
 import { type EffectIntended, encodeCanonical, isAgentsDeed } from "@triad/protocol";
