@@ -1,11 +1,12 @@
 /**
- * Tells whether a click meant the element that it hit. The page changes by itself, so an element
- * may come to stand under a pointer that rests, or just before a click.
+ * Guards against a click on the wrong button. The dashboard updates by itself, so an element may
+ * move under a resting pointer, or move just before a click. The user could then approve a request
+ * that they have not read.
  *
- * A1: a click counts only if the element stood still for STILL_MS, and the pointer came to its
- * place later than the element.
- * A2: the second click of a double click does not count.
- * A3: keyboards and screen readers don't aim at a place, so their clicks always count.
+ * - A1: A click counts only if the element has not moved for STILL_MS, and the pointer reached the
+ *   element's position after the element did.
+ * - A2: The second click of a double click does not count.
+ * - A3: Keyboards and screen readers don't aim at a position, so their clicks always count.
  */
 import type { RefObject } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
@@ -25,14 +26,17 @@ interface Stand {
 const stands = new Map<Element, Stand>();
 const pointer = { x: Number.NaN, y: Number.NaN, aimedAt: Number.NEGATIVE_INFINITY };
 
-/** A browser also reports a pointer that rests, when the page has moved below it. */
+/**
+ * Notes that the pointer has moved. A browser also sends events for a resting pointer when the page
+ * moves below it, and those are ignored.
+ */
 function aim({ clientX, clientY, timeStamp }: MouseEvent): void {
   if (clientX === pointer.x && clientY === pointer.y) return;
   Object.assign(pointer, { x: clientX, y: clientY, aimedAt: timeStamp });
 }
 for (const kind of ["pointermove", "pointerdown"] as const)
   addEventListener(kind, aim, { capture: true, passive: true });
-/** Whoever scrolls sees what comes to the pointer. */
+/** Scrolling counts as aiming, because the user sees what moves under the pointer. */
 addEventListener("wheel", ({ timeStamp }) => Object.assign(pointer, { aimedAt: timeStamp }), {
   capture: true,
   passive: true,
@@ -99,7 +103,8 @@ export function useAim(ref: RefObject<Element | null>): Aim {
     const stand = ref.current === null ? undefined : stands.get(ref.current);
     const stoodStill =
       stand !== undefined && stand.timer === undefined && pointer.aimedAt > stand.movedAt;
-    // Whoever is told that a click did not count looks before the next one.
+    // This click counts as aiming for the next one: a user who is told that a click was ignored
+    // looks before clicking again.
     pointer.aimedAt = timeStamp;
     return detail === 1 && stoodStill;
   };

@@ -67,7 +67,7 @@ function OpenCount() {
   return total === 0 ? null : <span class="count">{whole(total)}</span>;
 }
 
-/** The overview and the cluster's page have it among their faults. */
+/** Says that the team does not load. The overview and the cluster view list that as a fault. */
 function LoadError({ route }: { readonly route: Route }) {
   const error = useStore(overview, (view) => view?.cluster.loadError);
   if (error === undefined || route.view === "overview" || route.view === "cluster") return null;

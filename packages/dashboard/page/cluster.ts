@@ -1,13 +1,13 @@
 /**
- * Sends requests to the cluster, with the reader's token. If a coordinator does not answer, the
- * next one is asked. Answers are shown as text and never executed.
+ * Sends the dashboard's requests to the cluster, with the user's token. If a coordinator does not
+ * respond, the next one is asked. Responses are shown as text and never executed.
  */
 import type { ErrorBody } from "@triad/protocol/words";
 import { Coordinators } from "./coordinators.ts";
 import { hasSignedIn, renewed, token } from "./session.ts";
 import { Store } from "./store.ts";
 
-/** Time limit for a coordinator's answer to begin. After it, the next coordinator is asked. */
+/** The timeout for a coordinator's response to begin. After it, the next coordinator is asked. */
 const ANSWER_MS = 10_000;
 /** Enough for a body of some megabytes over a slow connection. */
 const BODY_MS = 30_000;
@@ -34,12 +34,12 @@ export class RequestError extends Error {
 const home = new URL(".", location.href).href.replace(/\/$/, "");
 export const coordinators: Coordinators = new Coordinators(home);
 /**
- * Why the reader must sign in or enter a token; empty if there was none yet. Undefined while there
- * is no need.
+ * Set if the user must sign in or enter a token: what was wrong with the last token, or an empty
+ * text if there was none yet. Otherwise undefined.
  */
 export const tokenWanted: Store<string | undefined> = new Store<string | undefined>(undefined);
 
-/** The first reason stays, because requests without a token follow it. */
+/** Shows the sign-in form. The first reason is kept, because more rejected requests follow it. */
 export function keepOut(why: string): void {
   if (tokenWanted.value === undefined) tokenWanted.set(why);
 }
@@ -124,9 +124,9 @@ async function firstAnswer<T>(
 type Attempt<T> = { readonly taken: T } | { readonly refused: RequestError };
 
 /**
- * Asks one coordinator. The head of the answer and the work of `take` each have their own time
- * limit. Returns undefined if the coordinator does not answer or the answer breaks off. A stream
- * that `take` returns unread has no time limit.
+ * Asks one coordinator. The response's headers and the work of `take` each have their own timeout.
+ * Returns undefined if the coordinator does not respond or the response breaks off. A stream that
+ * `take` returns unread has no timeout.
  */
 async function attemptAt<T>(
   url: string,

@@ -1,12 +1,13 @@
 /**
- * Keeps track of the coordinator that the page talks to: first the one that served the page, then
- * others of the cluster if it fails. Pure; cluster.ts sends the requests.
+ * Keeps track of the coordinator that the dashboard talks to: first the one that served the page,
+ * then others of the cluster if that one fails. cluster.ts sends the requests.
  *
- * C1: requests go only to the address that served the page, or to addresses that the cluster itself
- * listed.
- * C2: requests carry the reader's key. Behind a proxy, the cluster's addresses mean other machines,
- * and loopback means the reader's own. So a list counts only if it has an address that the page
- * knows, and loopback only if the page came from there.
+ * - C1: Requests go only to the address that served the page, or to addresses that the cluster
+ *   itself has listed.
+ * - C2: Requests carry the user's API key, which must not reach a stranger. Behind a proxy, the
+ *   cluster's addresses may name other machines, and loopback names the user's own. So a list is
+ *   used only if it has an address that is already known, and a loopback address only if the page
+ *   came from loopback.
  */
 
 /**

@@ -68,8 +68,8 @@ function valueIn(field: FormField, text: string): Json | undefined {
   if (text === field.text && field.given !== undefined) return field.given;
   if (text === "") return field.kind === "text" && field.isRequired ? "" : undefined;
   if (field.kind === "choice") return field.choices.find((choice) => textOf(choice) === text);
-  // Many phones offer only a decimal comma. Before three digits it may separate thousands, so the
-  // cluster must refuse that.
+  // Accept a decimal comma, because many phones offer no point. A comma before three digits may
+  // separate thousands, so it stays, and the cluster rejects the value.
   if (field.kind === "number") return typedValue(text.replace(/^(-?\d+),(\d{1,2})$/, "$1.$2"));
   return field.kind === "text" ? text : typedValue(text);
 }

@@ -194,7 +194,7 @@ export function listFailingCalls({ cluster }: OverviewView): readonly Need[] {
 
 const RECENT_MS = 600_000;
 
-/** A worker that has crashed is soon up again, and then only the history knows of it. */
+/** Lists recent crashes of workers that are up again. Only the cluster's history still has them. */
 export function listWorkerCrashes(
   { cluster, sample }: OverviewView,
   history: readonly HistoryEntry[],

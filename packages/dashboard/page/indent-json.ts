@@ -1,3 +1,4 @@
+/** Pretty-prints JSON text without changing its numbers. */
 import { parsedJson } from "@triad/protocol/words";
 
 /** A longer text is shown as it is. */

@@ -1,6 +1,7 @@
 /**
- * Follows the cluster through one event stream and publishes the news in stores. If the stream
- * breaks, it is opened again at another coordinator. Views read the stores and never poll.
+ * Follows the cluster through one event stream, and publishes the updates in stores (store.ts). If
+ * the stream breaks, it is opened again at another coordinator. Views read the stores and never
+ * poll.
  */
 import type {
   LiveEventView,
@@ -30,7 +31,7 @@ export type Link =
   | {
       readonly state: "lost";
       readonly dataAt: number | undefined;
-      /** The error, if coordinators answer but refuse the stream. */
+      /** The error, if coordinators answer but reject the stream. */
       readonly error: RequestError | undefined;
     };
 
@@ -38,7 +39,7 @@ export const link: Store<Link> = new Store<Link>({ state: "connecting" });
 export const overview: Store<OverviewView | undefined> = new Store<OverviewView | undefined>(
   undefined,
 );
-/** Instead of the overview, for readers of a space. */
+/** Replaces the overview for users who see only one tenant (`space`). */
 export const ownSpace: Store<SpaceOverview | undefined> = new Store<SpaceOverview | undefined>(
   undefined,
 );
@@ -55,7 +56,7 @@ const OLD_MS = 3_000;
  */
 export type Freshness = "current" | "late" | "old";
 export const freshness: Store<Freshness> = new Store<Freshness>("late");
-/** By the browser's clock. */
+/** When the last overview arrived, by the browser's clock. */
 let heardAt = Date.now();
 
 function lose(error: RequestError | undefined): void {
@@ -93,7 +94,7 @@ function take(event: LiveEvent): void {
     overview.set(event.data);
     heardAt = Date.now();
     freshness.set("current");
-    // The first overview repeats the last sample of the greeting.
+    // The first overview repeats the last sample of the `hello` event.
     if (samples.value.at(-1)?.at !== event.data.sample.at)
       samples.set([...samples.value, event.data.sample].slice(-SAMPLES_KEPT));
     coordinators.learn(event.data.cluster.coordinators.map(({ http }) => http));
@@ -107,7 +108,8 @@ function take(event: LiveEvent): void {
 }
 
 /**
- * Reports an exception in a view as an error of the page. The other views and the connection go on.
+ * Handles an event. An exception in a view is reported, but stops neither the other views nor the
+ * connection.
  */
 function told(event: LiveEvent): void {
   try {
@@ -117,10 +119,7 @@ function told(event: LiveEvent): void {
   }
 }
 
-/**
- * Follows the cluster while the page is open, or until the reader must sign in. That loads the page
- * again.
- */
+/** Follows the cluster while the page is open, or until the user must sign in, which reloads it. */
 export async function followCluster(): Promise<void> {
   setInterval(tick, 1_000);
   let pauseMs = RETRY_MS;

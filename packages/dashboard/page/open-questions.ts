@@ -1,6 +1,6 @@
 /**
- * Knows how many questions are open, and the most urgent ones. They are read again only after news,
- * at most once a second.
+ * Keeps the number of open questions, and the most urgent ones, up to date. They are read again
+ * only after the event stream has reported a change, and at most once a second.
  */
 import type { QuestionList } from "@triad/protocol/words";
 import { ask } from "./cluster.ts";
@@ -15,7 +15,7 @@ export const urgent: Store<QuestionList & { readonly error?: unknown }> = new St
   total: 0,
   agents: [],
 });
-/** Rises when questions may have come or gone. */
+/** A counter that rises whenever questions may have been opened or closed. */
 export const questionNews: Store<number> = new Store(0);
 
 export function followQuestions(): void {
@@ -36,7 +36,8 @@ export function followQuestions(): void {
       (more && waiting + urgent.value.total > 0) ||
       rows.some(({ task, waitingFor }) => waitingFor !== undefined || isShown(task));
   });
-  // The stream sets the pace, because browsers slow down the timers of a tab that nobody looks at.
+  // The event stream drives this instead of a timer, because browsers slow down the timers of a
+  // background tab.
   const look = (): void => {
     const before = waiting;
     waiting = overview.value?.sample.waiting ?? ownSpace.value?.waiting ?? 0;

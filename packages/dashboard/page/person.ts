@@ -1,4 +1,7 @@
-/** The name of the person at this page. It is sent with every answer and kept in this browser. */
+/**
+ * The name that the dashboard's user has typed. It is sent with every answer, and kept in this
+ * browser.
+ */
 import { Store } from "./store.ts";
 
 const KEY = "triad-name";

@@ -1,4 +1,4 @@
-/** What the reader has switched on or off. It is kept in this browser. */
+/** The user's preferences, each on or off. They are kept in this browser. */
 import { Store } from "./store.ts";
 
 function preference(key: string, usual: boolean): Store<boolean> {
@@ -7,6 +7,6 @@ function preference(key: string, usual: boolean): Store<boolean> {
   return store;
 }
 
-/** Single keys get in the way of people who dictate. */
+/** Single-key shortcuts can be switched off, because they disturb people who dictate. */
 export const usesKeys: Store<boolean> = preference("triad-keys", true);
 export const wantsNotices: Store<boolean> = preference("triad-notices", false);

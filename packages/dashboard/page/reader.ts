@@ -1,16 +1,19 @@
-/** What the reader may do. The page offers nothing else. */
+/**
+ * The identity and the permissions of the dashboard's user (the *reader*). The dashboard offers
+ * only the actions that those permissions allow.
+ */
 import type { CallerIdentity, Right } from "@triad/protocol/words";
 import { ask, keepOut, RequestError } from "./cluster.ts";
 import { Store, useStore } from "./store.ts";
 
-/** Undefined until the cluster has said it. */
+/** Undefined until `/v1/me` has responded. */
 export const reader: Store<CallerIdentity | undefined> = new Store<CallerIdentity | undefined>(
   undefined,
 );
 
 /**
- * If the cluster can't say it, the page offers everything, so that nobody is locked out. The
- * cluster still checks each request.
+ * The fallback if `/v1/me` fails. The dashboard then offers everything, so that nobody is locked
+ * out. The cluster still checks each request.
  */
 const ANYBODY: CallerIdentity = { who: "", can: ["operate"] };
 
@@ -31,8 +34,8 @@ const allows = (one: CallerIdentity | undefined, right: Right): boolean =>
   one === undefined || one.can.includes(right) || one.can.includes("operate");
 
 export const useMay = (right: Right): boolean => useStore(reader, (one) => allows(one, right));
-/** Whether the reader sees the whole cluster, and not only a space. */
+/** Whether the user sees the whole cluster, and not only one tenant. */
 export const useSeesAll = (): boolean => useStore(reader, (one) => one?.space === undefined);
-/** Whether the reader has the right `operate` without a space. */
+/** Whether the user has the permission `operate` for the whole cluster. */
 export const useIsOperator = (): boolean =>
   useStore(reader, (one) => one?.space === undefined && allows(one, "operate"));

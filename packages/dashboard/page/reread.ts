@@ -1,9 +1,9 @@
 /**
- * Repeats a request whenever it is wanted, but runs only one at a time. Wishes that arrive during a
- * request cause one more after it. Pure: the request is an argument.
+ * Repeats a request on demand, but runs only one at a time. Any number of `want()` calls during a
+ * request cause one more request after it. The request is passed in as a function.
  *
- * R1: a running request is never cancelled by news. If it takes longer than the time between news,
- * cancelling it each time would never show an answer.
+ * R1: A running request is never cancelled by an update. If it takes longer than the time between
+ * updates, cancelling it each time would mean that no response is ever shown.
  */
 export class Reread {
   readonly #ask: () => Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * Parses and builds the address after `#`: a view with its parameters. A view's settings are stored
- * only there. Pure.
+ * The dashboard's routes. Parses and builds the part of the URL after `#`, which names a view and
+ * its parameters. A view's settings are stored only there.
  */
 import { spaceOf } from "@triad/protocol/words";
 
@@ -181,7 +181,7 @@ export const hrefs = {
     step = 0,
     { call = "", run = "" }: Partial<Record<"call" | "run", string | undefined>> = {},
   ): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step, call, run }),
-  /** The person for whom this task is done. */
+  /** The view of the user for whom a task is done. */
   user: (name: string, task: string): string => withQuery("#/user", { name, space: spaceOf(task) }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,

@@ -1,4 +1,7 @@
-/** The samples of the last ten minutes, one per second, as the coordinators report them. */
+/**
+ * Helpers for the samples behind the dashboard's charts. The coordinators report one sample of the
+ * cluster's figures each second, and the last ten minutes are kept.
+ */
 
 const SAMPLE_MS = 1_000;
 export const SAMPLES_KEPT = 600;
@@ -7,14 +10,14 @@ const MINUTES_MAX = 10;
 interface Timed {
   /** End of the sample's second, in milliseconds since the epoch. */
   readonly at: number;
-  /** From before the coordinator's start, so it knows little of it. */
+  /** The sample is from before the coordinator's start, so it lacks most figures. */
   readonly restored?: true;
 }
 
 /**
- * Joins the known samples, oldest first, with those of another coordinator. The time before that
- * one's start is known better here, so the known samples of that time are kept. The seconds of two
- * coordinators start at different moments, so overlapping samples would count twice.
+ * Merges the `known` samples, oldest first, with those that another coordinator has `told`. For the
+ * time before that coordinator's start, the known samples are more complete, so they are kept. The
+ * seconds of two coordinators start at different moments, so overlapping samples would count twice.
  */
 export function joined<T extends Timed>(known: readonly T[], told: readonly T[]): readonly T[] {
   const begin = (samples: readonly T[]): number =>

@@ -1,8 +1,9 @@
 /**
- * The token that the page sends with its requests. It is kept in this tab only. The reader types
+ * The token that the dashboard sends with its requests. It is kept in this tab only. The user types
  * it, or signs in at a provider (authorization code with PKCE).
  *
- * S1: the address never keeps a code, and a code counts only in the tab that asked for it.
+ * S1: The authorization code is removed from the URL at once, and is accepted only in the tab that
+ * asked for it.
  */
 import type { SignInProvider } from "@triad/protocol/words";
 
@@ -12,7 +13,9 @@ const ATTEMPT_KEY = "triad-sign-in";
 
 interface Session {
   readonly provider: SignInProvider;
-  /** Gets a new token when this one has ended. Not every provider gives one. */
+  /**
+   * The refresh token, which gets a new token when this one expires. Not every provider gives one.
+   */
   readonly refresh: string | undefined;
 }
 
@@ -32,16 +35,14 @@ function kept<T>(key: string): T | undefined {
 export const token = (): string | undefined => sessionStorage.getItem(TOKEN_KEY) ?? undefined;
 export const hasSignedIn = (): boolean => sessionStorage.getItem(SESSION_KEY) !== null;
 
-/** Loads the page again, so that nothing on it is from an earlier reader. */
+/** Stores a typed token, and reloads the page so that no data of an earlier user remains. */
 export function enter(typed: string): void {
   sessionStorage.removeItem(SESSION_KEY);
   sessionStorage.setItem(TOKEN_KEY, typed);
   location.reload();
 }
 
-/**
- * The page's address at the provider. It has no hash, so that one address is enough for all views.
- */
+/** The redirect URI that the provider knows. It has no hash, so one URI serves all views. */
 const home = (): string => new URL(".", location.href).href;
 
 const encoded = (bytes: Uint8Array): string =>
@@ -53,7 +54,7 @@ const secret = (): string => encoded(crypto.getRandomValues(new Uint8Array(32)))
 
 /** Leaves the page for the provider's, which leads back to where the reader was. */
 export async function signIn(provider: SignInProvider): Promise<void> {
-  // Browsers offer it only to pages that nobody can change on their way.
+  // Browsers offer `crypto.subtle` only in a secure context.
   if (!isSecureContext) throw new Error("Signing in needs an https:// address of this page.");
   const attempt: Attempt = { state: secret(), verifier: secret(), provider, hash: location.hash };
   const challenge = encoded(
@@ -132,8 +133,8 @@ async function exchange(
 let renewing: Promise<boolean> | undefined;
 
 /**
- * Whether there is another token than the refused one. Requests that are refused together wait for
- * the same new token.
+ * Whether there is a newer token than the rejected one. Requests that are rejected together wait
+ * for the same new token.
  */
 export async function renewed(refused: string | undefined): Promise<boolean> {
   if (refused !== token()) return true;

@@ -1,4 +1,4 @@
-/** An observable value. All news reach the views through stores. */
+/** An observable value. All live updates reach the views through stores. */
 import { useEffect, useState } from "preact/hooks";
 
 export class Store<T> {

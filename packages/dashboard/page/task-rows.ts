@@ -1,10 +1,11 @@
 /**
- * Keeps the rows of the task list up to date while tasks come and change. Pure.
+ * Keeps the rows of the task list up to date while tasks are opened and change. *News* are the
+ * changed rows that the event stream reports.
  *
- * T1: rows never move under the mouse. A visible row is updated in place, and new tasks wait above
- * the list until the reader lets them in.
- * T2: no change is lost silently. News that arrive while a page is read are added to it. If more
- * happened than can be kept, `isBehind` is set.
+ * - T1: Rows never move under the mouse. A visible row is updated in place, and new tasks wait
+ *   above the list until the user chooses to show them.
+ * - T2: No change is lost silently. News that arrive while a page is being read are applied to that
+ *   page. If more has changed than can be kept, `isBehind` is set.
  */
 import { findFailedCall, type TaskRow, textSearch } from "@triad/protocol/words";
 import { type Order, rankRows } from "./tasks/ranking.ts";
@@ -27,7 +28,7 @@ export interface Filter {
   readonly subagents?: boolean | undefined;
 }
 
-/** Whoever looks for an agent, a text or a failed call wants it found at any depth. */
+/** A search for an agent, a text or a failed call always includes the tasks of subagents. */
 export const listsSubagents = ({ subagents, agent, q, failedCall }: Filter): boolean =>
   subagents === true || agent !== "" || q !== "" || failedCall !== undefined;
 

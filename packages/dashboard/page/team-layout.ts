@@ -32,7 +32,7 @@ type Linked = Pick<AgentView, "id" | "entry" | "handoffs" | "calls" | "handedTo"
 };
 
 export const NODE = { width: 132, height: 36 } as const;
-/** More can't be told apart. The picture then has the most frequent arrows, and their agents. */
+/** A larger graph would be unreadable. It then shows the most frequent arrows and their agents. */
 export const NODES_MAX = 32;
 const ARROWS_MAX = 64;
 const LABEL = { width: 84, height: 16, labelpos: "c" } as const;

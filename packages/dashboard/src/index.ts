@@ -1,6 +1,6 @@
 /**
- * Exports the paths of the built page's static files, for a server. `build/build.ts` builds them
- * from `page/`.
+ * Exports the paths of the dashboard's static files, for the server that serves them.
+ * `build/build.ts` builds them from `page/`.
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";

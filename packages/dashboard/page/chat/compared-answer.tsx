@@ -1,4 +1,4 @@
-/** One side of a comparison: how a task has answered, and what that took. */
+/** One side of the view that compares two tasks: the task's answer, duration, tokens and cost. */
 import type { TaskView } from "@triad/protocol/words";
 import { costWords, duration, whole } from "../format.ts";
 import { useAnswer } from "../parts/hooks/use-answer.ts";

@@ -1,4 +1,7 @@
-/** Shows which agent would get the text while it is typed. This changes nothing. */
+/**
+ * Shows which agent the router would choose for a message while the user types it. The request is a
+ * dry run, and changes nothing.
+ */
 import type { ExplainView, Requirements } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";

@@ -1,6 +1,6 @@
 /**
- * The conversation that this tab has tried last. So the chat is still there after a look at another
- * view.
+ * Remembers the conversation that this tab last had in the Try view, so that the chat is still
+ * there after the user has looked at another view.
  */
 import { Store } from "../store.ts";
 

@@ -1,6 +1,6 @@
 /**
- * The fields for the agent, the user, the skills, the facts and the files of the next message.
- * Names are suggested to readers who may list the agents.
+ * The form for the options of the next message in the Try view: its agent, user, skills, facts and
+ * files. Names are suggested to readers who may list the agents.
  */
 import type { AgentList } from "@triad/protocol/words";
 import { useAnswer } from "../parts/hooks/use-answer.ts";

@@ -1,5 +1,6 @@
 /**
- * What the reader chooses for a message besides its text, as it is typed and as it is sent. Pure.
+ * The options (`Order`) that the user chooses for a message in the Try view, such as its agent and
+ * its facts. Converts them between the form's texts and the fields of a request.
  */
 import type { FactsDelta, Json, Requirements, TranscriptEvent } from "@triad/protocol/words";
 import { typedValue } from "../form-fields.ts";
@@ -78,8 +79,8 @@ export function readOrder({ to, user, skills, facts, fromStep }: Order): {
 }
 
 /**
- * The facts and the history that a step found, so that a new conversation can begin with
- * them.
+ * Returns the options with which a new conversation begins like a past step: with the facts and the
+ * history that the step had.
  */
 export function orderBefore(
   events: readonly TranscriptEvent[],

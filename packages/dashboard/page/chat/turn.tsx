@@ -1,5 +1,6 @@
 /**
- * One task as a turn of a chat: what was asked, what each agent said, and the questions in between.
+ * Shows one task as a turn of a chat: the message, what each agent said, and the questions to
+ * people in between.
  */
 import {
   describeRound,
@@ -33,7 +34,7 @@ import { useStore } from "../store.ts";
 import { isEnd, useLiveText } from "./use-live-text.ts";
 
 const READ_EVERY_MS = 500;
-/** The view of the conversation has the earlier steps. */
+/** Only the latest steps are shown here. The conversation's view has the earlier ones. */
 const STEPS_SHOWN = 12;
 
 function Said({
@@ -126,7 +127,7 @@ function Rating({ path }: { readonly path: string }) {
   );
 }
 
-/** How the task stands or has ended, and what can be done about it. */
+/** Shows the task's current state or its outcome, and the actions that are possible. */
 function Standing({ view, path }: { readonly view: TaskView; readonly path: string }) {
   const {
     task,
@@ -217,7 +218,8 @@ export function Turn({
   const last = steps.at(-1)?.n ?? 0;
   const isOver = isEnd(view?.status ?? status);
   const item = useRef<HTMLLIElement>(null);
-  // Questions and buttons go when the task ends. Whoever has used one keeps their place.
+  // Questions and buttons disappear when the task ends. If one of them had the focus, this turn
+  // gets it, so that a keyboard user keeps their position.
   const hadFocus = item.current?.contains(document.activeElement);
   useLayoutEffect(() => {
     if (hadFocus === true && document.activeElement === document.body)

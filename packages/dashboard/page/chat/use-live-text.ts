@@ -1,6 +1,6 @@
 /**
- * Follows a task's events, for the words of its open step as they are written. If a coordinator
- * fails, another one continues the stream.
+ * A hook that follows a task's events, and returns the text of its running step while the model
+ * writes it. If a coordinator fails, another one continues the stream.
  */
 import { END_STATUSES } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";

@@ -1,6 +1,6 @@
 /**
- * Retries, cancels or exports all tasks that match the filter. They are found and counted first.
- * Only those are changed, and none that come later.
+ * Retries, cancels or exports all tasks that match the list's filter. The tasks are found and
+ * counted first. Only those tasks are changed, and none that is opened later.
  */
 import {
   batchesOf,

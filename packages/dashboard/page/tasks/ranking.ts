@@ -1,6 +1,6 @@
 /**
- * Finds the slowest or the most expensive tasks. The cluster has no index for that, so the list is read to
- * its end. Each request asks only for tasks that can still be among the first.
+ * Finds the slowest or the most expensive tasks. The cluster has no index for that, so the list is
+ * read to its end. Each request asks only for tasks that can still enter the top 100.
  */
 import type { TaskRow } from "@triad/protocol/words";
 

@@ -14,7 +14,7 @@ export function pathOf(filter: Filter, after: string | undefined, limit: number)
   const { status, agent, q, since = "", refused, low, failedCall } = filter;
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
-  // It makes a difference only if the filter has one of the two.
+  // `statusOf` makes a difference only if the filter has exactly one of these two statuses.
   if (status.includes("waiting") !== status.includes("running")) query.set("statusOf", "run");
   if (agent !== "") query.set("agent", agent);
   if (refused === true) query.set("refusal", "any");

@@ -1,6 +1,6 @@
 /**
- * Reads the rows of the task list page by page, and updates them by news. A reader who opens a task
- * and comes back finds the list as it was.
+ * A hook that reads the rows of the task list page by page, and updates them from the event stream.
+ * A user who opens a task and comes back finds the list as it was.
  */
 import type { TaskListView, TaskRow } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";

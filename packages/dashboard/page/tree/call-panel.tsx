@@ -1,4 +1,4 @@
-/** One call of a step: exactly what it was sent, and what it returned. */
+/** The side panel for one call of a step: exactly what the call was sent, and what it returned. */
 import { type EffectView, effectKind, effectWords } from "@triad/protocol/words";
 import { costWords, duration, whole } from "../format.ts";
 import { AgentLink } from "../parts/agents/agent-link.tsx";

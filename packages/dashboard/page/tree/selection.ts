@@ -31,7 +31,7 @@ export function createHref(conversation: string, branch: Branch): string {
   });
 }
 
-/** A step has no row of its own, so its agent's stands for it. */
+/** Finds the selected row. A step has no row of its own, so its agent's row is selected. */
 export function findSelected(
   branches: readonly Branch[],
   { task, step, call }: Selection,

@@ -1,6 +1,7 @@
 /**
- * The time axis of a tree. It is linear, so a call of 14 s is 35 times as wide as one of 0.4 s.
- * Only a long wait for a person, a timer or the next message shrinks, if nothing runs in it. Pure.
+ * The time axis of a run's tree. It is linear, so a call of 14 s is 35 times as wide as one of 0.4
+ * s. The exception is a long wait for a person, a timer or the next message, during which nothing
+ * runs. Such a wait is drawn shorter, so that the calls stay visible.
  */
 import { duration, type TreeRow } from "@triad/protocol/words";
 

@@ -1,4 +1,4 @@
-/** Draws the lines of a tree that are in sight, and lets the mouse and the keyboard work on them. */
+/** Renders the visible lines of a run's tree, and handles the mouse and the keyboard for them. */
 import type { TreeLine } from "@triad/protocol/internal";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { duration } from "../format.ts";

@@ -36,7 +36,7 @@ interface LineProps {
 function Label({ line: { row, isOpen, isFold, marks } }: Pick<LineProps, "line">) {
   const { kind, name, note, depth } = row;
   const text = summarizeJson(row.text);
-  // A task is known by its message.
+  // A top-level task is labelled with its message instead of its name.
   const isMessage = kind === "task" && depth === 0 && text !== "";
   return (
     <span class="tree-label" title={[name, note, text].filter(Boolean).join("\n")}>

@@ -1,10 +1,10 @@
-/** Reads the trees of several tasks, and follows those that go on. */
+/** A hook that reads the run trees of several tasks, and polls those that have not ended. */
 import type { RunTree, TreeRow } from "@triad/protocol/words";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { Reread } from "../reread.ts";
 
-/** The calls inside a step make no news, so the page asks. */
+/** The event stream does not report the calls inside a step, so a tree is polled this often. */
 const RUNNING_MS = 1_000;
 const WAITING_MS = 5_000;
 /** A large tree is read less often, so that it takes little of its coordinator's time. */

@@ -1,6 +1,6 @@
 /**
- * Lets the staff try a step again, also with an internal agent or other instructions, and shows both
- * answers side by side. Each try is a new conversation.
+ * Lets an operator try a step again, also with an internal agent or other instructions, and shows
+ * both answers side by side. Each try is a new conversation.
  */
 import type { AcceptedTask, AgentView, ConversationView, TaskView } from "@triad/protocol/words";
 import { useRef, useState } from "preact/hooks";
@@ -36,7 +36,8 @@ async function submitTry(
     user,
   });
   if (problem !== undefined) throw new Error(problem);
-  // For an agent that is not internal, only the instructions make the tools ask first.
+  // The tools of a trial ask for approval first. For an agent that is not internal, only a request
+  // with `instructions` counts as a trial, so they are always sent.
   const keepsOwn = agent.internal && ["", agent.triple.prompt.template].includes(instructions);
   const fromStep = { task: step.task, step: step.n, ...(!keepsOwn && { instructions }) };
   return ask<AcceptedTask>("/v1/tasks", {
@@ -52,7 +53,7 @@ function TryForm({ step, agent }: { readonly step: ShownStep; readonly agent: Ag
     readonly isSending?: boolean;
     readonly error?: unknown;
   }>({});
-  /** A try that is sent again after an error keeps its key, because the cluster may have it. */
+  /** A retry after an error keeps its idempotency key, because the cluster may have the task. */
   const key = useRef(idempotencyKey());
   const submit = (event: Event): void => {
     event.preventDefault();

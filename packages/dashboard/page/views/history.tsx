@@ -1,4 +1,6 @@
-/** What happened to the cluster, and for operators, who changed what. */
+/**
+ * Shows the cluster's history, such as crashes and deployments. Operators also see the audit log.
+ */
 import { type DeedView, type HistoryEntry, historyWords } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -13,7 +15,7 @@ import { useMay } from "../reader.ts";
 import { hrefs, withQuery } from "../route.ts";
 import { useStore } from "../store.ts";
 
-/** The stream of events does not have these entries. */
+/** The event stream does not have these entries, so they are polled. */
 const READ_EVERY_MS = 5_000;
 const SHOWN = 25;
 

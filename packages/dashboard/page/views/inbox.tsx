@@ -1,10 +1,10 @@
 /**
- * All open questions by their deadlines, to be answered one after the other.
+ * The inbox: all open questions by their deadlines, to be answered one after the other.
  *
- * I1: Only the reader changes which question is shown: by choosing another one, or by answering.
- * News change only the list beside it.
- * I2: A new question gets the focus itself, never one of its answers. So a key that is pressed
- * twice answers only once.
+ * - I1: Only the user changes which question is shown, by choosing another one or by answering.
+ *   Live updates change only the list beside it.
+ * - I2: A new question gets the focus itself, never one of its answers. So a key that is pressed
+ *   twice answers only once.
  */
 import { summarizeJson } from "@triad/protocol/internal";
 import { limits, type OpenQuestion, type QuestionList } from "@triad/protocol/words";
@@ -102,7 +102,7 @@ function List({ open, at, choose }: ListProps) {
   );
 }
 
-/** Follows I1. */
+/** Keeps track of the question that is shown, which only the user changes (I1). */
 function useChoice(questions: readonly OpenQuestion[]) {
   const [chosen, choose] = useState<OpenQuestion>();
   const [receipts, setReceipts] = useState<readonly Receipt[]>([]);
@@ -130,7 +130,7 @@ function useChoice(questions: readonly OpenQuestion[]) {
   };
 }
 
-/** Follows I2. A reader who types elsewhere or chooses a filter keeps the focus. */
+/** Focuses a new question (I2), unless the user is typing elsewhere or choosing a filter. */
 function useFocus(
   card: RefObject<HTMLElement | null>,
   name: string | undefined,

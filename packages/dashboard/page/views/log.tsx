@@ -1,4 +1,4 @@
-/** The end of a process's log, the newest line first. */
+/** Shows the end of a process's log, the newest line first. */
 import { type Json, type LogView as Log, parsedJson, textOf } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { exactTime } from "../format.ts";
@@ -23,7 +23,7 @@ const TONES: Readonly<Record<string, Line["tone"]>> = {
   fatal: "bad",
 };
 
-/** A line that the logger did not write is mostly the last word of a process. */
+/** Parses a line. One that the logger did not write is usually the output of a crash. */
 function lineOf(text: string): Line {
   const {
     msg,

@@ -1,4 +1,7 @@
-/** The first page: do the agents work, what do they cost, what fails, and who waits? */
+/**
+ * The dashboard's first view. It shows whether the agents work, what they cost, what fails, and
+ * which tasks wait for a person.
+ */
 
 import type { HistoryEntry, OverviewView as Overview, Sample } from "@triad/protocol/words";
 import { plural, whole } from "../format.ts";
@@ -32,8 +35,8 @@ const FAILED: readonly Series[] = [
 ];
 
 /**
- * The questions come after faults of the cluster, which are rare, and before what changes often:
- * nothing should move them.
+ * The questions stand below the cluster's faults, which are rare, and above the lists that change
+ * often. So the questions rarely move while somebody is answering them.
  */
 function Attention({
   view,

@@ -1,4 +1,6 @@
-/** The overview for readers who see only one space: its open tasks, its questions and its usage. */
+/**
+ * The overview for users who see only one tenant (`space`): its open tasks, questions and usage.
+ */
 import type { SpaceOverview } from "@triad/protocol/words";
 import { plural } from "../format.ts";
 import { AgentsToday, useUsageToday } from "../parts/agents/agents-today.tsx";

@@ -75,7 +75,9 @@ function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
 /** Agents offered in the filter. In a larger team, the others can be found in the agents' view. */
 const AGENTS_MAX = 200;
 
-/** Links from the table of scores name other scores than the rating. */
+/**
+ * The filter for a low rating. A link from the table of scores may select another score instead.
+ */
 function LowChip({
   low,
   choose,
@@ -427,8 +429,8 @@ function Table({ filter, rows, isWhole, position, onNearEnd }: TableProps) {
 }
 
 /**
- * Whoever has the id of an old task does not wait for the search through all newer ones. If there
- * is no such task, the search says so.
+ * Links directly to the task whose id was typed, so that the user need not wait for the search
+ * through all newer tasks. If there is no such task, the search says so.
  */
 function NamedTask({ id }: { readonly id: string }) {
   const { value } = useAnswer<TaskView>(

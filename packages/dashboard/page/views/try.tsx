@@ -1,6 +1,6 @@
 /**
- * A chat to try agents. Its conversation is in the address and its turns are in the cluster, so it
- * can be reloaded and passed on.
+ * The Try view: a chat in which to try the team's agents. The conversation's id is in the URL and
+ * its turns are in the cluster, so the page can be reloaded and shared.
  */
 import {
   type AcceptedTask,
@@ -32,7 +32,7 @@ const TURNS_SHOWN = 10;
 const EVENTS_OF_TURN = 8;
 const EVENTS_MAX = 200;
 const READ_EVERY_MS = 300;
-/** A reader who is so near to the end of the chat stays there as it grows. */
+/** If the user is within this distance of the chat's end, the chat scrolls along as it grows. */
 const NEAR_PIXELS = 40;
 
 /** A message that the cluster has accepted. The conversation may not show it yet. */
@@ -134,12 +134,12 @@ function Turns({
 
 export interface TryProps {
   readonly conversation: string;
-  /** The step to begin like, if any. */
+  /** The past step whose input, facts and history the chat begins with, if any. */
   readonly task: string;
   readonly step: number;
 }
 
-/** Gives `take` the step's beginning, unless the new conversation has begun already. */
+/** Passes the past step's input and options to `take`, unless the new conversation has begun. */
 function useOriginal(
   { conversation, task, step }: TryProps,
   take: (input: string, order: Order) => void,
@@ -159,7 +159,7 @@ function useOriginal(
   return { original: shown, unread: error ?? whole.error };
 }
 
-/** What the step answered then, to compare. */
+/** Shows the past step's answer, for comparison. */
 function Original({ step }: { readonly step: ShownStep }) {
   return (
     <section class="said" aria-labelledby="original">
@@ -186,7 +186,7 @@ function useMessage({ conversation, task, step }: TryProps) {
   }>({});
   const { fields, problem } = readOrder(order);
   const request = { input, ...fields, ...(conversation === "" ? {} : { conversation }) };
-  /** A message that is sent again after an error keeps its key, because the cluster may have it. */
+  /** A retry after an error keeps its idempotency key, because the cluster may have the task. */
   const keys = useRef(new Map<string, string>());
   const send = async (): Promise<void> => {
     if (problem !== undefined) throw new Error(problem);
@@ -210,7 +210,8 @@ function useMessage({ conversation, task, step }: TryProps) {
     keys.current.clear();
     setAccepted((before) => [...before, { ...made, input, status: "running" }]);
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
-    // The conversation has them now. Sent again, they would undo what agents have changed.
+    // Clear the facts and files, because the conversation has them now. If they were sent again,
+    // they would undo what the agents have changed.
     setOrder((before) => ({ ...before, facts: "", files: [], fromStep: undefined }));
     if (location.hash === hash) location.replace(hrefs.try(made.conversation, task, step));
   };

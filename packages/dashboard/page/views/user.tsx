@@ -1,4 +1,7 @@
-/** What a team with `memory` knows about one person. Who may answer questions can correct it. */
+/**
+ * Shows what a team with `memory` knows about one person. A user with the permission `answer` can
+ * correct it.
+ */
 import { type Json, limits, type UserView as User, type UserFactView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { typedValue } from "../form-fields.ts";

@@ -1,6 +1,6 @@
 /**
- * What the team's file says about an agent: its model, its triple, its tools, and the agents
- * that it may reach.
+ * Shows what the team's file says about an agent: its model, its triple (prompt, context and
+ * capability matrix), its tools, and the agents that it may hand off to or call.
  */
 import type { AgentView } from "@triad/protocol/words";
 import { Columns } from "../charts/columns.tsx";

@@ -1,4 +1,4 @@
-/** An agent's name. It leads to the agent's page for readers who may see it. */
+/** An agent's name, as a link to the agent's view if the user may see that. */
 import { useSeesAll } from "../../reader.ts";
 import { hrefs } from "../../route.ts";
 

@@ -1,4 +1,4 @@
-/** A table's cell that counts failures, and leads to their tasks. */
+/** A table cell that shows a number of failures, as a link to the failed tasks. */
 import { whole } from "../../format.ts";
 
 interface FailureCountProps {

@@ -1,4 +1,7 @@
-/** The capability matrix: what was measured of each agent at each skill. */
+/**
+ * Shows the capability matrix as a table: each agent's success rate, rating, time and cost for each
+ * of its skills.
+ */
 import type { AgentView, MeasuredView } from "@triad/protocol/words";
 import { duration, number, percent, plural, usd, whole } from "../../format.ts";
 import { Columns } from "../charts/columns.tsx";

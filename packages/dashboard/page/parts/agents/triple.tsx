@@ -1,4 +1,4 @@
-/** The state of an agent: its prompt P, its context C and its capability matrix M. */
+/** Shows an agent's triple: its prompt P, its context vector C and its capability matrix M. */
 import type { AgentView } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { number, whole } from "../../format.ts";

@@ -80,7 +80,7 @@ function Chart({ name, measure, series, note }: ChartProps) {
 interface UsageChartsProps {
   readonly report: UsageReport;
   readonly days: number;
-  /** A task belongs to no model. */
+  /** The report is for one model. Tasks are not counted by model, so their chart is left out. */
   readonly isOfOneModel: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Groups buttons that change something in the cluster. A click counts only if it meant them
- * (aim.ts). They keep the focus while they are off.
+ * Groups buttons that change something in the cluster. A click is ignored if the buttons have just
+ * moved under the pointer (aim.ts). The buttons keep the focus while they are disabled.
  */
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";

@@ -1,4 +1,7 @@
-/** A button with which an operator changes the cluster. It says first what will happen. */
+/**
+ * A button with which an operator changes the cluster. It first opens a dialog that says what will
+ * happen, and asks for a confirmation.
+ */
 import { useState } from "preact/hooks";
 import { useMay } from "../../reader.ts";
 import { useSending } from "../hooks/use-sending.ts";

@@ -1,6 +1,7 @@
 /**
- * Says what became of a person's decision. The element is always there, because a screen reader
- * announces only changes of one that it knows.
+ * Shows whether a user's decision, such as an answer, is being sent or has been stored. The element
+ * is always rendered, because a screen reader announces only changes of an element that it already
+ * knows.
  */
 import { textOf } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
@@ -22,9 +23,9 @@ function useHindrance(): string {
 
 export interface ProgressProps {
   readonly sent: Sent;
-  /** Stands before the decision when it is stored: "Answered". */
+  /** The label before the stored decision, such as "Answered". */
   readonly done: string;
-  /** What happened without this reader. Replaces everything else. */
+  /** Set if the question has ended without this user: how. It replaces all other texts. */
   readonly end?: string | undefined;
 }
 

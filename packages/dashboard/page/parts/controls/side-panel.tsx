@@ -20,7 +20,7 @@ export function SidePanel({ title, links, onClose, children }: SidePanelProps) {
     return () => removeEventListener("keydown", close);
   }, [onClose]);
   const panel = useRef<HTMLElement>(null);
-  // Whoever came by a link goes on here. The arrow keys of the tree keep the focus.
+  // Focus the panel if it was opened by a link. The tree keeps the focus for its arrow keys.
   useEffect(() => {
     if (!document.activeElement?.closest(".run-tree"))
       panel.current?.focus({ preventScroll: true });

@@ -59,7 +59,7 @@ function Field({ field, text, isOpen, type }: FieldProps) {
 }
 
 export interface ValueFormProps {
-  /** Names the draft. */
+  /** The key under which the unsent text is kept (use-draft.ts). */
   readonly name: string;
   readonly fields: readonly FormField[];
   readonly isOpen: boolean;

@@ -1,4 +1,4 @@
-/** Who the reader is, and the button to sign out. Nothing if the cluster asks for no token. */
+/** Shows who is signed in, and a button to sign out. Renders nothing without a token. */
 import { reader } from "../../reader.ts";
 import { signOut, token } from "../../session.ts";
 import { useStore } from "../../store.ts";

@@ -1,6 +1,6 @@
 /**
- * The frame of the overview and of the cluster's page: the health in a word, and what needs a
- * person.
+ * The frame of the overview and of the cluster view. It shows the cluster's health, and lists the
+ * problems that need a person.
  */
 
 import type { OverviewView as Overview, Sample } from "@triad/protocol/words";

@@ -1,6 +1,6 @@
 /**
- * Tells a reader who works in another window that more questions are open. A notice has no text of
- * a question, because locked screens show it too.
+ * Sends a browser notification when more questions are open and the user works in another window. A
+ * notification never contains a question's text, because locked screens show it too.
  */
 import { useState } from "preact/hooks";
 import { plural } from "../../format.ts";
@@ -9,7 +9,7 @@ import { wantsNotices } from "../../preferences.ts";
 import { hrefs } from "../../route.ts";
 import { useStore } from "../../store.ts";
 
-/** Phones show notices only for installed applications. */
+/** Phones show notifications only for installed applications. */
 const isOffered =
   "Notification" in window && isSecureContext && !/Android|iPhone|iPad/.test(navigator.userAgent);
 const isAllowed = (): boolean => isOffered && Notification.permission === "granted";

@@ -1,4 +1,4 @@
-/** The keys that work in every view, and the list of all keys. */
+/** The keyboard shortcuts that work in every view, and the dialog that lists all shortcuts. */
 import { useRef, useState } from "preact/hooks";
 import { usesKeys } from "../../preferences.ts";
 import { hrefs } from "../../route.ts";

@@ -1,6 +1,6 @@
 /**
- * A value that changes when agents may have changed: either tasks changed, which updates qualities,
- * or workers did, which run the agents.
+ * A hook whose value changes when the agents may have changed, so that a view reads them again.
+ * That happens when tasks change, which updates the agents' qualities, or when workers change.
  */
 import { overview } from "../../live.ts";
 import { useStore } from "../../store.ts";

@@ -1,6 +1,6 @@
 /**
- * Requests an answer for a view. It is requested again when the path or `version` changes, and the
- * old answer stays visible meanwhile.
+ * A hook that fetches a path of the API for a view. It fetches again when the path or `version`
+ * changes, and the old response stays visible meanwhile.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../../cluster.ts";
@@ -21,7 +21,7 @@ export function useAnswer<T>(path: string | undefined, version: unknown = 0): Qu
     readonly error: unknown;
   }>();
   const reread = useRef<Reread | undefined>(undefined);
-  // A new path cancels the running request. A new `version` waits for it to end (R1).
+  // A new path cancels the running request. A new `version` waits for it (R1 in reread.ts).
   useEffect(() => {
     if (path === undefined) return undefined;
     const controller = new AbortController();

@@ -1,4 +1,7 @@
-/** What was typed but not sent, by field. It is still there when the reader comes back. */
+/**
+ * A hook that keeps what was typed into a form but not sent, by field. The draft is still there
+ * when the user comes back from another view.
+ */
 import { useState } from "preact/hooks";
 
 type Draft = ReadonlyMap<string, string>;

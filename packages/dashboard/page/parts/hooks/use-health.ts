@@ -1,4 +1,4 @@
-/** The state of the cluster in a word, as far as the page knows it. */
+/** A hook that returns the cluster's health, or says that the dashboard has lost its connection. */
 import { type Health, healthOf, unreachable } from "../../health.ts";
 import { freshness, overview, samples } from "../../live.ts";
 import { useStore } from "../../store.ts";

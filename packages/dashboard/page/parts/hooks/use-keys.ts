@@ -1,11 +1,11 @@
 /**
- * Single keys as shortcuts. They do nothing while the reader types or a dialog is open, and none of
- * them changes anything in the cluster.
+ * A hook for single-key shortcuts. They do nothing while the user types or a dialog is open, and
+ * none of them changes anything in the cluster.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { usesKeys } from "../../preferences.ts";
 
-/** With another script on the keyboard, a key counts as the Latin letter at its place. */
+/** On a non-Latin keyboard layout, a key counts as the Latin letter at the same position. */
 function keyOf({ key, code }: KeyboardEvent): string {
   return /^[ -~]+$/.test(key) ? key : code.replace(/^(Key|Digit)/, "").toLowerCase();
 }

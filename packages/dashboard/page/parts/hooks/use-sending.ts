@@ -1,6 +1,6 @@
 /**
- * Sends a person's decision, and says what becomes of it: at once, and again if the cluster is
- * slow.
+ * A hook that sends a user's decision, such as an answer or a cancellation, and tracks its state:
+ * being sent, slow, stored or rejected.
  */
 import { mintId, type TaskView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
@@ -9,7 +9,7 @@ import { type Ask, ask } from "../../cluster.ts";
 /** After this time without a result, the page says what is wrong. */
 const SLOW_MS = 700;
 
-/** `said` is the decision in the reader's words. */
+/** `said` is the decision as it is shown to the user. */
 export type Sent =
   | { readonly state: "not" }
   /** The click did not count, because the page had just moved. */

@@ -15,7 +15,7 @@ export type Word =
   | { readonly failed: true };
 
 export interface AnswerControlsProps {
-  /** Names the question in this page. */
+  /** Identifies the question within the dashboard, for example for its draft. */
   readonly name: string;
   readonly waiting: WaitingView;
   readonly isOpen: boolean;
@@ -56,8 +56,8 @@ export function AnswerControls(props: AnswerControlsProps) {
 }
 
 /**
- * While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too
- * many.
+ * The buttons of a question with choices. While the user edits a tool's arguments, the original
+ * arguments can't be approved, not even by an accidental extra Enter.
  */
 function Choices({
   name,

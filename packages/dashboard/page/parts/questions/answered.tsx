@@ -1,6 +1,6 @@
 /**
- * Shows an answer, or that it is loading or has failed. If a newer request failed, the old answer
- * stays with a note.
+ * Shows the response to a request (use-answer.ts), or that the request is loading or has failed. If
+ * a newer request has failed, the old response stays, with a note.
  */
 import type { ComponentChildren } from "preact";
 import { Failed, Loading } from "../controls/states.tsx";

@@ -1,4 +1,7 @@
-/** Offers to give a stop's answer to all other tasks that the same edit has stopped. */
+/**
+ * Offers to give one answer to all tasks that the same change of the code has stopped. A task stops
+ * and asks an operator when its new code no longer fits its recorded calls.
+ */
 import type { QuestionList } from "@triad/protocol";
 import { answerEach, type OpenQuestion, readAllQuestions } from "@triad/protocol/words";
 import { useState } from "preact/hooks";

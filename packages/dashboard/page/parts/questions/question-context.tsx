@@ -1,6 +1,6 @@
 /**
- * What somebody must know to answer a question: the facts of its conversation, and what was said
- * last.
+ * Shows the context that a person needs to answer a question: the facts of its conversation, and
+ * the latest messages.
  */
 import type { ConversationView } from "@triad/protocol/words";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";

@@ -1,4 +1,4 @@
-/** A question to a person, with the means to answer it, and what became of it. */
+/** Shows one question to a person, the controls to answer it, and the state of the answer. */
 
 import type { OpenStepView } from "@triad/protocol";
 import { describeStopQuestion, parseObject } from "@triad/protocol/internal";
@@ -38,7 +38,7 @@ export interface Asked {
   > & {
       readonly user?: string | undefined;
     };
-  /** If the task's own deadline counts too. */
+  /** The time at which the question is due, if the task's own deadline is taken into account. */
   readonly dueAt?: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export interface QuestionProps extends Asked {
   readonly name: string;
   /** Whether the view's latest data has this question. If not, it may be over. */
   readonly isListed: boolean;
-  /** Gets what became of the reader's answer, also if the question is no longer shown by then. */
+  /** Is told the state of the user's answer, even if the question is no longer shown by then. */
   readonly onSent?: (sent: Sent) => void;
   /** Stands below the answers. */
   readonly children?: ComponentChildren;
@@ -57,8 +57,8 @@ const toEffectPath = (task: string, { step, n }: WaitingView): string =>
   `/v1/tasks/${encodeURIComponent(task)}/steps/${step}?request=false&after=${n - 1}&limit=1`;
 
 /**
- * How the question ended without this reader. Reads the step only if the view's data no longer has
- * the question.
+ * Says how the question has ended, if this user did not answer it. The step is read only if the
+ * view's data no longer has the question.
  */
 function useEnd(
   { task, waiting, isListed }: QuestionProps,
@@ -75,7 +75,10 @@ const isFinal = (error: unknown): boolean =>
   error instanceof RequestError &&
   (error.code === "TRIAD_EFFECT_NOT_WAITING" || error.code === "TRIAD_TASK_NOT_FOUND");
 
-/** If the cluster did not refuse the answer, only its confirmation may be missing. */
+/**
+ * The message for a failed answer. Unless the cluster has rejected it with a 4xx status, the answer
+ * may have been stored, and only its confirmation lost.
+ */
 export function refusalOf(said: string, error: unknown): string {
   const isRefused = error instanceof RequestError && error.status >= 400 && error.status < 500;
   return isRefused
@@ -104,8 +107,8 @@ function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }
 }
 
 /**
- * A list has only the beginning of a long question, and lacks the change of a stop. Nobody answers
- * before all of a question's text is here.
+ * Fetches the whole question. A list has only the beginning of a long question, and lacks the diff
+ * of a stopped task. The user can't answer until the whole text has arrived.
  */
 function useWholeQuestion({ task, waiting: listed }: Asked): {
   readonly waiting: WaitingView;

@@ -1,6 +1,6 @@
 /**
- * Lists open questions to people. A question keeps its place when it is over, until the reader
- * leaves the view or removes it: otherwise the next one would come to stand where somebody is about
+ * Lists open questions to people. A question that has ended stays in its position until the user
+ * leaves the view or removes it. Otherwise the next question would move to where the user is about
  * to click.
  */
 import { type OpenQuestion, plural } from "@triad/protocol/words";
@@ -14,10 +14,7 @@ import { Failed } from "../controls/states.tsx";
 import { type Asked, Question } from "./question.tsx";
 import { FoldedContext } from "./question-context.tsx";
 
-/**
- * With so many questions in the list, further ones wait until the reader removes those that are
- * over.
- */
+/** With this many questions in the list, further ones wait until the user removes ended ones. */
 const SHOWN_MAX = 50;
 
 export function Name() {
@@ -112,7 +109,7 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
   );
 }
 
-/** The most urgent questions of all tasks, and the way to the others. */
+/** The most urgent questions of all tasks, and a link to the others in the inbox. */
 export function UrgentQuestions() {
   const { questions, total, error } = useStore(urgent);
   const more = total - questions.length;

@@ -1,4 +1,7 @@
-/** Shows a mean with its interval, and what a comparison has found. */
+/**
+ * Table cells for comparing scores: a mean with its confidence interval, and the verdict, such as
+ * "better" or "worse".
+ */
 import { type IntervalView, intervalWords, type VariantView } from "@triad/protocol/words";
 import { Badge } from "../values/status.tsx";
 

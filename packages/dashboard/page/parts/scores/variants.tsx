@@ -14,7 +14,7 @@ import { useAnswer } from "../hooks/use-answer.ts";
 import { Ago } from "../values/ago.tsx";
 import { Compared, INTERVALS, IntervalCell } from "./comparison.tsx";
 
-/** A person's stop changes no task, so the view is also read again by the clock. */
+/** Stopping a variant changes no task and so causes no event. The view therefore also polls. */
 const EVERY_MS = 3_000;
 const COLOURS = 6;
 const COLUMNS = [
@@ -123,8 +123,7 @@ function Row({
 }
 
 /**
- * The shares lie on top of each other. What stays empty belonged to variants that the agent no
- * longer has.
+ * A stacked chart of the shares. An empty area belonged to variants that the agent no longer has.
  */
 function Shares({ view: { history = [], variants } }: { readonly view: AgentVariantsView }) {
   const [first, last] = [history[0], history.at(-1)];

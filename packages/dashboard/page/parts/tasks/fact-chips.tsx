@@ -1,4 +1,4 @@
-/** The facts that an event or a call has changed. */
+/** Shows the facts that an event or a call has changed, as a row of chips. */
 import type { FactsDelta } from "@triad/protocol/words";
 import { JsonValue } from "../values/json-value.tsx";
 

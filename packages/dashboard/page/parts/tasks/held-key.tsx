@@ -1,4 +1,7 @@
-/** Lets the staff free the idempotency key of a failed call, after they have read the warning. */
+/**
+ * Lets an operator free the idempotency key of a failed call, so that a retry gets a new key. The
+ * operator sees a warning first.
+ */
 import type { HeldKeyView } from "@triad/protocol/words";
 import { useMay } from "../../reader.ts";
 import { Progress } from "../controls/progress.tsx";

@@ -1,6 +1,6 @@
 /**
- * A call of a model as messages. What an earlier call of the step has shown, and long instructions,
- * are folded.
+ * Shows a model call as its messages. Long instructions are collapsed, and so are the messages that
+ * an earlier call of the step has already shown.
  */
 import {
   type CallMessage,

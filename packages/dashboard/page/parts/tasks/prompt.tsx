@@ -1,6 +1,6 @@
 /**
- * What a committed step's prompt contained, as its worker counted it. The call of a model shows
- * what was sent to it.
+ * Shows how many facts and earlier messages a committed step's prompt contained and left out, as
+ * its worker counted them. model-call.tsx shows the prompt itself.
  */
 import type { StepDetailView } from "@triad/protocol/words";
 import { plural, whole } from "../../format.ts";

@@ -94,7 +94,7 @@ export function Asked({
   );
 }
 
-/** A bar may stand for several steps, so the last one's number tells. */
+/** One entry of `steps` may stand for several steps, so the count is the last step's number. */
 export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number =>
   steps.at(-1)?.n ?? stepsLeftOut;
 

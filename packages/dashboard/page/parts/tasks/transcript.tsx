@@ -1,4 +1,4 @@
-/** The events of a conversation. A round is shown as what its model said and called. */
+/** Shows the events of a conversation. A round is shown as what its model said and called. */
 import {
   CLUSTER_VOICE,
   type ConversationView,

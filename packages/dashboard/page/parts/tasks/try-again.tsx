@@ -1,4 +1,7 @@
-/** The links from a step to its new tries, as far as the reader may make them. */
+/**
+ * The links with which a user tries a step again, unchanged or with other instructions. Only the
+ * links that the user's permissions allow are shown.
+ */
 import type { AgentView } from "@triad/protocol/words";
 import { useIsOperator, useMay } from "../../reader.ts";
 import { hrefs } from "../../route.ts";

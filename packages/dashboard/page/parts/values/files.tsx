@@ -1,6 +1,6 @@
 /**
- * The files of a message or of an answer. A user made them, so none may run here: a picture is only
- * shown in an `img`, and every other file is saved as plain bytes.
+ * Shows the files of a message or of an answer. Their content is untrusted, so none may be executed
+ * here: a picture is only shown in an `img`, and every other file is saved as plain bytes.
  */
 import { type FileView, PICTURE_TYPES } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";
@@ -9,10 +9,12 @@ import { whole } from "../../format.ts";
 import { Failed } from "../controls/states.tsx";
 
 const PICTURE_BYTES_MAX = 20 * 1024 * 1024;
-/** The browser has begun to save the file by then. */
+/** The object URL is revoked after this time. The browser has begun to save the file by then. */
 const SAVED_MS = 60_000;
 
-/** The page's token is no cookie, so a plain link to the file would be refused. */
+/**
+ * Fetches the file into an object URL. The token is no cookie, so a plain link would be rejected.
+ */
 async function addressOf({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
   const answer = await request(
     `/v1/files/${encodeURIComponent(id)}`,

@@ -1,6 +1,6 @@
 /**
  * Shows a text by agents or people, never as markup. A long text is cut until the reader asks for
- * all of it, and a high one scrolls in its own box.
+ * all of it, and a text of many lines scrolls in its own box.
  */
 import { useState } from "preact/hooks";
 import { whole } from "../../format.ts";

@@ -56,7 +56,7 @@ function nodeOf(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case "paragraph":
       return <p>{all(token.tokens)}</p>;
-    // The page has its own headings, by which people find their way.
+    // Not a real heading, because people navigate by the dashboard's own headings.
     case "heading":
       return <p class="markdown-heading">{all(token.tokens)}</p>;
     case "blockquote":

@@ -1,4 +1,4 @@
-/** Values by their names, such as the arguments of a tool or a typed input. */
+/** Shows values with their names, such as the arguments of a tool or a typed input. */
 import { formatPath, listFields, parseObject } from "@triad/protocol/internal";
 import type { Json } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";

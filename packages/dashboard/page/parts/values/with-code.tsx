@@ -1,5 +1,6 @@
 /**
- * A text whose parts in backticks are commands or files. They are shown as code, and can be copied.
+ * Shows a text whose parts in backticks are commands or files. Those parts are shown as code, with
+ * a button to copy them.
  */
 import { CopyButton } from "./copy-id.tsx";
 
