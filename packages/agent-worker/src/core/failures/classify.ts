@@ -1,43 +1,47 @@
 /**
- * Says what kind of failure a model's error is. policy.ts decides by that, and reads no error. The
- * lists here are shortcuts. Unless a failure is certain, controls show whose fault it is (fault.ts).
+ * Classifies the error of a model request: unavailable, too long, rejected, and so on. Providers
+ * report the same problem in many ways, so this file reads their statuses and messages, and
+ * policy.ts decides what to do from the resulting kind alone.
+ *
+ * The lists of statuses and messages are only heuristics. Unless a failure is certain, probes show
+ * whether the service or the request is at fault (fault.ts).
  */
 import { limits, TriadError } from "@triad/protocol";
 
 export type FailureKind =
-  /** The service can't be reached, or is overloaded. Asking again costs nothing. */
+  /** The service can't be reached, or is overloaded. A retry costs nothing. */
   | "away"
-  /** It took the request, and then broke off or fell silent. The provider may bill that. */
+  /** The service took the request, and then broke off or fell silent. It may bill the request. */
   | "interrupted"
-  /** It has not answered within the `withinMs` of its list. */
+  /** The model has not responded within the `withinMs` that is set in its list of models. */
   | "late"
   | "tooLong"
-  /** It does not take this request. That may be chance, or a part of the request. */
+  /** The service rejects this request, either by chance or because of a part of the request. */
   | "refused"
-  /** It refuses the key, the credit or the name of the model, or so it says. */
+  /** The service says that it rejects the API key, the credit or the name of the model. */
   | "denied"
-  /** No request will work, for example with a wrong setting. */
+  /** A permanent error: no request will work, for example because of a wrong setting. */
   | "lasting"
-  /** Anything else, such as an empty answer. It costs an attempt. */
+  /** Anything else, such as an empty response. It uses one of the step's attempts. */
   | "unknown";
 
 export interface Failure {
   readonly kind: FailureKind;
-  /** The pause that the service asks for. */
+  /** The backoff that the service asks for. */
   readonly retryAfterMs?: number | undefined;
   /** The account has reached a limit, so other calls would fail too. */
   readonly isOfAccount?: boolean;
-  /** It lacks the capacity. A wrong address would not answer like this. */
+  /** The service lacks capacity. A wrong address would not respond like this. */
   readonly isOverload?: boolean;
-  /** The size that the provider takes, if it says so. */
+  /** The most tokens that the provider accepts, if its error says so. */
   readonly tokensMax?: number | undefined;
-  /** The cause is known, so the failure is no chance. */
+  /** The cause is known, so the failure did not happen by chance. */
   readonly isCertain?: boolean;
-  /** The model has answered, but the answer is of no use. */
+  /** The model has responded, but the response can't be used. */
   readonly isBadAnswer?: boolean;
-  /** Some providers deny a single request in this way, for a text or an item in it. */
+  /** Some providers also use this status to reject a single request because of its content. */
   readonly mayBeContent?: boolean;
-  /** It counts as refused, but the provider has spoken only of the key or the credit. */
+  /** The failure counts as `refused`, but the error mentions only the API key or the credit. */
   readonly isOfAccess?: boolean;
 }
 
@@ -50,10 +54,10 @@ const OVERLOADED: ReadonlySet<unknown> = new Set([429, 503, 529]);
 
 export const isOverloadStatus = (status: unknown): boolean => OVERLOADED.has(status);
 
-// Providers have no common codes for these, so their words decide.
+// Providers have no common error code for a request that is too long, so their messages decide.
 const TOO_LONG =
   /context.(?:length|window|size|limit)|(?:prompt|input) is too long|maximum prompt length|request too large.*tokens/i;
-/** With the status 429, these words mean the tokens of all recent requests. */
+/** With the status 429, such a message is about the tokens of all recent requests together. */
 const TOO_MANY_TOKENS = /too many (?:\w+ )?tokens|token count/i;
 const LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
 const REQUESTED = /requested:? ~?(\d+)/i;
@@ -72,19 +76,20 @@ const OUT_OF_MONEY =
 /** @param body the endpoint's error as JSON text */
 export const isOutOfMoney = (body: string): boolean => OUT_OF_MONEY.test(body);
 
-/** Not among an error's details, because those are stored and shown. */
+/** The bodies are kept apart from an error's `details`, because those are stored and shown. */
 const providerBodies = new WeakMap<TriadError, string>();
 
-/** Says that the error comes from a provider, and what else that has written. */
+/** Marks an error as coming from a provider, and keeps the response body for `classifyFailure`. */
 export function attachProviderBody(error: TriadError, body: string): TriadError {
   providerBodies.set(error, body);
   return error;
 }
 
 /**
- * Undefined if the error is not the model's, such as a spent budget or the end of the step.
- * @param mayWait the task waits for this service, if the cluster has ever reached it
- * @param hasProbes they would end that wait if the fault is the request's
+ * Returns undefined if the error is not the model's, such as a spent budget or the end of the step.
+ * @param mayWait whether the task may wait for this service, provided that the cluster has ever
+ * reached it
+ * @param hasProbes whether probes can be sent. They would end that wait if the request is at fault
  */
 export function classifyFailure(
   error: unknown,
@@ -108,7 +113,7 @@ export function classifyFailure(
   if (isBadSummary === true) return { kind: "refused", isBadAnswer: true };
   if (cutShort === "filter" || isUnsupported === true) return { kind: "refused", isCertain: true };
   if (REFUSED.has(status)) return { kind: "refused" };
-  // From an address that has worked, a web page is a notice of maintenance.
+  // If an address that has worked before returns a web page, that is a maintenance page.
   if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
 
   const waitsIfCauseUnknown = mayWait && hasProbes && body !== undefined;
@@ -131,7 +136,7 @@ export function classifyFailure(
 
 /**
  * Whether the service has said that it is busy, down or out of credit. Such a failure says nothing
- * about the request, and ends without a change of the code.
+ * about the request, and goes away without a change to the code.
  */
 export function isTransientRejection(error: TriadError): boolean {
   const { status } = Object(error.details);
@@ -141,11 +146,14 @@ export function isTransientRejection(error: TriadError): boolean {
   return NO_CREDIT.test(words) || isOutOfMoney(words);
 }
 
-/** Some providers say this with the status 400. */
+/** Some providers report a wrong model name or API key with the status 400. */
 const WRONG_NAME_OR_KEY =
   /model_not_found|(?:invalid|unknown) model|not a valid model|model (?:\S+ )?(?:does )?not (?:exist|found)|model identifier is invalid|api key (?:not valid|expired)|incorrect api key/i;
 
-/** Whether a model's name or key is clearly wrong. Spent credit and a proxy's page don't show that. */
+/**
+ * Whether a model's name or API key is clearly wrong. Spent credit, or a web page from a proxy,
+ * does not show that.
+ */
 export function refusesNameOrKey(error: TriadError): boolean {
   if (error.code === "TRIAD_MODEL_UNKNOWN") return true;
 

@@ -1,15 +1,22 @@
 /**
- * Decides what a call does next, from what the models of its list have said so far. Pure.
- * docs/agents/outages-and-errors.md shows the same as a table.
+ * Decides what a model call does next: send a request, back off, suspend the step, or fail. A call
+ * has a list of models (the preferred one and its fallbacks), and the decision follows from how
+ * each of them has responded so far. Pure. docs/agents/outages-and-errors.md shows the rules as a
+ * table.
  *
- * - F1: Each model is asked before any is asked again.
- * - F2: A request that is too long is shortened, which begins with a summary.
- * - F3: A refused request is repeated, and then reduced, the smallest loss first.
- * - F4: The answer to a reduced request counts only if the whole one is refused again afterwards.
- * - F5: If the smallest request is refused too, no other reduction is tried.
- * - F6: While any model may come back, the call waits. It accepts no loss for a spare's sake then.
- * - F7: A call that can wait neither loses nor fails until controls have shown the fault to be the
- *   request's (fault.ts). From then on, its failures count as refusals.
+ * A *reduction* is a version of the request that leaves something out, such as a file. fault.ts
+ * explains probes (`control`) and blame. The code refers to these rules by their labels:
+ *
+ * - F1: Each model is tried once before any model is retried.
+ * - F2: A request that is too long is shortened, first by a summary of its history.
+ * - F3: A rejected request is retried, and then reduced, beginning with the smallest loss.
+ * - F4: The response to a reduced request is used only if the whole request is rejected again
+ *   afterwards.
+ * - F5: If the smallest reduction is rejected too, no other reduction is tried.
+ * - F6: While any model may come back, the call waits. During that time, it does not reduce the
+ *   request just so that a fallback model accepts it.
+ * - F7: A call that can wait is neither reduced nor failed until probes have shown that the request
+ *   is at fault. From then on, its failures count as rejections.
  */
 import { computeBackoffMs } from "./backoff.ts";
 import type { Failure } from "./classify.ts";
@@ -22,28 +29,28 @@ export interface Try {
   readonly form: RequestForm;
   /** Absent if the model has answered. */
   readonly failure?: Failure;
-  /** Whatever its kind, the failure may be a refusal. Some servers answer a picture with 500. */
+  /** The failure may be a rejection, whatever its kind. Some servers reject a picture with 500. */
   readonly mayBeRefusal?: boolean;
-  /** People have seen some of its text. Only a new start of the step can take that back. */
+  /** Users have seen some of the response. Only a new start of the step can take that text back. */
   readonly isShown?: boolean;
   readonly control?: ProbeResult;
-  /** The call's `waitedMs` at that time. */
+  /** The call's `waitedMs` at the time of this try. */
   readonly waitedMs: number;
 }
 
 export interface ModelState {
-  /** Oldest first, since the request was last shortened. */
+  /** The tries since the request was last shortened, oldest first. */
   readonly tries: readonly Try[];
   readonly reductionCount: number;
   readonly canShorten: boolean;
-  /** The reduction that leaves out old messages, if a summary could keep them instead. */
+  /** The index of the reduction that drops old messages, if a summary could keep them instead. */
   readonly summarizableForm: number | undefined;
   readonly hasProbes: boolean;
-  /** Those of earlier starts count too. */
+  /** The request's strikes (see fault.ts), including those from earlier starts of the step. */
   readonly strikes: number;
   readonly isBlamed: boolean;
   readonly isLarge: boolean;
-  /** The step would also wait until an operator mends the key or the credit. */
+  /** The step would also wait until an operator fixes the API key or adds credit. */
   readonly waitsForAccess: boolean;
   /** Whether the cluster would let the step wait for this model, without a worker. */
   readonly waiting: "allowed" | "declined" | "expired";
@@ -52,11 +59,11 @@ export interface ModelState {
 export interface CallState {
   /** The index of the model that is asked first. */
   readonly first: number;
-  /** The number and the sum of its pauses for models that were away. */
+  /** How often the call has backed off for unavailable models. `waitedMs` is the total time. */
   readonly pauses: number;
   readonly waitedMs: number;
   readonly elapsedMs: number;
-  /** The step has waited, and only tries whether a model is back. */
+  /** The step was suspended for an outage, and has started only to see whether a model is back. */
   readonly isProbe: boolean;
 }
 
@@ -69,26 +76,29 @@ export type Decision<M> =
     }
   | { readonly action: "accept"; readonly model: M; readonly form: RequestForm }
   | { readonly action: "shorten" | "control" | "blame"; readonly model: M }
-  /** The step keeps its worker. */
+  /** Back off, while the step keeps its worker. */
   | { readonly action: "pause"; readonly model: M; readonly ms: number }
   /** The step gives its worker back until one of `awaited` may be back. */
   | { readonly action: "suspend"; readonly model: M; readonly awaited: readonly M[] }
-  /** `retryable` overrides what the model's error says about another attempt. */
+  /** `retryable` overrides what the model's error says about another attempt of the step. */
   | { readonly action: "fail"; readonly model: M; readonly retryable?: boolean };
 
-/** Before the second, third and fourth request, so that a moment of refusals passes. */
+/** The backoffs before the second, third and fourth request, to outlast a burst of rejections. */
 const REFUSAL_PAUSES_MS = [250, 750, 2_000];
-/** Before a refused request is repeated whose control was answered. */
+/** The backoff before the retry of a rejected request whose probe has succeeded. */
 const STRIKE_BACKOFF_MS = 250;
-/** A step that may be suspended keeps its worker only for so many pauses, within this time. */
+/** A step that may be suspended keeps its worker only for this many backoffs, within this time. */
 const QUICK_PAUSES_MAX = 2;
 const QUICK_MS_MAX = 3_000;
-/** Any other step pauses for this long, depending on whether the service says when to come back. */
+/**
+ * A step that can't be suspended backs off for this long in total. The first limit applies if the
+ * service says when to retry.
+ */
 const RETRY_AFTER_WAIT_MS_MAX = 3_600_000;
 const DEFAULT_WAIT_MS_MAX = 25_000;
-/** Gateways round down, and then send a time that says nothing. */
+/** A shorter `retryAfterMs` means nothing, because gateways round the time down. */
 const RETRY_AFTER_MS_MIN = 1_000;
-/** No step keeps its worker through a longer pause. */
+/** No step keeps its worker through a longer backoff. */
 const RETRY_AFTER_MS_MAX = 300_000;
 
 /** @param models the preferred one first, at least one */
@@ -111,7 +121,7 @@ export function decideNext<M extends ModelState>(
   return move ?? decideToWait(models, call) ?? decideToFail(models);
 }
 
-/** The pause that all calls of the cluster make after this failure, or 0. */
+/** How long all of the cluster's calls to the model back off after this failure, or 0. */
 export function computeSharedBackoffMs(
   { isOfAccount, retryAfterMs = 0 }: Failure,
   pauses: number,
@@ -126,7 +136,7 @@ export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
 
 export const getLastFailure = ({ tries }: ModelState): Failure | undefined => tries.at(-1)?.failure;
 
-/** Whether only a control can tell whose fault the last failure is. */
+/** Whether only a probe can tell if the service or the request has caused the last failure. */
 function isCauseUnknown({ tries, hasProbes, waiting }: ModelState): boolean {
   const { form, failure } = tries.at(-1) ?? {};
   if (!hasProbes || form !== "whole" || failure === undefined) return false;
@@ -135,7 +145,10 @@ function isCauseUnknown({ tries, hasProbes, waiting }: ModelState): boolean {
   return ["away", "interrupted", "refused", "denied"].includes(failure.kind);
 }
 
-/** Such a failure comes at once and costs nothing, so the step keeps its worker to judge it. */
+/**
+ * A rejection comes at once and costs nothing, so the step keeps its worker while it finds the
+ * cause.
+ */
 const isRejection = (one: Try): boolean => isRefusal(one) || one.failure?.kind === "denied";
 
 function leadsToLoss(move: Decision<ModelState>): boolean {
@@ -143,7 +156,7 @@ function leadsToLoss(move: Decision<ModelState>): boolean {
   return move.action === "ask" && move.form !== "whole";
 }
 
-/** Whether the fault is the operator's. */
+/** Whether the API key, the credit or the model's name is at fault, and not this request. */
 export function lacksAccess({ tries }: ModelState): boolean {
   const { failure, control } = tries.at(-1) ?? {};
   return failure?.kind === "denied" && (control === "failed" || failure.isCertain === true);
@@ -165,7 +178,7 @@ const ask = <M>(model: M, form: RequestForm, afterMs = 0): Decision<M> => ({
   afterMs,
 });
 
-/** What one model can do without waiting. */
+/** Returns the next action for one model, if there is one that needs no waiting. */
 function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
   const last = model.tries.at(-1);
   if (last === undefined) return ask(model, "whole");
@@ -182,14 +195,14 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
   return move ?? (isDue ? ask(model, "whole") : undefined);
 }
 
-/** Follows F7. */
+/** Sends probes and retries until the request can be blamed (rule F7 in this file's header). */
 function findMoveIfCauseUnknown<M extends ModelState>(
   model: M,
   call: CallState,
 ): Decision<M> | undefined {
   const last = model.tries.at(-1) as Try & { readonly failure: Failure };
   const { control, failure } = last;
-  // Most other failures are over after the first wait.
+  // Only a rejection gets a probe at once. Most other failures are over after the first wait.
   if (control === undefined)
     return isRejection(last) || call.isProbe ? { action: "control", model } : undefined;
   if (control === "failed" || last.isShown === true) return undefined;
@@ -222,17 +235,19 @@ function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | und
   const hasReduction = reductionCount > 0 && !isRefused(smallest); // F5
   const mustRepeat = afterMs !== undefined && (refusals.length === 1 || !hasReduction); // F3
   if (mustRepeat) return ask(model, "whole", afterMs);
-  // The first reduction mostly works. So it saves paying for an answer to the smallest.
+  // The first reduction usually works. Trying it first saves paying for a response to the smallest
+  // one.
   return hasReduction ? ask(model, best === 0 ? 0 : smallest, afterMs) : undefined;
 }
 
-/** Follows F6. */
+/** Backs off or suspends the step while any model may come back (rule F6 in this file's header). */
 function decideToWait<M extends ModelState>(
   models: readonly M[],
   call: CallState,
 ): Decision<M> | undefined {
   const returning = models.filter(mayComeBack);
-  // `withinMs` is for the sake of a spare. Without one, the model gets all the time.
+  // `withinMs` only serves to switch to a fallback model. If no fallback can help, the slow model
+  // is asked again without that timeout.
   const late = returning.find((model) => getLastFailure(model)?.kind === "late");
   const hasSpare = returning.some(
     (model) => getLastFailure(model)?.kind !== "late" && !lacksAccess(model),
@@ -250,7 +265,7 @@ function decideToWait<M extends ModelState>(
   return awaited[0] && { action: "suspend", model: awaited[0], awaited };
 }
 
-/** What is left of the pause that the model has asked for. */
+/** What is left of the backoff that the model has asked for. */
 function computeRestOfBackoff({ tries }: ModelState, call: CallState): number {
   const { waitedMs = 0, failure } = tries.at(-1) ?? {};
   return Math.max(0, waitedMs + (failure?.retryAfterMs ?? 0) - call.waitedMs);
@@ -268,7 +283,10 @@ function isWorthBackoff(model: ModelState, call: CallState): boolean {
   return model.waiting === "allowed" && !call.isProbe && isQuick;
 }
 
-/** One model's lasting failure takes no attempt from the others. */
+/**
+ * Prefers to report a transient failure, so that one model's permanent error does not cost the step
+ * the attempts in which another model could respond.
+ */
 function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
   const mayPass = (one: M): boolean => mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
   const model = models.findLast(mayPass) ?? (models.at(-1) as M);
@@ -282,7 +300,10 @@ function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
   return { action: "fail", model, ...(isFinal && { retryable: false }) };
 }
 
-/** The next start begins with the next model. */
+/**
+ * Decides after a stream has broken off in front of the user. No other request is made in this
+ * start of the step, and the next start begins with the next model.
+ */
 function decideAfterShownText<M extends ModelState>(
   model: M,
   models: readonly M[],
