@@ -1,6 +1,6 @@
 /**
- * Compares a text with others by the team's embedding model, as one recorded call with a time
- * limit.
+ * Compares a text with other texts by using the team's embedding model. The comparison is one
+ * recorded call with a timeout. If it fails, the caller falls back on the built-in vectors.
  */
 import { messageOf, quantiseScaled } from "@triad/protocol";
 import { gistOf } from "@triad/protocol/meaning";
@@ -17,7 +17,10 @@ import type { ModelPorts, Spent } from "./model-ports.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
 
 type Embedding = NonNullable<AgentDefinition["embedding"]>;
-/** `vector` is the text's, as int8 in base64. The router keeps it if it learns from the task. */
+/**
+ * `vector` is the query's embedding, as int8 in base64. The router keeps it if it learns from the
+ * task.
+ */
 type Compared<T> =
   | { readonly result: T; readonly model: string; readonly vector: string }
   | { readonly problem: string };
@@ -43,8 +46,8 @@ export function createVectorComparer(
     const text = wholeCharacters(gistOf(query));
     const compare = async (): Promise<Compared<T>> => {
       checkBudget({ ...ports, price });
-      // Apart, so that a query that the model can't take does not hold up the texts that other
-      // steps need.
+      // The query has its own request. If the model rejects the query, that does not hold up the
+      // other texts, which other steps need too.
       const [own, vectorOf] = await inTime(
         Promise.all([vectors.of([text], embed), vectors.of(texts, embed)]),
         withinMs,

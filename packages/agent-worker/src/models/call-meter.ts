@@ -6,7 +6,7 @@
 import type { TokenCounts } from "../authoring/models/price.ts";
 import { countTokens } from "../core/index.ts";
 
-/** Fields that hold files, or nothing that a model reads. */
+/** Fields that are not counted, because they hold files or nothing that a model reads. */
 const UNREAD: ReadonlySet<string> = new Set([
   "data",
   "image",
@@ -20,7 +20,7 @@ export class CallMeter {
   private call: { readonly request: unknown; readonly signal: AbortSignal } | undefined;
   private text = "";
 
-  /** The request leaves now. */
+  /** Call this when the request is sent. */
   sent(request: unknown, signal: AbortSignal): void {
     if (!signal.aborted) this.call = { request, signal };
   }
@@ -30,8 +30,8 @@ export class CallMeter {
   }
 
   /**
-   * Whether a provider bills the call although it has failed: Triad has cut it off, or a part of
-   * the answer had come.
+   * Whether a provider bills the call although it has failed: Triad has aborted it, or a part of
+   * the response had arrived.
    */
   isBilled(error: unknown): boolean {
     const isPartial =

@@ -1,4 +1,8 @@
-/** One call of an agent's model, inside an effect. */
+/**
+ * Makes one call of an agent's model, inside an effect. It sends the request to the agent's models
+ * (model-list.ts), streams the text, validates the tool calls in the response, and returns the
+ * response in the form that the journal records.
+ */
 import {
   encodeModelResponse,
   extractThoughts,
@@ -36,11 +40,11 @@ export interface GenerationPorts extends ModelPorts {
   /** The agent's first model. */
   readonly declared: string | undefined;
   readonly settings: ModelSettings | undefined;
-  /** For the whole request. */
+  /** The token budget of the whole request. */
   readonly contextTokens: number;
   /** A guardrail checks the answer first, so nothing is streamed. */
   readonly holdsText: boolean;
-  /** Pages get the thoughts of what a hand-written step streams. */
+  /** The chat UI also gets the model's reasoning when a hand-written step streams a response. */
   readonly showsThoughts: boolean;
   /** The attempt of the step, from 1. */
   readonly attempt: number;
@@ -50,17 +54,19 @@ export interface GenerationPorts extends ModelPorts {
 
 export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly stream: boolean;
-  /** Recorded together with the answer. */
+  /** Extra fields that are recorded together with the response. */
   readonly recorded?: object;
   /** The live text ends where the model writes the tag of a note. */
   readonly holdsNotes?: true;
-  /** Throws if the answer can't be used. An empty one goes to the next model in any case. */
+  /**
+   * Throws if the response can't be used. After an empty response, the next model is asked anyway.
+   */
   readonly check?: ((response: ModelResponse, model: string | undefined) => void) | undefined;
-  /** The request lacks something, because the whole one was refused. */
+  /** The request leaves something out, because the provider has rejected the whole one. */
   readonly isReduced?: boolean;
   /** No further round may follow, so the model can't use a tool. */
   readonly isLast?: boolean;
-  /** Changes the answer that counts, before it is recorded. */
+  /** Changes the accepted response before it is recorded. */
   readonly finish?: (response: ModelResponse) => Promise<ModelResponse>;
   /** What to record about the response as the model gave it. */
   readonly annotate?: (response: ModelResponse) => object;
@@ -68,7 +74,7 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
 
 interface ModelCall<Cut> extends Omit<ListCall<Json, Cut>, "send"> {
   readonly tools: Readonly<Record<string, Tool>>;
-  /** What to ask a model of the list. */
+  /** Builds the request for one model of the list. */
   buildOrder(request: ModelTry<Cut>, model: Model): ModelOrder | Promise<ModelOrder>;
 }
 
@@ -79,7 +85,7 @@ export function callModel<Cut = never>(
 ): Promise<Json> {
   const send = async (current: ModelTry<Cut>): Promise<Candidate<Json>> => {
     const { declared, load } = current.model;
-    // Includes loading the model, which the first call in a thread does.
+    // The wait includes loading the model, which the first call in a thread does.
     const arrived = generation.clock.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
@@ -163,7 +169,7 @@ async function recordResponse(
     ...order.annotate?.(received),
     ...order.recorded,
     ...(toolCalls.some(({ name }) => name === READ_FILE) && { readable }),
-    // Tells whoever reads the log later that people have seen the text.
+    // Tells later readers of the log that users have already seen the text.
     ...(order.stream && { streamed: true }),
     fallback,
   });
@@ -224,7 +230,7 @@ function offerFileReader(
   };
 }
 
-/** Thoughts alone are no answer. */
+/** A response that has only reasoning counts as empty. */
 export const isEmpty = (response: ModelResponse): boolean =>
   response.text.trim() === "" &&
   response.toolCalls.length === 0 &&
@@ -234,7 +240,10 @@ export const isEmpty = (response: ModelResponse): boolean =>
 const CUT_OFF =
   "Your answer reached its output limit within this call, so the call was not made. Use shorter arguments, or several calls.";
 
-/** The SDK reads missing arguments as `{}`, so a call that was cut off may look whole. */
+/**
+ * Voids a call that was cut off, or that names an unknown tool. The AI SDK reads missing arguments
+ * as `{}`, so a call that was cut off may look complete.
+ */
 function voidUnusableCall(call: ToolCall, { tools = [] }: ModelRequest, isCut: boolean): ToolCall {
   if (isCut) return { ...call, problem: CUT_OFF, isVoid: true };
   return tools.some(({ name }) => name === call.name)

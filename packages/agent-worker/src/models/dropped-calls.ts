@@ -1,6 +1,7 @@
 /**
- * Names the calls of the rounds that a hand-written loop no longer shows. The step still has their
- * results, and an undo comes only after its end. So each result says the call's state.
+ * Lists the tool calls of old rounds that a hand-written loop has dropped from its prompt, so that
+ * the model still knows what it has done. The state of each call can be read from its result,
+ * because the step still has the results, and an undo runs only after the step has ended.
  */
 import { type CallState, describeState } from "@triad/protocol/internal";
 
@@ -13,7 +14,10 @@ export interface EndedCall {
 const LENGTH_MAX = 320;
 export const DROPPED_CALLS_TOKENS = 96;
 
-/** By Triad's own words, in effects/outcome/unknown-outcome.ts and tools/approval.ts. */
+/**
+ * Recognizes Triad's own error messages, which are written in effects/outcome/unknown-outcome.ts
+ * and tools/approval.ts.
+ */
 function readState({ error }: EndedCall): CallState {
   if (error === undefined || error.includes("the tool has run, but")) return "done";
   if (error.includes("The outcome is unknown")) return "unknown";

@@ -1,6 +1,6 @@
 /**
- * Errors for answers that ended early. The same request would end the same way, so the step is not
- * tried again.
+ * Creates the errors for a model response that has ended early, at the output limit or because of a
+ * content filter. The same request would end in the same way, so the step is not retried.
  */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 import { type ModelResponse, TriadError } from "@triad/protocol";
@@ -30,7 +30,7 @@ const UNREAD: ReadonlySet<unknown> = new Set([
   "AI_NoOutputGeneratedError",
 ]);
 
-/** The reason for an error of the AI SDK, if it is that the last answer ended early. */
+/** Returns a clearer error if the AI SDK has thrown because the last response ended early. */
 export function explainEarlyEnd(
   thrown: unknown,
   model: string,
@@ -68,7 +68,7 @@ export const hasFile = ({ message }: ModelResponse): boolean =>
     );
   });
 
-/** An empty answer is an error. */
+/** Throws if the response has no text. */
 export function assertHasText(
   { text, usage, finishReason }: ModelResponse,
   model: string | undefined,

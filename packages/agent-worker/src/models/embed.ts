@@ -1,6 +1,6 @@
 /**
  * Runs `turn.embed`: asks the team's embedding model for the vector of a text. The call is an
- * effect, so a recorded vector is never paid again.
+ * effect, so a recorded vector is never paid for again.
  */
 
 import { randomUUID } from "node:crypto";

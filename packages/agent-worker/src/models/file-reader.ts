@@ -1,7 +1,10 @@
 /**
- * The tool `read_file`, with which a model reads the rest of a file that was cut. It joins a
- * request after the request has got its identity, so recorded calls are found as before. The files
- * that it may read are recorded with the answer, so a replay needs no history.
+ * Defines the tool `read_file`, with which a model reads the rest of a file that was cut short in
+ * its prompt.
+ *
+ * The tool is added to a request after the journal has identified the call, so it does not affect
+ * how recorded calls are found. The list of files that it may read is recorded with the response,
+ * so a replay does not need the conversation's history.
  */
 import { type FileView, filesIn, type Json, splitAtFiles } from "@triad/protocol";
 import { z } from "zod";
@@ -22,14 +25,14 @@ const INPUT = z.object({
 });
 
 /**
- * Triad's own tools of this name. An author's tool takes other arguments, so no note may point to
- * it.
+ * Triad's own `read_file` tools. An author's tool of that name takes other arguments, so the note
+ * on a shortened file must not tell the model to use it.
  */
 const readers = new WeakSet<Tool>();
 export const isReader = (tool: Tool | undefined): boolean =>
   tool !== undefined && readers.has(tool);
 
-/** @param read gets a name and a place */
+/** @param read gets the file's name and the offset at which to begin */
 export function defineReaderTool(
   description: string,
   read: (name: string, from: number, call: never) => Promise<unknown>,
@@ -41,13 +44,14 @@ export function defineReaderTool(
   return tool;
 }
 
-/** Two pages fit into the results of a round. */
+/** The page size is chosen so that two pages fit into the tool results of one round. */
 export const getPageBytes = ({ contextTokens }: ReadableFiles): number =>
   Math.min(TEXT_BYTES_MAX, Math.floor(contextTokens / 3));
 
 /**
- * A page of the file's text. For a picture or a scan it is the file, which the model then sees.
- * @throws why the file can't be read
+ * Returns a page of the file's text. For a picture or a scan it returns the file itself, which the
+ * model then sees.
+ * @throws an error that says why the file can't be read
  */
 export async function readPage(file: FileView, from: number, files: ReadableFiles): Promise<Json> {
   const reading = await files.reading(file.id, true);
@@ -86,7 +90,7 @@ export interface ReadableFileList {
   readonly readable?: readonly FileView[];
 }
 
-/** The tools that run the calls of an answer. */
+/** Returns the tools that run the calls of a response, with `read_file` if it was offered. */
 export function addFileReader(
   tools: Readonly<Record<string, Tool>>,
   { readable }: ReadableFileList,
@@ -106,7 +110,7 @@ interface Message {
 
 const findTextFiles = (text: string): readonly FileView[] =>
   splitAtFiles(text).filter((piece) => typeof piece !== "string");
-/** The messages of a history are the same objects in each round. */
+/** Caches the files of each message. A history has the same message objects in every round. */
 const ofMessages = new WeakMap<object, readonly FileView[]>();
 
 function findMessageFiles(message: Message): readonly FileView[] {

@@ -17,7 +17,7 @@ export function serializeMessages(messages: Messages): readonly Json[] {
   return JSON.parse(stringifyWithBytes(messages)) as readonly Json[];
 }
 
-/** Providers refuse a conversation in which a tool call has no result, or a result no call. */
+/** Providers reject a conversation in which a tool call has no result, or a result has no call. */
 function checkResults(messages: Messages): void {
   const open = new Map<string, string>();
   const missing = (): void => {

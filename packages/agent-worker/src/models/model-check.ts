@@ -1,6 +1,7 @@
 /**
- * Tests a new version's models with a tiny request, the probe. With `defaults: "1.0"`, a model must
- * answer or fail transiently. With "0.9", only a clearly rejected name or key keeps a version out.
+ * Tests the models of a new version of a team with a tiny request (a probe) before the version is
+ * rolled out. With `defaults: "1.0"`, each model must respond, or fail with a transient error. With
+ * "0.9", only a clearly rejected model name or API key stops the rollout.
  */
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,14 +13,14 @@ import { isTransientRejection, refusesNameOrKey } from "../core/failures/classif
 import type { Model } from "../model.ts";
 import { createTextRoute } from "./probe-route.ts";
 
-/** For all requests to one model together. */
+/** The timeout for all requests to one model together. */
 const MODEL_CHECK_MS = 20_000;
 /** The backoffs after a request that got no response, so that one lost connection decides nothing. */
 const BACKOFFS_MS = [250, 1_000];
 
 export interface ModelCheck {
   readonly labels: readonly string[];
-  /** A worker may lack the keys of other pools. */
+  /** The pools whose agents are checked. A worker may lack the API keys of other pools. */
   readonly pools?: readonly string[];
 }
 
@@ -36,8 +37,8 @@ interface ModelUse {
 }
 
 /**
- * With fallbacks, variants and the judges of scores. A model that is chosen for each request is
- * known only in a task.
+ * Includes fallbacks, variants and the judges of scores. A model that is chosen for each request is
+ * left out, because it is known only in a task.
  */
 function listModelUses({ agents, scorer }: TeamDefinition): readonly ModelUse[] {
   const declaring = agents.concat(scorer ?? []).filter(({ pickModel }) => pickModel === undefined);
@@ -58,7 +59,7 @@ export function listModelLabels(team: TeamDefinition): readonly string[] {
   return [...new Set(listModelUses(team).map(({ label }) => label))];
 }
 
-/** Returns why the version must stay out, if it must. */
+/** Returns the reason why the version must not be rolled out, or undefined if there is none. */
 export async function checkModels(
   team: TeamDefinition,
   check: ModelCheck,
@@ -112,7 +113,7 @@ async function sendProbe(
     { ...settings, maxOutputTokens: settings.outputTokensMax },
   );
   try {
-    // The number keeps a gateway from answering out of its cache.
+    // The random number keeps a gateway from responding out of its cache.
     await route?.send(`Reply with OK. (${randomInt(1e9)})`, timeout);
   } catch (error) {
     const { retryable, status } = error instanceof TriadError ? Object(error.details) : Object();

@@ -1,6 +1,7 @@
 /**
- * Tracks what a step's time goes to: which model it is waiting for, and how long its clock stood
- * still because an endpoint was overloaded.
+ * Tracks what a step spends its time on: which model it is waiting for, and how long its clock was
+ * paused, for example because an endpoint was overloaded. Paused time does not count towards the
+ * step's timeout.
  */
 
 import { callTimer } from "../effects/timeouts/call-timeouts.ts";
@@ -9,14 +10,15 @@ import { callTimer } from "../effects/timeouts/call-timeouts.ts";
 const NEARLY_ALL = 0.8;
 
 /**
- * At the end of its step's time, a model is silent after this time, or after half of the step's.
+ * When a step times out, a model counts as silent if it has sent nothing for this long, or for half
+ * of the step's timeout if that is shorter.
  */
 const SILENT_MS = 60_000;
 
 export interface WatchedRequest {
-  /** The `ownMs` at which it was sent, or at which the last piece of its answer came. */
+  /** The `ownMs` at which the request was sent, or at which the last piece of its response came. */
   readonly heardAtMs: number;
-  /** Returns false if the request is to end with its step instead. */
+  /** Cuts the request off. Returns false if the step should time out instead. */
   cutAtTimeout(): boolean;
 }
 
@@ -53,8 +55,8 @@ export class ModelClock {
   }
 
   /**
-   * Call this when the step's time is over. It cuts off the requests of silent models, and gives
-   * the step their time back. Returns whether there were any.
+   * Call this when the step reaches its timeout. It cuts off the requests of silent models, and
+   * gives the step back the time that it has lost on them. Returns whether there were any.
    */
   cutSilentRequests(timeoutMs: number): boolean {
     let lostMs = 0;

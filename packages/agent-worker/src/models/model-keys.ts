@@ -1,6 +1,8 @@
 /**
- * Keeps the API keys of customers apart. Triad can't see the key in a model object. So unless the
- * author names its owner, an object that the team does not list belongs to whoever used it first.
+ * Works out whose API key a model call uses, so that one customer's rate limit or invalid key does
+ * not affect other customers. Triad can't see the key inside a model object. So unless the author
+ * names the owner, a model object that the team does not list belongs to the user who used it
+ * first.
  */
 import { hash } from "node:crypto";
 import type { ModelLimits } from "@triad/protocol";
@@ -11,9 +13,9 @@ import type { Failure } from "../core/failures/classify.ts";
 
 /** A key that may not be the operator's. */
 export interface ModelKey {
-  /** It holds neither the key nor its owner's name. */
+  /** A name for this key at this model. It contains neither the key nor its owner's name. */
   readonly service: string;
-  /** The queue of its calls. */
+  /** The queue in which the calls with this key wait for rate limits. */
   readonly line: string;
   /** `shared`: no owner is named, and several users have used the same object. */
   readonly owner: "customer" | "shared" | "unknown";
@@ -22,8 +24,8 @@ export interface ModelKey {
 const objectUsers = new WeakMap<object, { readonly first: string; isShared: boolean }>();
 
 /**
- * Undefined for the operator's key.
- * @param party the task's space, and its user or else its conversation
+ * Returns undefined for the operator's key.
+ * @param party the task's tenant (`space`), and its user, or its conversation if it has no user
  */
 export function identifyKey(
   { model, keyOwner }: PickedModel,
@@ -51,7 +53,10 @@ export function identifyKey(
   };
 }
 
-/** A paused call keeps its worker. So one customer's calls could take the places of all others. */
+/**
+ * Whether a rate limit makes all calls with this key back off together. A call that backs off keeps
+ * its worker, so one customer's calls could otherwise take the slots of all the others.
+ */
 export const sharesPauses = (key: ModelKey | undefined): boolean =>
   key === undefined || (key.owner === "shared" && key.line === key.service);
 

@@ -1,6 +1,7 @@
 /**
- * Asks the models of a list until an answer counts. Every kind of request goes through this loop.
- * It only carries out what core/failures/policy.ts decides.
+ * Runs the retry and fallback loop of a model call: it asks the models of a list until it has a
+ * response that can be used. Every kind of request goes through this loop. core/failures/policy.ts
+ * makes the decisions, and this file only carries them out.
  */
 
 import { limits, TriadError } from "@triad/protocol";
@@ -13,16 +14,19 @@ import type { ModelPorts } from "./model-ports.ts";
 import { type ListCall, ModelTries } from "./model-tries.ts";
 
 /**
- * A pause is longer by up to this share, so that calls that failed together don't collide again.
+ * Jitter: a backoff grows by up to this share, so that calls that failed together don't collide.
  */
 const SPREAD = 0.5;
 
-/** The same list, which begins with the model at this place. */
+/** Rotates the list so that it begins with the model at the index `place`. */
 export function rotateModels<M>(models: readonly M[], place: number): readonly M[] {
   return [...models.slice(place % models.length), ...models.slice(0, place % models.length)];
 }
 
-/** @throws the error of a model. If the step is to wait, the journal gets it marked as an outage */
+/**
+ * @throws the error of a model. If the step should be suspended, the error is marked as an outage
+ * for the journal
+ */
 export async function askModels<T, Cut = never>(
   call: ListCall<T, Cut>,
   ports: ModelPorts,
@@ -61,7 +65,7 @@ export async function askModels<T, Cut = never>(
         case "pause": {
           if (pauses++ === 0) ports.log(`waiting for the model: ${model.error?.message}`);
           waitedMs += decision.ms;
-          // After a limit of the account, the leader's line spreads the calls.
+          // After an account's rate limit, the leader's queue spreads the calls without jitter.
           const isInLine = getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
           await pauseStep(
             Math.round(decision.ms * (isInLine ? 1 : 1 + SPREAD * ports.random())),
@@ -88,7 +92,7 @@ export async function askModels<T, Cut = never>(
 const isCustomersFault = <T, Cut>(tries: ModelTries<T, Cut>): boolean =>
   isCustomersFailure(tries.model.key, getLastFailure(tries));
 
-/** The call's record names only the agent's first model. */
+/** Notes whose error this is, because the call's record names only the agent's first model. */
 function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): TriadError {
   if (isCustomersFault(tries)) {
     Object.assign(error, { details: { ...Object(error.details), isCustomersFault: true } });
@@ -101,7 +105,7 @@ function attributeError<T, Cut>(error: TriadError, tries: ModelTries<T, Cut>): T
   return error;
 }
 
-/** A spare model must not hide from the operator that the others fail. */
+/** Records the models that have failed, so that a fallback does not hide them from the operator. */
 function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
   const failed = others.flatMap(({ service, error, isBilled }) =>
     error === undefined

@@ -1,4 +1,8 @@
-/** Sends the requests of one call to one model of its list, and keeps what came of them. */
+/**
+ * Sends the requests of one model call to one model of its list, and keeps their results. There is
+ * one `ModelTries` for each model. core/failures/policy.ts reads it to decide what comes next, and
+ * core/failures/fault.ts explains the probes, strikes and blame that appear here.
+ */
 
 import { type ModelLimits, messageOf, type TriadError } from "@triad/protocol";
 import { nameService } from "@triad/protocol/internal";
@@ -30,7 +34,7 @@ export interface ListedModel {
   readonly declared: string | undefined;
   readonly price: Price;
   readonly withinMs?: number | undefined;
-  /** The author's code has picked it. Only such a model has `limits` and `key` here. */
+  /** The author's code chose the model for this request. Only then are `limits` and `key` set. */
   readonly isPicked?: true;
   readonly limits?: ModelLimits | undefined;
   readonly key?: ModelKey | undefined;
@@ -43,18 +47,20 @@ export interface ModelTry<Cut = never> {
   /** With this model's price, and this request's signal. */
   readonly ports: ModelPorts;
   readonly cut: Cut | undefined;
-  /** The provider's words, if it has refused an earlier request. */
+  /** The provider's error message, if it has rejected an earlier request. */
   readonly why: string | undefined;
-  /** For the idempotency key. A gateway would answer the old key with the stored refusal. */
+  /**
+   * Appended to the idempotency key. A gateway would answer the old key with the stored rejection.
+   */
   readonly keySuffix: string;
   readonly hasSpare: boolean;
-  /** The answer must be streamed, because only a stream tells when a model has begun. */
+  /** `withinMs` applies, so the response must be streamed: only a stream shows when it begins. */
   readonly isTimed: boolean;
-  /** Call this before the request is sent. Without a route, it gets no controls. */
+  /** Call this before the request is sent. Without a route, no probes are sent for the request. */
   setRoute(route: ProbeRoute | undefined): void;
   /** Call this with each piece of the answer. */
   hear(isText: boolean): void;
-  /** Passes a piece on to people. For a reduced request, that waits until its answer counts. */
+  /** Streams a piece to users. For a reduced request, that waits until the response is accepted. */
   show(what: "answer" | "thought", pass: () => void): void;
 }
 
@@ -75,7 +81,7 @@ export interface ListCall<T, Cut> {
 type FailedTry = Try & { readonly failure: Failure };
 
 const WHY_LENGTH_MAX = 300;
-/** Any limit of tokens has room for such a request now and then. */
+/** A request of up to this size fits into any token rate limit from time to time. */
 const SMALL_TOKENS_MAX = 2_048;
 
 export class ModelTries<T, Cut> implements ModelState {
@@ -84,7 +90,7 @@ export class ModelTries<T, Cut> implements ModelState {
   readonly waiting: ModelState["waiting"];
   readonly waitsForAccess: boolean;
   readonly suspect: SuspectRequest;
-  /** The latest error, except that the refusal of a reduced request does not replace one. */
+  /** The latest error. The rejection of a reduced request does not replace an earlier error. */
   error: TriadError | undefined;
   /** The cost of a failed try was reported, so the usage has counted that try. */
   isBilled = false;
@@ -100,14 +106,15 @@ export class ModelTries<T, Cut> implements ModelState {
   private why: string | undefined;
   private keyNumber = 1;
   private estimateTokens = (): number => 0;
-  /** What the adapters have said of the last failed try. */
+  /** What the model's adapters have reported about the last failed try. */
   private adapters: AdapterTry | undefined;
 
   constructor(model: ListedModel, call: ListCall<T, Cut>, ports: ModelPorts) {
     this.model = model;
     this.call = call;
     const { price, key, limits } = model;
-    // Other calls would wait in this model's line, although its spare is free.
+    // Only the last model of the list shares its backoff. Otherwise other calls would wait in this
+    // model's queue, although their fallback is free.
     const getSharedBackoffMs = (error: unknown): number =>
       model === call.models.at(-1) && sharesPauses(key) ? computeBackoffAfter(error, 0) : 0;
     this.probePorts = { ...ports, price, key, limits, getSharedBackoffMs };
@@ -130,13 +137,13 @@ export class ModelTries<T, Cut> implements ModelState {
       },
     };
     this.service = nameService(model.declared ?? "the model");
-    // A model in this process is never away. If it is silent, it is slow.
+    // A local model runs in this process, so it has no outages. If it is silent, it is slow.
     this.waiting = this.service.startsWith("local:")
       ? "declined"
       : ports.outages.judge(this.service);
     if (key !== undefined && this.waiting === "allowed")
       this.waiting = ports.outages.judge(key.service);
-    // No operator can mend a customer's key.
+    // An operator can't fix a customer's API key.
     const isOperators =
       key === undefined || (key.owner !== "customer" && !ports.defaults.asksPickedModel);
     this.waitsForAccess =
@@ -145,7 +152,7 @@ export class ModelTries<T, Cut> implements ModelState {
     this.forms = new RequestForms(call.createCutter?.(model.declared));
   }
 
-  /** What the step waits for after its last failure. */
+  /** The service that the step waits for: the model, or a customer's own rate-limited key. */
   get awaitedService(): string {
     const { key } = this.model;
     const isOwn =
@@ -178,12 +185,15 @@ export class ModelTries<T, Cut> implements ModelState {
     return this.suspect.blamedFor !== undefined;
   }
 
-  /** The estimate does not count the pages of documents. */
+  /** A request with documents counts as large, because the token estimate omits their pages. */
   get isLarge(): boolean {
     return this.adapters?.shortened !== undefined || this.estimateTokens() > SMALL_TOKENS_MAX;
   }
 
-  /** @throws only errors that are not the model's */
+  /**
+   * Sends one version of the request, and adds the result to `tries`.
+   * @throws only errors that are not the model's
+   */
   async ask(
     form: RequestForm,
     hasSpare: boolean,
@@ -211,7 +221,8 @@ export class ModelTries<T, Cut> implements ModelState {
     const isFirstTry = !isProbe && this.error === undefined;
     const getSharedBackoffMs = (error: unknown): number => {
       if (!sharesPauses(model.key)) return 0;
-      // A request that fails again may be at fault. It pauses the others only if controls fail too.
+      // A request that fails again may itself be at fault. So it makes other calls back off only if
+      // probes fail too.
       const isSuspect = !isFirstTry && this.hasProbes && this.waiting !== "declined";
       return hasSpare || (isSuspect && !suspect.isCleared) ? 0 : computeBackoffAfter(error, pauses);
     };
@@ -255,7 +266,7 @@ export class ModelTries<T, Cut> implements ModelState {
     }
   }
 
-  /** Adds the result of a control to the last try. */
+  /** Runs a probe, and adds its result to the last try. */
   async control(): Promise<void> {
     const last = this.tries.at(-1) as FailedTry;
     const control = await this.suspect.control(
@@ -269,7 +280,7 @@ export class ModelTries<T, Cut> implements ModelState {
     await this.forms.planSummary();
   }
 
-  /** The request counts as refused from now on. */
+  /** Blames the request for its failure, which counts as a rejection from now on. */
   async blame(): Promise<void> {
     const { failure, waitedMs } = this.tries.at(-1) as FailedTry;
     this.suspect.blame(failure);
@@ -297,7 +308,9 @@ export class ModelTries<T, Cut> implements ModelState {
     return candidate.accept();
   }
 
-  /** Answers that don't count are paid for all the same. */
+  /**
+   * Discards the responses that were not accepted, and reports their cost, which is still billed.
+   */
   discardAnswers(): void {
     for (const { spent } of this.candidates.values())
       this.ports.reportUnrecordedCost(this.service, spent);
@@ -311,7 +324,7 @@ export class ModelTries<T, Cut> implements ModelState {
   ): Promise<void> {
     const { form, failure } = ended;
     this.adapters = adapters;
-    // Waiting loses nothing, so it comes before going on without a summary.
+    // Waiting loses nothing, so a call that can wait does not skip a failed request for a summary.
     const canWait = this.waiting === "allowed" && failure.kind !== "unknown";
     const mayBeRefusal =
       failure.isCertain !== true &&

@@ -1,7 +1,7 @@
 /**
- * What a model is told of a tool's result: texts, which can be cut, and pictures and other files,
- * which are shown whole or not at all. Both forms of the AI SDK are understood: that of its
- * messages and that of its providers.
+ * Measures and replaces the content of a tool result, as a model gets it. Text can be cut, while
+ * pictures and other files are shown whole or not at all. Both formats of the AI SDK are
+ * understood: that of its messages and that of its providers.
  */
 import { countTokens } from "../core/index.ts";
 
@@ -41,7 +41,7 @@ export function replaceOutputContent(output: Output, { text, files }: OutputCont
   return { type: "content", value: [...(text === "" ? [] : [{ type: "text", text }]), ...kept] };
 }
 
-/** The size of messages. Files don't count by their bytes. */
+/** Counts the tokens of messages. Each file counts as FILE_TOKENS, whatever its size in bytes. */
 export function countMessageTokens(messages: unknown): number {
   let files = 0;
   const text = JSON.stringify(messages, (_name, value: unknown) => {

@@ -1,7 +1,7 @@
 /**
- * Remembers a message, to tell later whether it has changed. Unlike `structuredClone`, a copy
- * shares its texts with the original, so that comparing them costs nothing. Objects of a class are
- * compared as JSON.
+ * Copies a message, in order to tell later whether it has changed. Unlike `structuredClone`, the
+ * copy shares its strings with the original, so comparing them costs nothing. Instances of a class
+ * are compared as JSON.
  */
 
 type Fields = Readonly<Record<string, unknown>>;

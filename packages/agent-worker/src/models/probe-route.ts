@@ -1,6 +1,7 @@
 /**
- * Makes the tiny request that tests a model. Settings may choose the provider behind a gateway, the
- * tier, or even the key. So a control differs from its request only in its content.
+ * Builds a probe: the tiny request that tests whether a model works. A request's settings may
+ * choose the provider behind a gateway, the service tier, or even the API key. So a probe keeps the
+ * settings of the request that has failed, and differs from it only in its content.
  */
 import { hash } from "node:crypto";
 import type { TokenCounts } from "../authoring/models/price.ts";
@@ -10,16 +11,19 @@ import { OWN_PROVIDER } from "./compat/answering-model.ts";
 
 export type SendProbe = (text: string, signal: AbortSignal) => Promise<TokenCounts>;
 
-/** The way that a request takes to its model. Its control takes the same one. */
+/** The model and the settings with which a request is sent. Its probe uses the same ones. */
 export interface ProbeRoute {
   readonly model: Model;
   readonly settingsDigest?: string;
   readonly send: SendProbe;
-  /** Sends it without the settings. Absent if the request has none. */
+  /** Sends the probe without the request's settings. Absent if the request has none. */
   readonly sendPlain?: SendProbe;
 }
 
-/** Options of providers that name a stored item, hold a text, or need the request's tools. */
+/**
+ * The provider options that a probe omits, because they name a stored item, hold a text, or need
+ * the request's tools.
+ */
 const OF_CONTENT =
   /^(?:conversation(?:_?id)?|previous\w+id|cached_?content|container|prompt|instructions|prediction|documents|mcp_?servers|\w*tool\w*)$/i;
 
@@ -32,7 +36,8 @@ function omitContent(providerOptions: object): NonNullable<CallOptions["provider
 }
 
 /**
- * Undefined for a script, recorded answers or a local model, which are no services.
+ * Returns undefined for a script, recorded answers or a local model, because these are not
+ * services.
  * @param request has its settings under the names of the AI SDK
  */
 export function createTextRoute(

@@ -1,12 +1,17 @@
 /**
- * Finds out whether a model answers other requests than one that has failed.
+ * Finds out whether a model responds to other requests after one request has failed. If it does,
+ * the failed request is probably at fault, and the service is not down (core/failures/fault.ts).
+ * The other request is called a probe. The code refers to these rules by their labels:
  *
- * - C1: Another request of this thread serves as the control. It has the same settings, and the
- *   same key, which that of another worker may not have.
- * - C2: Without one, a tiny request is sent. It has the settings of the failed one, and no content.
- * - C3: The leader limits these for the whole cluster, and the usage lists them apart.
- * - C4: If tiny requests keep failing while real ones are answered, only the real ones count.
- * - C5: A setting that is refused and has never worked may be mistyped. A control without it tells.
+ * - C1: Another real request of this thread serves as the probe. It has the same settings and the
+ *   same API key. A request of another worker might have another key.
+ * - C2: If there is no such request, a tiny one is sent. It has the settings of the failed request,
+ *   and none of its content.
+ * - C3: The leader limits the rate of tiny requests for the whole cluster, and the usage lists them
+ *   separately.
+ * - C4: If tiny requests keep failing while real ones succeed, only the real ones count.
+ * - C5: Settings that are rejected and have never worked may be mistyped. A second probe without
+ *   the settings shows whether they are.
  */
 
 import { BoundedMap } from "@triad/protocol";
@@ -22,15 +27,15 @@ import { SilenceWatch } from "./silence-watch.ts";
 
 const PROBES_PER_MINUTE = 120;
 const PROBE_LIMITS = { withinMs: 30_000, limitsPausesInText: false, mayWait: true };
-/** A failed control counts for this long, so that an outage causes few of them. */
+/** The result of a failed probe is reused for this long, so that an outage causes few probes. */
 const FAILURE_HOLDS_MS = 20_000;
 
-/** C4 */
+/** After this many contradictions, a recent real response overrules a failed probe (rule C4). */
 const CONTRADICTIONS_MAX = 3;
 const ANSWER_HOLDS_MS = 60_000;
 const ROUTES_KEPT = 4_096;
 
-/** C5: the models and settings with which this thread has got an answer. */
+/** The models and settings with which this thread has got a response (rule C5). */
 const provenRoutes = new BoundedMap<true>(ROUTES_KEPT);
 const nameRoute = ({ model, settingsDigest = "" }: ProbeRoute): string =>
   `${model.label} ${settingsDigest}`;
@@ -45,7 +50,7 @@ export class Probes {
   private failsUntilMs = Number.NEGATIVE_INFINITY;
   private sending: Promise<ProbeResult> | undefined;
 
-  /** C4: how often a real request was answered right after a tiny one had failed. */
+  /** How often a real request has succeeded right after a tiny one had failed (rule C4). */
   private contradictions = 0;
   private answeredAtMs = Number.NEGATIVE_INFINITY;
 
@@ -57,12 +62,15 @@ export class Probes {
     return probes;
   }
 
-  /** Whether the latest control has failed. @param ownAtMs a request is not its own control */
+  /**
+   * Whether the latest probe has failed.
+   * @param ownAtMs when the caller's own request began. A request can't serve as its own probe
+   */
   hasFailed(ownAtMs: number | undefined): boolean {
     return this.latest?.result === "failed" && this.latest.beganAtMs !== ownAtMs;
   }
 
-  /** C1. A request has ended that was under no suspicion. */
+  /** Notes the result of a real request that was not under suspicion, as a probe (rule C1). */
   note(result: ProbeResult, beganAtMs: number): void {
     this.latest = { result, beganAtMs };
     if (result === "failed") {
@@ -83,7 +91,7 @@ export class Probes {
   ): Promise<ProbeResult> {
     const resumeClock = ports.pause();
     try {
-      // If that one throws, its own step gets the error.
+      // Wait for a probe that is under way. If it throws, the step that sent it gets the error.
       while (this.sending !== undefined) await Promise.allSettled([this.sending]);
       ports.signal().throwIfAborted();
       if (ports.nowMs() < this.failsUntilMs) return "failed";
@@ -121,18 +129,18 @@ async function probe(route: ProbeRoute, queue: string, ports: ModelPorts): Promi
   const failure = await sendTinyRequest(route, queue, ports);
   if (failure === undefined) return true;
   const { model, sendPlain } = route;
-  // C5
+  // The settings may be mistyped, so try once more without them (rule C5).
   if (failure.kind !== "refused" || !sendPlain || provenRoutes.get(nameRoute(route))) return false;
   return (await sendTinyRequest({ model, send: sendPlain }, queue, ports)) === undefined;
 }
 
-/** C2 */
+/** Sends the tiny request of rule C2. Returns its failure, or undefined if it has succeeded. */
 async function sendTinyRequest(
   { model, send }: ProbeRoute,
   queue: string,
   ports: ModelPorts,
 ): Promise<Failure | undefined> {
-  // The number keeps a gateway from answering out of its cache.
+  // The random number keeps a gateway from responding out of its cache.
   const text = `Reply with OK. (${Math.floor(ports.random() * 1e9)})`;
   const silence = new SilenceWatch(model.label, PROBE_LIMITS, ports.clock, ports.signal());
   const request: MeteredRequest<TokenCounts> = {

@@ -44,7 +44,7 @@ export interface RecordedModelPorts extends ModelPorts {
   checkTools(): void;
 }
 
-/** The recorded form: what people read on the page, and what the SDK needs again. */
+/** The recorded response: what the SDK needs again in a replay, and the tokens and the cost. */
 type RecordedResult = LanguageModelV4GenerateResult & Spent;
 
 export function createRecordedModel(
@@ -116,7 +116,7 @@ async function callRecorded(
   given.checkTools();
   const read = given.prompts.read(options, given.promptTokens);
   const { tools = [] } = options;
-  // The input has only the names of the tools.
+  // The call's input has only the names of the tools, so their definitions are hashed separately.
   const hashSetup = (): { readonly setup?: string } =>
     tools.length === 0 ? {} : { setup: hashBriefly(tools) };
   const call: EffectCall = {
@@ -169,7 +169,9 @@ async function callRecorded(
   return answer;
 }
 
-/** Without the bytes of the request and the response, and with the counts that prices need. */
+/**
+ * Drops the raw request and response, and adds the token counts from which the cost is computed.
+ */
 function toRecordedForm(
   generated: LanguageModelV4GenerateResult,
 ): LanguageModelV4GenerateResult & TokenCounts {

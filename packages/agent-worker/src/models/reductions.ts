@@ -1,6 +1,8 @@
 /**
- * Lets the adapters of a model take part in the policy for failures. They know what a request has,
- * so they say what could be left out of it. They send no reduced request by themselves.
+ * Lets a model's adapters take part in handling a rejected request. Only the adapters know what the
+ * request contains, such as files or a schema, so they suggest what a retry could leave out: a
+ * *reduction*. They never send a reduced request by themselves. core/failures/policy.ts decides
+ * that.
  */
 import { StepStorage } from "../step-storage.ts";
 
@@ -20,15 +22,21 @@ export interface Reduction {
 
 export interface AdapterTry {
   readonly reduction: Reduction;
-  /** The provider's words, if it has refused an earlier try. */
+  /** The provider's error message, if it has rejected an earlier try. */
   readonly why: string | undefined;
-  /** Set if the failure may be about such a part. The smallest loss first, and all of them last. */
+  /**
+   * The adapters set this if a part that they could leave out may have caused the failure. The
+   * smallest loss comes first, and the last reduction leaves out all such parts.
+   */
   offered: readonly Reduction[];
   /** Set if new documents may be what makes the request too long. */
   shortened?: Reduction;
-  /** The `runtimeContext` from which a picked model may have its key. Errors must not quote it. */
+  /**
+   * The `runtimeContext`, from which a model that is chosen for each request may have its API key.
+   * Errors must not quote it.
+   */
   readonly secrets?: object;
-  /** These run if the answer counts. Nothing may be remembered before. */
+  /** These run if the response is accepted. Before that, an adapter must not remember anything. */
   readonly onAccepted: (() => void)[];
 }
 

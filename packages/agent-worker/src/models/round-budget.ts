@@ -1,33 +1,34 @@
 /**
- * Fits the rounds of a tool loop into a request. Each round is counted and cut once. Pure.
+ * Fits the rounds of a tool loop into the token budget of a request. A round is a model's response
+ * with the results of its tool calls. Each round is counted and cut only once. Pure.
  *
- * - B1: A request only grows until it no longer fits. So a provider's cache serves all of it but
- *   the newest round.
- * - B2: Then one cut frees much room: the newest rounds stay, older ones keep the beginning of
- *   their results, and the oldest are left out.
- * - B3: The cuts follow from the rounds alone, so every start of a step makes the same ones.
- * - B4: A model imitates its earlier calls. So arguments are shortened only if their round does not
- *   fit by itself.
+ * - B1: A request only grows at its end until it no longer fits. So a provider's prompt cache
+ *   serves all of it except the newest round.
+ * - B2: Then one cut frees a lot of room: the newest rounds stay whole, older ones keep the
+ *   beginning of their results, and the oldest are left out.
+ * - B3: The cuts follow from the rounds alone, so every start of a step makes the same cuts.
+ * - B4: A model imitates its earlier calls. So the arguments of a call are shortened only if their
+ *   round does not fit by itself.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { DROPPED_CALLS_TOKENS, describeDroppedCalls, type EndedCall } from "./dropped-calls.ts";
 import type { OutputContent } from "./output-size.ts";
 import { countResultTokens, truncateResults, truncateToMinimum } from "./shown-text.ts";
 
-/** The share of the room for the rounds that a cut leaves as they are. */
+/** After a cut, the rounds that stay whole take up to this share of the room for all rounds. */
 const WHOLE_SHARE = 1 / 3;
 /** The share of the room that is used after a cut. */
 const KEPT_SHARE = 0.6;
-/** The share that older rounds get even beside a very large one. */
+/** The share of the room that older rounds get even if the newest round is very large. */
 const OLDER_SHARE = 1 / 8;
 /**
  * The least room for rounds, however long the rest of the request is. Without it, a model would
  * forget each call at once.
  */
 const ROOM_SHARE_MIN = 1 / 4;
-/** What a provider puts around a call and its result. */
+/** The tokens that a provider adds around a tool call and its result. */
 const CALL_TOKENS = 40;
-/** For the note about rounds that are left out. */
+/** The tokens that are reserved for the note about rounds that are left out. */
 const NOTE_TOKENS = 16;
 
 /** A part of a model's answer, in the AI SDK's format. */
@@ -42,15 +43,15 @@ export interface ResponsePart {
 export interface SizedRound {
   /** The tokens of the model's answer. */
   readonly said: number;
-  /** Without those that are `readOnly`. */
+  /** The round's tool calls, except those of `readOnly` tools. */
   readonly calls: readonly EndedCall[];
   readonly results: readonly OutputContent[];
 }
 
 export interface PlacedRound {
-  /** The same object in each request. */
+  /** Must be the same object in each request, because its cut versions are cached by identity. */
   readonly round: SizedRound;
-  /** The tokens of all that is never cut, up to the next round. */
+  /** The tokens of everything that is never cut, up to the beginning of the next round. */
   readonly fixed: number;
   /** Each result may take a quarter of this. */
   readonly resultTokens: number;
@@ -89,7 +90,7 @@ export function fitRounds(
   return shown;
 }
 
-/** B2. Returns the tokens that are left. */
+/** Makes the cut of rule B2 in this file's header. Returns the tokens of the rounds that remain. */
 function cut(
   shown: (ShownRound | undefined)[],
   placed: readonly PlacedRound[],
@@ -120,7 +121,7 @@ function fitNewestRound(round: SizedRound, room: number, resultTokens: number): 
   const usual = measureRound(round, truncateResults(round.results, resultTokens));
   if (usual.tokens <= room) return usual;
   const saidMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
-  // Each result has a beginning, even when the others have used the budget up.
+  // Reserve room for the beginning of each result, which is shown even if the budget is used up.
   const least = measureRound(round, truncateToMinimum(round.results), saidMax).tokens;
   return measureRound(
     round,
@@ -139,8 +140,8 @@ function measureRound(
 }
 
 /**
- * The note is a part of a result, because some providers refuse two messages of the same role in a
- * row.
+ * Says which rounds were left out. The note is put into a tool result, because some providers
+ * reject two messages of the same role in a row.
  */
 function addOmissionNote(shown: ShownRound, dropped: readonly PlacedRound[]): ShownRound {
   const missing = dropped.length;
@@ -195,7 +196,7 @@ export function truncateParts<T extends ResponsePart>(parts: readonly T[], token
     const text = getPartText(part);
     if (!isCut(part) || fits(text, each)) return part;
     if (part.type === "text") return { ...part, text: beginningWithin(text, each, note) };
-    // Arguments must stay an object. As a text in it, their quotes take twice the tokens.
+    // Arguments must stay an object. Inside a string, their escaped quotes take twice the tokens.
     return { ...part, input: { beginning: beginningWithin(text, Math.floor(each / 2), note) } };
   });
 }

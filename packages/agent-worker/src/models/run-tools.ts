@@ -1,6 +1,6 @@
 /**
- * Runs the tools that a model has called. The model reads what goes wrong, unless that must end the
- * step.
+ * Runs the tools that a model has called. A tool's error becomes its result, so that the model can
+ * read it and react, unless the error must end the step.
  */
 
 import type { Json, ToolCall } from "@triad/protocol";
@@ -35,7 +35,7 @@ export interface ToolResult {
 interface RunOptions extends Pick<ToolUse, "onDoubt" | "ordered"> {
   readonly tools: Readonly<Record<string, Tool>>;
   getMessages(): ModelMessage[];
-  /** Without it, the log finds a call by its input. */
+  /** Without this method, the journal finds a recorded call by its input. */
   getEffectId?(toolCallId: string): string;
 }
 
@@ -119,9 +119,9 @@ async function runTool(
     };
   } catch (error) {
     if (!isForModel(error, tool, ports)) throw error;
-    // In the form in which the journal keeps the error, so that a replay tells the model the same.
+    // Use the message as the journal stores it, so that a replay tells the model the same.
     const { message } = toStepFailure(error).error;
-    // A model that takes the call for failed would make it again.
+    // Say if the tool has run. A model that believes that the call has failed would repeat it.
     const words = hasRun ? `the tool has run, but its result can't be shown: ${message}` : message;
     const note = describeChanges(changes, hasRun ? "returned" : "threw");
     return createErrorResult(

@@ -1,7 +1,7 @@
 /**
- * Reads the prompts that a step sends through `turn.model`. The AI SDK makes all messages anew for
- * each round. A message that an earlier prompt had at the same place is recognized, and is not
- * converted, counted, cut or hashed again.
+ * Reads the prompts that a step sends through `turn.model`, and fits them into the token budget.
+ * The AI SDK creates all messages anew for each round. So this file recognizes a message that an
+ * earlier prompt had at the same position, and does not convert, count, cut or hash it again.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
 import { countTokens, garbledAt, textsIn } from "../core/index.ts";
@@ -29,8 +29,8 @@ import {
 type Message = LanguageModelV4Message;
 
 /**
- * How many different messages are remembered for each place. Loops that run side by side need one
- * each.
+ * How many different messages are remembered for each position. Loops that run side by side need
+ * one each.
  */
 const VARIANTS_MAX = 32;
 /** Searching a longer tool message for times and random values would block the thread. */
@@ -49,7 +49,9 @@ export interface ReadPrompt {
 export class SdkPrompts {
   /** The names of the tools that `turn.tools` has got with `readOnly`. */
   readonly readOnlyTools: Set<string> = new Set();
-  /** By their place in a prompt, the latest first. */
+  /**
+   * The messages of earlier prompts, by their position. The latest at each position comes first.
+   */
   private readonly known: KnownMessage[][] = [];
   private tools: { readonly copy: unknown; readonly tokens: number } = {
     copy: undefined,
@@ -68,7 +70,7 @@ export class SdkPrompts {
     return {
       parts: messages.map(({ part }) => part),
       garbled: messages.filter(({ isGarbled }) => isGarbled).map(({ part }) => part.value),
-      // A model may change what it gets, so it never gets the copies.
+      // A model may modify the prompt that it gets, so it never gets the cached copies themselves.
       fitted: () =>
         within().flatMap(
           (known, at) =>
@@ -119,7 +121,7 @@ class KnownMessage {
     this.isGarbled = garbledAt(textsIn(value)) >= 0;
   }
 
-  /** Not for a tool message, whose results are counted as they are shown. */
+  /** Don't use this for a tool message, whose results are counted after they have been cut. */
   get tokens(): number {
     const { content } = this.copy;
     this.counted ??=

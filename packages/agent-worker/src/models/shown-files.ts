@@ -7,7 +7,7 @@ import { StepStorage } from "../step-storage.ts";
 import { FILE_TOKENS } from "./output-size.ts";
 
 export interface WholeFile {
-  /** As the cluster knows it. */
+  /** The media type, as the cluster knows it. */
   readonly type: string;
   readonly base64: string;
 }
@@ -18,15 +18,18 @@ export interface WholeFile {
  */
 export interface ReadableFiles {
   readonly conversation: string;
-  /** What the agent's model may get, in all. */
+  /** The token budget of a whole request to the agent's model. */
   readonly contextTokens: number;
-  /** @param asText a PDF gives its text */
+  /** @param asText whether to extract the text of a PDF */
   reading(id: string, asText: boolean): Promise<Reading>;
   page(id: string, reading: TextReading, from: number, bytesMax: number): Promise<TextPage>;
 }
 
 export interface ShownFiles extends ReadableFiles {
-  /** Undefined if the file is larger. @throws TriadError */
+  /**
+   * Returns undefined if the file is larger than `bytesMax`.
+   * @throws TriadError
+   */
   whole(id: string, bytesMax: number): Promise<WholeFile | undefined>;
   /**
    * Set if the request has Triad's `read_file`. `ifCut`: the model gets it only if it does not see
@@ -38,13 +41,13 @@ export interface ShownFiles extends ReadableFiles {
 
 /** A model gets a text of up to this size in its prompt. */
 export const TEXT_BYTES_MAX: number = 32 * 1024;
-/** As in tables and logs. Prose has more. */
+/** A cautious estimate that fits tables and logs. Prose has more bytes per token. */
 export const BYTES_PER_TOKEN = 2;
 
 export const isShortText = ({ type, bytes }: FileView): boolean =>
   type === "text/plain" && bytes <= TEXT_BYTES_MAX;
 
-/** Recorded steps have chosen their messages by this, so it must not change. */
+/** Recorded steps have used this estimate to choose their messages, so it must not change. */
 export const estimateFileTokens = (file: FileView): number =>
   isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS;
 

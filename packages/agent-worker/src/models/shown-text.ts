@@ -1,17 +1,17 @@
 /**
- * Fits tool results into a token budget. The newest come first. Of a text that is too long, the
- * beginning is shown, with a note about the rest. Files are shown as long as there is room, and
- * those of the newest result always. Pure.
+ * Fits tool results into a token budget. The newest results get their share first. Of a text that
+ * is too long, the beginning is shown, with a note about the rest. Files are shown as long as there
+ * is room, and those of the newest result always. Pure.
  *
- * Levels 0 to 2 identify a model call by these texts, and files of recorded answers hold them. So
- * they must never change.
+ * Feature levels 0 to 2 identify a model call by these texts, and files of recorded answers hold
+ * them. So the texts must never change.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { FILE_TOKENS, type OutputContent } from "./output-size.ts";
 
 /** Maximum share of the budget for one text. */
 const SHARE_MAX = 0.25;
-/** Shown of each text even when the budget is used up. */
+/** This many tokens of each text are shown even when the budget is used up. */
 const TOKENS_MIN = 64;
 
 /**
@@ -50,8 +50,8 @@ interface Beginning {
 }
 
 /**
- * The last beginning of each result. Every round shows the earlier results again, and counting
- * takes long.
+ * Caches the latest truncation of each result. Every round shows the earlier results again, and
+ * counting tokens is slow.
  */
 const beginnings = new WeakMap<OutputContent, Beginning>();
 
@@ -75,9 +75,9 @@ function truncateAndCount(whole: string, tokensMax: number): Beginning {
   return { tokensMax, text, tokens: countTokens(text) };
 }
 
-/** As little as is shown of any result, and no files. */
+/** Cuts each result to the shortest beginning that is ever shown, and drops its files. */
 export function truncateToMinimum(results: readonly OutputContent[]): readonly OutputContent[] {
-  // The newest result would keep its files.
+  // The newest result always keeps its files, so an empty one is added to take that role.
   return truncateResults([...results, { text: "", files: 0 }], 0).slice(0, -1);
 }
 

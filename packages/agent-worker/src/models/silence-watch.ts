@@ -1,6 +1,7 @@
 /**
- * Cuts off a request whose model is silent: after the `withinMs` of its list, or when the step's
- * time is over. There is no other limit, because a model may think for minutes without a word.
+ * Aborts a request whose model sends nothing: after the `withinMs` from its list of models, or when
+ * the step reaches its timeout. There is no other timeout, because a model may think for minutes
+ * without any output.
  */
 import { TriadError } from "@triad/protocol";
 import type { Failure } from "../core/failures/classify.ts";
@@ -9,9 +10,12 @@ import type { ModelClock, WatchedRequest } from "./model-clock.ts";
 
 export interface SilenceLimits {
   readonly withinMs: number | undefined;
-  /** `withinMs` also holds after each piece of text. */
+  /** `withinMs` also limits the silence after each piece of text. */
   readonly limitsPausesInText: boolean;
-  /** If not, a model that has written no text counts as slow, and its step ends with a time-out. */
+  /**
+   * Whether the step may wait out an outage of this model. If not, a model that has written no text
+   * counts as slow, and its step ends with a timeout.
+   */
   readonly mayWait: boolean;
 }
 
@@ -52,7 +56,10 @@ export class SilenceWatch implements WatchedRequest {
     }
   }
 
-  /** A piece of the answer has come. After a thought or a call, a model may well be silent. */
+  /**
+   * Call this for each piece of the response. Only text restarts the timer, because a model may
+   * well be silent after its reasoning or a tool call.
+   */
   hear(isText: boolean): void {
     this.heardAtMs = this.clock.ownMs;
     this.hasText ||= isText;

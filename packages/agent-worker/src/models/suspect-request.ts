@@ -1,4 +1,8 @@
-/** Collects the evidence against one request to one model, over all starts of its step. */
+/**
+ * Collects the evidence that one request, and not the service, causes the failures at one model.
+ * The evidence is kept over all starts of the step. core/failures/fault.ts explains the terms
+ * probe, strike and blame.
+ */
 
 import { STRIKES_TO_BLAME, type Suspicion } from "@triad/protocol/internal";
 import type { Failure } from "../core/failures/classify.ts";
@@ -7,12 +11,15 @@ import { type ModelPorts, NOTHING_SPENT } from "./model-ports.ts";
 import type { ProbeRoute } from "./probe-route.ts";
 import { Probes } from "./probes.ts";
 
-/** The least time between two starts. So no request is the control of both. */
+/**
+ * The least time between two starts of a step. A start accepts no older request as its probe, so
+ * the same request never serves as the probe of two starts.
+ */
 const BETWEEN_STARTS_MS = 1_000;
 
 export class SuspectRequest {
   route: ProbeRoute | undefined;
-  /** The cluster passes it on to the next start. */
+  /** The evidence so far. The cluster passes it on to the next start of the step. */
   suspicion: Suspicion;
   /** The failure for which the request was blamed. */
   blamedFor: Failure | undefined;
@@ -28,20 +35,20 @@ export class SuspectRequest {
     this.controlledAtMs = ports.nowMs() - BETWEEN_STARTS_MS;
   }
 
-  /** If the next try fails, one with less may follow. So people must not see its text before. */
+  /** If the next try fails, a reduced request may follow. So its text must not be streamed yet. */
   get isNearBlame(): boolean {
     return this.suspicion.strikes >= STRIKES_TO_BLAME - 1;
   }
 
   /**
-   * The latest control has failed, so the fault is not this request's. Its age does not count: after
-   * a 429, the next control may wait for minutes behind other calls.
+   * The latest probe has failed, so this request is not at fault. The age of that probe does not
+   * matter: after a 429, the next probe may wait for minutes behind other calls.
    */
   get isCleared(): boolean {
     return this.route !== undefined && Probes.of(this.route).hasFailed(this.firstTryAtMs);
   }
 
-  /** A first try is the control of other requests. */
+  /** The first try of this request serves as a probe for other requests. */
   noteFirstTry(result: ProbeResult, beganAtMs: number): void {
     if (this.route !== undefined) Probes.of(this.route).note(result, beganAtMs);
     this.controlledAtMs = beganAtMs;
@@ -56,7 +63,7 @@ export class SuspectRequest {
     return result;
   }
 
-  /** Failed tries count against the budget only once the fault is the request's. */
+  /** The cost of failed tries counts against the budget only once the request has been blamed. */
   notePaid(costUsd: number): void {
     this.suspicion = { ...this.suspicion, paidUsd: this.suspicion.paidUsd + costUsd };
     if (this.blamedFor !== undefined) this.chargeBudget();
@@ -67,7 +74,7 @@ export class SuspectRequest {
     this.chargeBudget();
   }
 
-  /** After the blame, a failure of the same sort is a refusal. */
+  /** Once the request has been blamed, another failure of the same kind counts as a rejection. */
   reclassify(failure: Failure): Failure {
     const { kind, isOverload } = this.blamedFor ?? {};
     const isSame = failure.kind === kind && failure.isOverload === isOverload;

@@ -1,6 +1,7 @@
 /**
- * The vectors of the team's embedding model, as one thread keeps them. A step waits for them only
- * for a while. The requests go on after that, so that later steps find the vectors here.
+ * Caches the vectors of the team's embedding model in one thread. A step waits for missing vectors
+ * only for a limited time. The requests continue after that, so that later steps find the vectors
+ * here.
  */
 
 import { hash, randomUUID } from "node:crypto";
@@ -56,7 +57,7 @@ export class TeamVectors {
           this.getKey(text),
           asked.then((vectors) => resize(vectors[i]!)),
         );
-      // The caller gets the error below. The next one asks again.
+      // This caller gets the error below. Forget the batch, so that the next caller asks again.
       asked.catch(() => {
         for (const text of batch) this.kept.delete(this.getKey(text));
       });

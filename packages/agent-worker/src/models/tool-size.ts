@@ -1,4 +1,4 @@
-/** Hashes and counts the description of a tool, once for all rounds. */
+/** Hashes the definition of a tool and counts its tokens, once for all rounds. */
 
 import { hash } from "node:crypto";
 import { parsedJson } from "@triad/protocol";
@@ -10,18 +10,18 @@ import { stringifyInputSchema } from "../tools/input-schema.ts";
 export interface Described {
   readonly digest: string;
   readonly tokens: number;
-  /** For people. */
+  /** The definition as JSON, for people to read. */
   readonly json: string;
 }
 
-/** By the schema, which is the same object in every round. */
+/** The cache is keyed by the schema, which is the same object in every round. */
 const described = new WeakMap<object, ExpiringMap<Described>>();
 const NO_SCHEMA = {};
 const DESCRIPTIONS_KEPT = 256;
 
 /**
- * Of what a model gets beside the input of its call, which has only the tools' names. Undefined if
- * there is nothing.
+ * Hashes the tool definitions and settings that a model gets. The recorded input of a call has only
+ * the tools' names. Returns undefined if there are neither tools nor settings.
  */
 export async function hashSetup(
   tools: readonly ToolSpec[],

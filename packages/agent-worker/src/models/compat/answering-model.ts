@@ -1,6 +1,6 @@
 /**
- * Makes a model of the AI SDK from a function that answers a whole request: a local file, recorded
- * answers, or the script of a test.
+ * Wraps a function that answers a whole request as a model of the AI SDK. The function may run a
+ * local model file, look up recorded answers, or follow the script of a test.
  */
 import type {
   LanguageModelV4CallOptions,
@@ -32,7 +32,7 @@ export function answeringModel(label: string, answer: AnswerRequest): Model {
       provider: OWN_PROVIDER,
       modelId: label,
       doGenerate,
-      // So the SDK downloads no file for it.
+      // Claims to support every URL, so that the SDK downloads no file for this model.
       supportedUrls: { "*": [/^/] },
       doStream: async (options) => ({
         stream: ReadableStream.from(toStreamParts(await doGenerate(options))),
@@ -41,7 +41,7 @@ export function answeringModel(label: string, answer: AnswerRequest): Model {
   };
 }
 
-/** For an answer that is whole at once. */
+/** Wraps a function that does not stream, so that its whole text is passed on as one piece. */
 export function inOnePiece(answer: AnswerRequest): AnswerRequest {
   return async (asked, signal) => {
     const given = await answer(asked, signal);
@@ -155,7 +155,9 @@ function toSdkResult(answer: ModelAnswer, options: CallOptions): LanguageModelV4
   };
 }
 
-/** Of a script's `parts`, the reasoning counts. Its text and its calls have their own fields. */
+/**
+ * Only the reasoning is taken from a script's `parts`. Text and tool calls have their own fields.
+ */
 function toSdkContent(
   { text, calls = [], parts }: ModelAnswer,
   { tools = [], asked }: CallOptions,
@@ -179,7 +181,7 @@ function toSdkContent(
     ),
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...calls.map(({ id, name, input, sent = input, problem: said }) => {
-      // Files of recorded answers have these words.
+      // Files of recorded answers contain this exact message.
       const problem =
         said ??
         (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);

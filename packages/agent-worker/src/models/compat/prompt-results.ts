@@ -1,7 +1,7 @@
 /**
- * Shortens tool results in a prompt of the AI SDK as levels 0 to 2 do. They identify a model call
- * by the result, and files of recorded answers hold it. So it must never change. sdk-prompt.ts
- * makes what a provider gets.
+ * Shortens the tool results in a prompt of the AI SDK, exactly as feature levels 0 to 2 do. Those
+ * levels identify a model call by the shortened prompt, and files of recorded answers contain it,
+ * so this code must never change. sdk-prompt.ts builds the prompt that a provider gets.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
 import { countTokens } from "../../core/index.ts";

@@ -1,3 +1,4 @@
+/** Converts a tool round (a response and the results of its calls) to messages of the AI SDK. */
 import type { Json } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ToolRound } from "../../compat/tool-round.ts";

@@ -1,6 +1,7 @@
 /**
- * The requests of one `turn.generate`: what the model gets in each round, and by what the log
- * identifies the call.
+ * Builds the requests of one `turn.generate`, round by round. Each round has two forms: the request
+ * that the model gets, which is cut to fit the token budget, and the input by which the journal
+ * identifies the call in a replay.
  */
 import { encodeModelResponse, type Json, type ModelResponse } from "@triad/protocol";
 import type { ModelMessage } from "ai";
@@ -34,7 +35,7 @@ export interface RoundRequest {
 type Budget = Omit<PlacedRound, "round">;
 
 export class RoundRequests {
-  /** With their results in full. */
+  /** The rounds so far, with their tool results in full. */
   readonly rounds: ToolRound[] = [];
   private readonly asked: ModelRequest;
   private readonly options: GenerateOptions;
@@ -47,7 +48,7 @@ export class RoundRequests {
   private readonly parts: [InputPart, ...InputPart[]];
   private readonly placed: PlacedRound[] = [];
   private readonly truncated = new WeakMap<ShownRound, ToolRound>();
-  /** Counted with the first round, and after a search for tools. Most calls have none. */
+  /** Computed after the first round, and again after a tool search. Most calls never need it. */
   private budget: Budget | undefined;
   private identifyingTokens: number | undefined;
 
@@ -133,11 +134,13 @@ export class RoundRequests {
   private byParts(toolsOver: boolean): Pick<EffectCall, "input" | "parts" | "messages"> {
     const { system, prompt, messages = prompt } = this.asked;
     const parts = toolsOver ? [...this.parts, { value: { toolsOver } }] : [...this.parts];
-    // The first round has checked the texts.
+    // The first round has already checked these texts for a wrong encoding.
     return { input: null, parts, messages: this.rounds.length === 0 ? [system, messages] : [] };
   }
 
-  /** As levels 0 to 2 identify a call. It must never change. */
+  /**
+   * Identifies the call by its whole input, as feature levels 0 to 2 do. This must never change.
+   */
   private asWhole(
     toolsOver: boolean,
   ): Pick<EffectCall, "input" | "stableInput" | "words" | "messages"> {
@@ -162,7 +165,7 @@ export class RoundRequests {
     return [this.options.key, this.asked.system, this.asked.prompt].join("\n");
   }
 
-  /** Left out: schemas, which are code. A tool is identified by its name. */
+  /** The input leaves out schemas, because they are code. A tool is identified by its name. */
   private buildInput(rounds: readonly ToolRound[], toolsOver: boolean): { readonly key: string } {
     const { schema: _, ...asked } = this.asked;
     const names = this.specs.map(({ name }) => name);
@@ -188,7 +191,7 @@ export class RoundRequests {
     return { tools, rounds, ...(toolsOver ? { toolsOver } : {}) };
   }
 
-  /** A replay counts and cuts nothing until it makes a new call. */
+  /** Cuts the rounds to the budget. A replay does not get here until it makes a new call. */
   private fitRounds(): readonly ToolRound[] {
     const { rounds, placed, budget } = this;
     if (budget === undefined) return [];
@@ -223,7 +226,7 @@ export class RoundRequests {
   }
 }
 
-/** Left out: whatever the provider returned, which follows from the recorded answers. */
+/** The fields of a round that identify a call. The others follow from the recorded responses. */
 const recorded = ({
   parts: _parts,
   outputs: _outputs,

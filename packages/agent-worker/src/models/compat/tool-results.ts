@@ -11,13 +11,14 @@ import { truncateResults } from "../shown-text.ts";
 
 type GetModelOutput = (round: ToolRound, i: number) => Output | undefined;
 
-/** The version for the model that the tool itself has made. */
+/** The version of a result that the tool itself has made for the model, with `toModelOutput`. */
 const ownVersion: GetModelOutput = ({ outputs = [] }, i) =>
   (outputs[i] as unknown as Output | null | undefined) ?? undefined;
 const noVersion: GetModelOutput = () => undefined;
 
 /**
- * With several rounds, the cut moves in each one. round-budget.ts cuts rarely.
+ * Shortens the results anew for each request, so the cut moves with every round. round-budget.ts
+ * has the method that cuts only rarely.
  * @param tokensMax budget for all results together
  */
 export function truncateRounds(
@@ -28,8 +29,8 @@ export function truncateRounds(
 }
 
 /**
- * The results by which levels 0 to 2 identify a model call, without regard to a tool's own version
- * for the model. They must never change.
+ * The shortened results by which feature levels 0 to 2 identify a model call. They ignore a tool's
+ * own version for the model, and must never change.
  */
 export function identifyingRounds(
   rounds: readonly ToolRound[],
@@ -50,7 +51,7 @@ function fitResults(
   );
 }
 
-/** @param shown for each of `toldIn(round)`: the same object, or what is shown of it */
+/** @param shown for each of `readResults(round)`: the same object, or its shortened version */
 export function withResults(
   round: ToolRound,
   shown: readonly OutputContent[],
