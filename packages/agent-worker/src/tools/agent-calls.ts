@@ -1,6 +1,6 @@
 /**
- * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with
- * the results it already has.
+ * Implements `turn.call` and `turn.fanOut`, with which a step calls other agents. Each call is an
+ * effect, so a step that starts again continues with the results that it already has.
  */
 import {
   checkValueSize,
@@ -40,7 +40,7 @@ interface CheckedCall {
   readonly options: AnyCall;
   readonly input: string;
   readonly deadlineMs: number | undefined;
-  /** Undefined for an agent of the team. */
+  /** The address of a remote agent. Undefined for an agent of the team. */
   readonly address: URL | undefined;
   readonly isFanOut?: true;
 }
@@ -95,7 +95,7 @@ async function makeCall(call: CheckedCall, ports: CallPorts): Promise<Called<unk
     : { ...called, output: await parseCalledOutput(called, schema) };
 }
 
-/** Undefined for an agent of the team. */
+/** Returns the address of a remote agent, or undefined for an agent of the team. */
 function parseAddress(
   callee: Callee,
   { facts, budgetUsd }: CallOptions,
@@ -140,13 +140,16 @@ function callInTeam(
   };
 }
 
-/** The called agent is not asked again: it may have done something that must not happen twice. */
+/**
+ * If the output does not fit the schema, the called agent is not asked again, because it may have
+ * done something that must not happen twice.
+ */
 async function parseCalledOutput(
   { agent, task, output }: Called,
   schema: NonNullable<AnyCall["schema"]>,
 ): Promise<unknown> {
   const read = await parseOutput(output, schema);
-  // A schema for texts.
+  // If the output does not fit as JSON, the schema may describe a plain string.
   const checked = "value" in read ? read : await checkBySchema(output, schema);
   if ("value" in checked) return checked.value;
   const message = `the answer of agent "${agent}" (task ${task}) does not fit the schema: ${"problem" in read ? read.problem : checked.problem}`;

@@ -28,14 +28,14 @@ export interface WantedCall {
   readonly name: string;
   readonly tool: Tool;
   readonly input: unknown;
-  /** The input as people and the log know it. Default: `input`. */
+  /** The input as it is shown to people and recorded in the log. Default: `input`. */
   readonly known?: unknown;
   readonly toolCallId: string;
   /** Identifies the call within its step, unless the tool has an `id` of its own. */
   readonly id?: string;
   /**
-   * Gets the arguments if a person changes them, to tell the model. Without it, nobody can change
-   * them.
+   * Called with the new arguments if a person edits them, so that the model can be told. Without
+   * this callback, nobody can edit the arguments.
    */
   readonly onChanged?: (changed: Json) => void;
 }
@@ -53,7 +53,8 @@ export class ToolRefused extends Error {
 
 /**
  * Returns the call as the person allowed it.
- * @param isRepeat the call has been tried. This question is then no part of the tool's call
+ * @param isRepeat the call has already been tried once. The question is then not linked to the
+ * model's tool call
  * @throws ToolRefused
  */
 export async function requestApproval<T extends WantedCall>(
@@ -101,7 +102,7 @@ export async function requestApproval<T extends WantedCall>(
 
 /**
  * Applies the agent's `toolApproval`, and returns whether a person must be asked. The verdict is
- * recorded, so it holds for every start, and a page shows it.
+ * recorded, so it holds for every start, and the chat UI can show it.
  * @throws ToolRefused
  */
 export async function applyApprovalRule(
@@ -129,8 +130,8 @@ export async function applyApprovalRule(
 }
 
 /**
- * Asks whether a call that may have happened is tried again. It keeps its key, so nobody can change
- * its arguments.
+ * Asks whether a call with an unknown outcome may be retried. The retry keeps the call's
+ * idempotency key, so nobody can change its arguments.
  * @throws ToolRefused
  */
 export async function requestAnotherTry(
@@ -148,7 +149,10 @@ export async function requestAnotherTry(
   }
 }
 
-/** Programs read `tool` to show an approval. Its schema allows only the arguments that it has. */
+/**
+ * Describes a call whose arguments can't be edited. Clients read `tool` to display an approval, so
+ * it is still set, with a schema that allows only the current arguments.
+ */
 function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool"> {
   const schema = `{"const":${text}}`;
   const fits = text !== "" && utf8Length(schema) <= limits.ANSWER_SCHEMA_BYTES_MAX;
@@ -156,8 +160,8 @@ function describeFixedInput(name: string, text: string): Pick<AnswerRules, "tool
 }
 
 /**
- * Arguments can be changed only if the cluster can check them, and if the schema leaves alone those
- * that the person does not touch.
+ * Describes a call whose arguments a person may edit. That is offered only if the cluster can
+ * validate them, and if the schema does not alter the arguments that the person leaves as they are.
  */
 async function describeEditableInput(
   { name, tool, input, onChanged }: WantedCall,
@@ -165,8 +169,8 @@ async function describeEditableInput(
   lengthMax: number,
 ): Promise<Pick<AnswerRules, "tool">> {
   if (onChanged === undefined || text.length > lengthMax) return {};
-  // What is shown may have been transformed already, such as euros to cents. A schema may refuse
-  // such values, or transform them again.
+  // The shown arguments may have been transformed already, such as from euros to cents. The schema
+  // may reject such values, or transform them a second time.
   const again = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(
     () => undefined,
   );
@@ -190,7 +194,7 @@ async function readDecision(given: unknown, use: WantedCall, turn: LoopTurn): Pr
   }
   const known = changedArguments(given);
   if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
-  // Nobody can change this call. The cluster has checked that these are its own arguments.
+  // This call can't be edited. The cluster has checked that the answer has the same arguments.
   if (use.onChanged === undefined) return { value: use };
   const checked = await parseBySchema(use.tool.inputSchema, known);
   if ("problem" in checked) return checked;

@@ -1,4 +1,4 @@
-/** Checks of what a step passes to `turn`. `caller` is the name of the function, for the error. */
+/** Validates the arguments of `turn` methods. `caller` is the method's name, for the error. */
 import { durationMs, TriadError } from "@triad/protocol";
 
 export function parseDuration(caller: string, what: string, duration: number | string): number {

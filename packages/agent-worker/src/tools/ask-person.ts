@@ -1,6 +1,7 @@
 /**
- * `turn.ask`. The cluster refuses answers that do not fit the choices or the JSON Schema. What only
- * the author's own schema can check is checked here, and the person is asked again if it fails.
+ * Implements `turn.ask`, which asks a person and waits for the answer. The cluster rejects answers
+ * that don't fit the choices or the JSON Schema. Rules that only the author's own schema knows are
+ * checked here, and the person is asked again if the answer breaks one.
  */
 import {
   type AnswerRules,
@@ -39,7 +40,10 @@ export async function askPerson(
   return askUntilFits(text, about, (given) => check(given, options, answer), journal);
 }
 
-/** For the question of another system, which can't be refused for its length. A cut is marked. */
+/**
+ * Truncates a question that is too long, and marks the cut. This is for questions from other
+ * systems, which can't be rejected for their length.
+ */
 export function fitQuestion(text: string, allowsLargeValues: boolean): string {
   const fits = allowsLargeValues
     ? utf8Length(text) <= limits.VALUE_BYTES_MAX
@@ -47,7 +51,9 @@ export function fitQuestion(text: string, allowsLargeValues: boolean): string {
   return fits ? text : truncateText(text, limits.QUESTION_LENGTH_MAX / 2);
 }
 
-/** Returns the value that `read` makes of the first answer that it accepts. */
+/**
+ * Asks again and again until `read` accepts the answer, and returns the value that it makes of it.
+ */
 export async function askUntilFits(
   text: string,
   about: Pick<

@@ -1,6 +1,6 @@
 /**
- * The call of a tool that the chat page runs. It is a question, so it waits without a worker, and
- * survives a restart.
+ * Calls a tool that the user's browser runs. The call is recorded as a question, so it waits
+ * without a worker, and survives a restart.
  */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
@@ -9,8 +9,8 @@ import { parseBySchema } from "./input-schema.ts";
 import { notCalled } from "./tool-question.ts";
 
 /**
- * @throws Error, for the model, if the page reports one, if its result does not fit, or if a person
- *   writes instead
+ * @throws Error that the model should read: if the browser reports an error, if its result does not
+ * fit the schema, or if the user writes a message instead
  */
 export async function callInBrowser(
   { name, tool, known, toolCallId, id }: WantedCall,

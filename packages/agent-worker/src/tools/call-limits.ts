@@ -1,6 +1,6 @@
 /**
- * Limits of tools and effects by a key. Their calls wait in a line of the leader, as the calls of a
- * model do.
+ * Applies the `limits` of tools and effects: the concurrency and the calls per minute of a key. The
+ * calls wait for a slot in a queue on the leader, as the calls of a model do.
  */
 import { type ModelLimits, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";

@@ -1,6 +1,7 @@
 /**
- * `once`: finds the result of an equal call in the same task. This start knows its step's own
- * calls, and the cluster knows all others (rules/state/tasks/repeats/equal-calls.ts).
+ * Implements the tool option `once`: finds the result of an equal call in the same task, so that
+ * the call is not made again. This start of the step knows the step's own calls, and the cluster
+ * knows all others (the coordinator's rules/state/tasks/repeats/equal-calls.ts).
  */
 
 import { hash } from "node:crypto";
@@ -15,7 +16,9 @@ import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 
-/** The step keeps its conversation busy while it polls, and most calls are short. */
+/**
+ * Polls are frequent, because the step blocks its conversation meanwhile and most calls are short.
+ */
 const POLL_FIRST_MS = 20;
 const POLL_MS_MAX = 250;
 
@@ -45,7 +48,8 @@ export class EqualCalls {
   /** Begins the work when all earlier work of this queue has ended. */
   enqueue<T>(queue: string, work: () => Promise<T>): Promise<T> {
     const earlier = this.queues.get(queue);
-    // The earlier work may wait for a person.
+    // The earlier work may wait for a person, so this call must not hold up the round's other
+    // calls.
     if (earlier !== undefined) orderedCall.getStore()?.stopBlocking();
     const running = Promise.allSettled([earlier]).then(work);
     this.queues.set(queue, running);
@@ -60,7 +64,10 @@ export class EqualCalls {
     });
   }
 
-  /** The cluster's reply is recorded, so that each replay goes the same way. */
+  /**
+   * Finds the result of an equal call. The cluster's reply is recorded, so every replay gets the
+   * same.
+   */
   async find(
     { name, undo }: Pick<EffectCall, "name" | "undo">,
     digest: string,
@@ -91,7 +98,7 @@ export class EqualCalls {
     return earlier;
   }
 
-  /** Whether the equal call that stood in the way has ended without a result. This is recorded too. */
+  /** Whether the equal call that was blocking this one has ended. The reply is recorded too. */
   async isFree(
     name: string,
     digest: string,
@@ -135,7 +142,7 @@ export class EqualCalls {
     const reply = await this.awaitOtherSteps(digest, signal);
     if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
     const { value, body, modelOutput, facts = {} } = reply.outcome;
-    // A call that has only written to the user's memory has no mark.
+    // A call that has only written to the user's memory is private too, but lacks `isPrivate`.
     const isPrivate =
       reply.outcome.isPrivate === true ||
       Object.keys(facts).some((name) => name.startsWith(limits.USER_FACT_PREFIX));

@@ -1,5 +1,5 @@
 /**
- * Tells which tools of the AI SDK run here, and refuses tools whose calls could not be recorded.
+ * Decides which tools of the AI SDK the worker runs, and rejects those that it could not record.
  */
 import { TriadError } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";

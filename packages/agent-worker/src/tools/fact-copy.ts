@@ -1,10 +1,11 @@
 /**
- * One try's own copy of the facts. Each fact is copied at its own first use, and follows the
- * changes of other calls until then. So a search that notes its source at its end collides with
- * nobody, although it took `{ facts }` at its beginning.
+ * Gives one try of a tool call its own copy of the facts. Each fact is copied only when the tool
+ * first uses it, and until then it follows the changes of other calls. So a search tool that notes
+ * its source when it ends conflicts with no other call, although it took `{ facts }` when it began.
  *
- * It has accessors, because `structuredClone` refuses a proxy. These can't see the read of a fact
- * that does not exist. So a try that only sets such a fact counts as having read its absence.
+ * The copy uses getters and setters, because `structuredClone` rejects a proxy. They can't see the
+ * read of a fact that does not exist. So a try that only sets such a fact counts as having read
+ * that it was absent.
  */
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type FactsDelta, type Json, limits } from "@triad/protocol";
@@ -58,7 +59,7 @@ export class FactCopy {
     return !isDeepStrictEqual(getField(this.base, name), getField(other, name));
   }
 
-  /** `delete` removes the accessor without calling it. */
+  /** Also checks that the getter still exists, because `delete` removes it without calling it. */
   private isUnused(name: string): boolean {
     const { get } = Object.getOwnPropertyDescriptor(this.facts, name) ?? {};
     return get !== undefined && this.unused.has(name);

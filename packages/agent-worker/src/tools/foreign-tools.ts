@@ -1,7 +1,8 @@
 /**
- * Records the tools of other frameworks. A tool is recognised by its shape, so no framework is a
- * dependency. Its copy has the same shape, and runs the original as an effect. Triad asks for
- * approvals itself, so the framework never stops its run for one.
+ * Records the calls of tools from other frameworks: the OpenAI Agents SDK, Mastra and LangChain. A
+ * tool is recognised by its shape, so no framework is a dependency. The wrapper has the same shape,
+ * and runs the original tool as an effect. Triad asks for approvals itself, so the framework never
+ * stops its run for one.
  */
 import { TriadError } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";
@@ -68,8 +69,8 @@ export function wrapForeignTool(
       Object.assign(context, { key });
       return run();
     };
-    // Triad's own options count, such as `onDoubt`. But Mastra's `id` names the tool, not a call,
-    // and the OpenAI Agents SDK keeps its `timeoutMs` itself.
+    // Triad's own options on the tool apply, such as `onDoubt`. But Mastra's `id` names the tool
+    // and not a call, and the OpenAI Agents SDK enforces `timeoutMs` itself.
     return use({
       name,
       input,
@@ -111,7 +112,7 @@ function wrapOpenAiTool(tool: OpenAiTool, record: Recorder): OpenAiTool {
           run: () => tool.invoke(run, text, context),
         });
       } catch (error) {
-        // An error would end the whole run.
+        // Return the refusal as text, because an error would end the SDK's whole run.
         if (error instanceof ToolRefused) return error.message;
         throw error;
       }
@@ -152,7 +153,10 @@ function wrapMastraTool(name: string, tool: MastraTool, record: Recorder): Mastr
 }
 
 function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder): LangChainTool {
-  /** A record could give these back only as plain data, which the graph would not understand. */
+  /**
+   * Rejects Commands, ToolMessages and interrupts. A replay could return them only as plain data,
+   * which the graph would not understand.
+   */
   const plain = async (call: () => unknown): Promise<unknown> => {
     const advice = "Set `effect: false` on it, and call `turn.effect` in it";
     if (tool.effect === false) return call();
@@ -180,7 +184,7 @@ function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder):
   };
 }
 
-/** The frameworks take any true value as a yes. */
+/** Converts the result to a boolean, because the frameworks take any truthy value as a yes. */
 function bindApproval<Args extends readonly unknown[]>(
   approval: Approval<Args>,
   ...args: Args

@@ -1,6 +1,6 @@
 /**
- * A tool's `inputSchema` in all its forms: a Standard Schema, `jsonSchema(…)` of the AI SDK, or a
- * function that returns one.
+ * Reads a tool's `inputSchema` in any of its forms: a Standard Schema, `jsonSchema(…)` of the AI
+ * SDK, or a function that returns one of these.
  */
 import { type Json, messageOf } from "@triad/protocol";
 import {

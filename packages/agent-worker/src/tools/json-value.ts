@@ -32,7 +32,7 @@ export function stringifyWithBytes(value: unknown): string {
   );
 }
 
-/** The SDK's other form of a URL, which it reads only with a URL object. */
+/** Recognizes `{ type: "url", url }`. The AI SDK reads that form only if `url` is a URL object. */
 const isUrl = (value: unknown): value is { readonly url: unknown } =>
   typeof value === "object" &&
   value !== null &&

@@ -1,6 +1,7 @@
 /**
- * What a tool's `toModelOutput` makes of one call's result. It runs inside the call's effect,
- * because the stored copy of a result has no methods. Its output is recorded with the result.
+ * Runs a tool's `toModelOutput`, which converts the result of one call into what the model reads.
+ * It runs inside the call's effect, because the stored copy of a result has lost its methods. Its
+ * output is recorded with the result.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { RecordedModelOutput } from "@triad/protocol";
@@ -22,7 +23,9 @@ export class ModelOutput {
     this.toolCallId = toolCallId;
   }
 
-  /** Converts the live result. The tool has done its work, so a failure is left for `read`. */
+  /**
+   * Converts the live result. The tool has done its work, so only `read` throws a conversion error.
+   */
   async capture(
     input: unknown,
     result: unknown,

@@ -1,4 +1,4 @@
-/** Tells the operator of each run of a tool: in the metrics, and in the log if it fails. */
+/** Reports each run of a tool to the operator: in the metrics, and in the log if the run fails. */
 
 import { limits } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
@@ -7,7 +7,9 @@ import { isCancelled, readFrames, toStepFailure } from "../effects/step-failure.
 import type { ToolRun } from "../ports.ts";
 import { shortenToolName } from "./tool-names.ts";
 
-/** Shorter values would also match words of the error, and line numbers. */
+/**
+ * Shorter input values are not hidden, because they would match ordinary words and line numbers.
+ */
 const HIDDEN_LENGTH_MIN = 4;
 const DEPTH_MAX = 16;
 
@@ -44,8 +46,8 @@ export function createCallObserver(ports: ObserverPorts): CallObserver {
 }
 
 /**
- * Counts calls whose input does not fit the schema as failed. The schema's words may quote the
- * input, so only the transcript has them.
+ * Counts calls whose input does not fit the schema as failed. The schema's error message may quote
+ * the input, so only the transcript has that message.
  */
 export function reportInvalidCalls(tools: readonly string[], ports: ObserverPorts): void {
   const names = tools.map(shortenToolName);
@@ -58,7 +60,10 @@ export function reportInvalidCalls(tools: readonly string[], ports: ObserverPort
   }
 }
 
-/** Libraries for databases and HTTP put their parameters into their errors. */
+/**
+ * Removes the values of a call's input from an error message. Database and HTTP libraries put their
+ * parameters into their errors.
+ */
 export function hideInput(message: string, input: unknown): string {
   const spellings = listValues(input)
     .filter((value) => value.length >= HIDDEN_LENGTH_MIN)

@@ -1,6 +1,7 @@
 /**
- * The journal of a step that the staff tries again. Such a try must change nothing without their
- * yes. Tools ask for it in tool-call.ts, and all other calls here.
+ * The journal for a step that an operator runs again as a trial. A trial must not change anything
+ * outside without the operator's approval. tool-call.ts asks for that approval before a tool runs,
+ * and this journal asks before every other call.
  */
 import { TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
@@ -13,7 +14,8 @@ import { askPerson, fitQuestion } from "./ask-person.ts";
 export class OperatorTrialJournal extends EffectJournal {
   override async run(...given: Parameters<EffectJournal["run"]>): Promise<unknown> {
     const [call, , undoing] = given;
-    // An undo takes back what the staff has allowed. A tool that writes has asked for its effects.
+    // An undo only takes back what the operator has allowed. And a tool that writes has already
+    // been approved, together with the effects inside it.
     const isAllowed = undoing === null || enclosingTool.getStore()?.isReadOnly === false;
     const question = isAllowed ? undefined : writeQuestion(call);
     if (question !== undefined) await this.askOperator(call, question);
@@ -35,7 +37,7 @@ export class OperatorTrialJournal extends EffectJournal {
   }
 }
 
-/** Undefined if the call changes nothing outside, or asks by itself. */
+/** Returns undefined if the call changes nothing outside, or asks for approval by itself. */
 function writeQuestion(call: EffectCall): string | undefined {
   const { kind, name, input, readOnly, providerTools = [] } = call;
   if ((kind === "effect" || kind === "message") && readOnly !== true)

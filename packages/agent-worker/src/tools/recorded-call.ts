@@ -1,4 +1,8 @@
-/** Runs a tool as an effect. A tool that asks a person runs again, as another effect. */
+/**
+ * Runs a tool as an effect, and translates the tool's options (retries, timeout, undo and so on)
+ * into those of the effect. A tool that asks a person runs again once it has the answer, as another
+ * effect (see tool-question.ts).
+ */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
@@ -62,7 +66,10 @@ export async function callAsEffect(
   }
 }
 
-/** A `readOnly` tool whose change of a fact collides with another runs again after the others. */
+/**
+ * Runs the tool, and then shows its changes of facts to other calls. If a `readOnly` tool's change
+ * conflicts with another call's, the tool runs again after the other calls.
+ */
 async function runAndPublish(
   { tool, ordered }: ToolUse,
   facts: CallFacts,
@@ -79,9 +86,9 @@ async function runAndPublish(
   return result;
 }
 
-/** Whether the model reads that a call without an answer has an unknown outcome. */
+/** Whether the model is told that the outcome is unknown when a call gets no response. */
 function reportsUnknownOutcome(tool: Tool, { defaults }: ToolPorts): boolean {
-  // Most tools were written before Triad, and don't pass their key on.
+  // Most tools were not written for Triad, and don't pass their idempotency key on.
   const isDefault = !defaults.retriesUnansweredTool && !isServerCall(tool.execute);
   return (
     tool.readOnly !== true && (isDefault || tool.timeoutMs !== undefined || tool.once === true)
@@ -113,7 +120,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
     ...createSecondApproval(use, ports),
     equality: describeEquality(use),
     edit: use.edit,
-    // For the question whether a call in doubt has happened.
+    // An operator answers the question whether a call with an unknown outcome has happened.
     ...(tool.answeredBy !== undefined && { answer: { answeredBy: "staff" } }),
     readOnly: tool.readOnly,
     isServerCall: isServerCall(tool.execute),
@@ -124,7 +131,7 @@ function describeEffect(use: ToolUse, ports: ToolPorts): Omit<EffectCall, "input
   };
 }
 
-/** Whether an equal call gets this one's key after an unknown outcome. */
+/** Whether an equal call gets this call's idempotency key after an unknown outcome. */
 export function sharesKey(use: ToolUse): boolean {
   const { tool } = use;
   const { onDoubt = use.onDoubt } = tool;
@@ -158,7 +165,7 @@ function createLimiter(
   );
 }
 
-/** A call that only asked a person has done nothing. */
+/** Wraps the tool's `undo`. A run that ended with a question to a person is not undone. */
 export function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
   const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
   const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });

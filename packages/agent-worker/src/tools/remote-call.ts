@@ -1,14 +1,14 @@
 /**
- * `turn.call` of an agent elsewhere. It is made of ordinary effects, so the cluster needs to know
- * nothing of A2A.
+ * Implements `turn.call` for a remote agent, over the A2A protocol. The call is made of ordinary
+ * effects, so the cluster does not need to know A2A.
  *
- * - R1: The message is sent once. If its answer was lost, it is repeated with the same id.
- * - R2: A2A tells nobody when a task has ended. So the step watches it for a while, and then sleeps
- *   without a worker, longer each time.
- * - R3: An answer is sent only if its question is still open. Otherwise a "yes" could approve the
- *   next question.
- * - R4: The undo that cancels the task belongs to an effect of its own. A retry makes again what
- *   was undone, and must not send the message again.
+ * - R1: The message is sent once. If its response is lost, it is sent again with the same id.
+ * - R2: The remote agent does not report when its task has ended. So the step polls the task for a
+ *   while, and then sleeps without a worker, for longer each time.
+ * - R3: A person's answer is sent only if its question is still open. Otherwise a "yes" could
+ *   approve the next question.
+ * - R4: The undo that cancels the remote task belongs to an effect of its own. A retry repeats the
+ *   effects that were undone, and it must not send the message again.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { approvalIn, type Defaults, type FactsDelta, TriadError, textOf } from "@triad/protocol";
@@ -25,7 +25,7 @@ export interface CallPorts {
    */
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
-  /** The calls of the team's agents that this start has made or planned. */
+  /** How many calls to the team's agents this start of the step has made or planned. */
   readonly callCount: { planned: number };
   /** The effects that the step has reached, without calls of agents. */
   countOtherEffects(): number;
@@ -44,13 +44,13 @@ export interface RemoteOrder {
   readonly deadlineMs: number | undefined;
 }
 
-/** The task as it was at that time. */
+/** The remote task as it was at the time `at`. */
 type Seen = RemoteTask & { readonly at: number };
 
 const WATCH_MS = 30_000;
 const LOOK_MS_MIN = 25;
 const LOOK_MS_MAX = 2_000;
-/** Each pause takes this share of the time so far. A day of waiting then needs about 60 effects. */
+/** Each sleep lasts this share of the wait so far. A day of waiting then needs about 60 effects. */
 const PAUSE_SHARE = 0.25;
 const REASON_LENGTH_MAX = 2_000;
 
@@ -61,7 +61,7 @@ export class RemoteCall {
   private readonly order: RemoteOrder;
   private readonly ports: CallPorts;
   private link: Promise<RemoteAgent> | undefined;
-  /** Of the questions that a person has answered. A task may go on showing one for a moment. */
+  /** The marks of the questions that are answered. A task may go on showing one for a moment. */
   private readonly marks = new Set<string>();
   private key = "";
   private count = 0;
@@ -114,7 +114,7 @@ export class RemoteCall {
     return state === ASKS && !this.marks.has(mark);
   }
 
-  /** Asks a person here what the agent asks. */
+  /** Passes the remote agent's question on to a person, and sends the answer back. */
   private async relay(asked: Seen): Promise<Seen> {
     const { journal } = this.ports;
     const call = this.next("message", "a2a.answer", asked);
@@ -125,7 +125,7 @@ export class RemoteCall {
       `${this.order.address.host} asks: ${asked.text}`,
       this.ports.defaults.allowsLargeValues,
     );
-    // A2A has no form for an approval. Another Triad asks for one in its usual words.
+    // A2A has no message type for approvals. A remote Triad is recognized by its usual wording.
     const answer = await askPerson(
       question,
       { id: call.id, ...limit },
@@ -135,7 +135,7 @@ export class RemoteCall {
     this.marks.add(asked.mark);
     return this.effect(call, async (agent, key) => {
       const now = await agent.get(asked.id);
-      // R3.
+      // Send the answer only if its question is still open (rule R3).
       const isOpen = now.state === ASKS && this.marks.has(now.mark) && Date.now() < this.endAt;
       return {
         ...(isOpen ? await agent.send(key, textOf(answer as never), now) : now),
@@ -152,7 +152,7 @@ export class RemoteCall {
     for (const began = Date.now(); ; ) {
       const watchedMs = Date.now() - began;
       const isLast = watchedMs >= WATCH_MS || Date.now() >= this.endAt;
-      // The agent may be restarting.
+      // Only the last poll may fail the call, because the agent may be restarting.
       const task = await agent
         .get(id)
         .catch((error: unknown) => (isLast ? Promise.reject(error) : undefined));

@@ -1,6 +1,6 @@
 /**
- * Stores the files that a tool gives its model as bytes. The model then gets them like a user's:
- * converted, cut to size, and with `read_file` for the rest.
+ * Stores the files that a tool returns to its model as bytes. The model then gets them in the same
+ * way as a user's files: converted, cut to size, and with `read_file` for the rest.
  */
 import { type Defaults, type FileView, PICTURE_TYPES, TriadError } from "@triad/protocol";
 import { z } from "zod";
@@ -38,7 +38,7 @@ type InlineFile = z.output<typeof fileSchema>;
 
 const isTakenAsItIs = ({ mediaType }: InlineFile): boolean =>
   ["image", "image/*", "application/pdf", ...PICTURE_TYPES].includes(mediaType);
-/** A model gets no stored sound or film. */
+/** Audio and video are not stored, because a model never gets such files from the store. */
 const isPlayed = ({ mediaType }: InlineFile): boolean => /^(?:audio|video)\b/.test(mediaType);
 
 /**
@@ -74,7 +74,7 @@ export async function storeResultFiles(
     return { type: "json", value: [await store(Buffer.from(text), `${toolName}.txt`), ...files] };
   } catch (error) {
     if (!(error instanceof TriadError)) throw error;
-    // The tool has done its work, and the provider may take the bytes.
+    // Don't fail: the tool has done its work, and the provider may accept the raw bytes.
     warn(`the files of the tool "${toolName}" were not stored or converted: ${error.message}`);
     return output;
   }

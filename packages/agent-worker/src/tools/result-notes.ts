@@ -1,4 +1,7 @@
-/** What a model is told with a tool's result, if the call did not go as it had asked. */
+/**
+ * Writes the note that a model gets with a tool's result if the call did not run as the model had
+ * asked, for example because a person has edited the arguments.
+ */
 import type { Json } from "@triad/protocol";
 import type { KeyNote } from "@triad/protocol/internal";
 
@@ -24,7 +27,7 @@ const KEY_NOTES: Readonly<Record<KeyNote, string>> = {
     "A writing request of this call has succeeded before the error, so that part has happened.",
 };
 
-/** A model that does not learn of a change reports what it had asked for. */
+/** Without this note, a model would tell the user that the call ran as it had asked. */
 export function describeChanges(
   { changedInput, isReused, keyNotes = [], lostFacts }: CallChanges,
   end: "returned" | "threw" = "returned",

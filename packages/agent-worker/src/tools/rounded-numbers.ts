@@ -1,4 +1,7 @@
-/** Refuses a tool's input with an integer that has lost digits. A rounded id names another thing. */
+/**
+ * Rejects a tool input with an integer that is too large for a JavaScript number and has lost
+ * digits. A rounded id would refer to something else.
+ */
 import { longNumberIn, longNumberProblem } from "@triad/protocol";
 import { ROUND_DIGITS_MAX } from "../authoring/input/long-integers.ts";
 

@@ -53,7 +53,8 @@ function buildRules(form: object, fields: Fields): AnswerRules {
   if (fields.length === 0) return { choices: ["yes", "no"] };
   const bareValues = fields.length === 1 ? fields.map(([, field]) => field) : [];
   const anyOf = [{ type: "object" }, ...bareValues, { const: DECLINE, title: "Decline" }];
-  // The server checks a form that is too long. Several fields still need an object.
+  // If the form is too long to store, only the server checks it. Even then, a form with several
+  // fields needs an object.
   const schema = [{ ...form, anyOf }, { anyOf }]
     .map((rules) => JSON.stringify(rules))
     .find((text) => utf8Length(text) <= limits.ANSWER_SCHEMA_BYTES_MAX);
@@ -70,7 +71,7 @@ function readAnswer(given: unknown, fields: Fields): ElicitResult {
   // "Decline" may be one of the server's own choices.
   const isChoice = isObject(field) && ["enum", "oneOf", "anyOf"].some((key) => key in field);
   if ((isChoice ? text : text.trim().toLowerCase()) === DECLINE) return { action: "decline" };
-  // Other JSON than the form is the text of the field.
+  // JSON that is not the form counts as the text of the field.
   const typed = parsedJson(text);
   const isForm =
     isObject(typed) && (fields.length > 1 || name in typed || Object.keys(typed).length === 0);

@@ -1,11 +1,11 @@
-/** `turn.sleep`. */
+/** Implements `turn.sleep`, a durable timer during which the step needs no worker. */
 import { limits, parseStart } from "@triad/protocol";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { invalid, parseDuration } from "./arguments.ts";
 import { notCalled } from "./tool-question.ts";
 
-/** A sleep is a question that nobody sees. It ends at its deadline. */
+/** A sleep is recorded as a question that nobody sees, and that ends at its deadline. */
 export async function sleep(time: number | string | Date, journal: StepJournal): Promise<void> {
   if (time instanceof Date && Number.isNaN(time.getTime()))
     throw invalid("turn.sleep", "the date is invalid");
@@ -21,8 +21,8 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
       : `until ${until.text}`;
   const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
   const input = until === undefined ? { ms: withinMs } : { until: until.text };
-  // "In ten minutes" gives another time whenever the step starts. `stableInput: null` makes it match
-  // the recorded sleep.
+  // Code such as "now plus ten minutes" gives another time in each start of the step. With
+  // `stableInput: null`, the call still matches the recorded sleep.
   await journal.run(
     {
       kind: "sleep",

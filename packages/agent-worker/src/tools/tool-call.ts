@@ -83,7 +83,7 @@ const asksOperator = ({ tool }: ToolUse, { isStaffTry }: ToolPorts): boolean =>
   isStaffTry && tool.readOnly !== true;
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
-  // The rule comes first, because it may forbid the call.
+  // `needsApproval` runs first, because the agent's `toolApproval` may forbid the call.
   if (!(await needsApproval(wanted, ports)) && !asksOperator(wanted, ports)) return wanted;
   const approved = await requestApproval(wanted, ports);
   if (approved === wanted) return { ...wanted, isApproved: true };
@@ -97,8 +97,9 @@ async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolU
 }
 
 /**
- * Looks for an earlier result before the approval, so that nobody is asked in vain, and again after
- * it. Meanwhile a person may have changed the input, or another agent may have made the call.
+ * Calls a tool that has `once`. It looks for the result of an equal call before the approval, so
+ * that nobody is asked in vain. It looks again after the approval, because a person may have
+ * changed the input, or another agent may have made the call in the meantime.
  */
 function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
   const { equalCalls, effects } = ports;
@@ -120,7 +121,8 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
       return result;
     }).catch(async (error: unknown) => {
       if (messageOf(error) !== ALREADY_BEGUN) throw error;
-      // A step that began at level 5 has gone on after this error, and its replay must too.
+      // A step that began at feature level 5 did not retry after this error, so its replay must not
+      // retry either. Only an error with `mayRetry` allows it.
       const { mayRetry } = error as { readonly mayRetry?: boolean };
       if (mayRetry && (await equalCalls.isFree(use.name, digestUse(use), effects, ports.signal())))
         return call(use);
@@ -183,7 +185,10 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   }
 }
 
-/** A tool may pass its key on in a way that no watch sees, such as in SQL. */
+/**
+ * Notes when the tool reads its idempotency key. The tool may pass the key on in a way that
+ * watching its HTTP requests can't see, such as in SQL.
+ */
 function watchKey(options: { key: string }): void {
   let { key } = options;
   Object.defineProperty(options, "key", {

@@ -1,9 +1,11 @@
 /**
- * The facts that a step's tools read and change. A call copies each at its first use, with the
- * changes of all calls that have ended. Its own changes are recorded with its result.
+ * Manages the facts that a step's tools read and change. A call copies each fact when it first uses
+ * it, and so sees the changes of all calls that have ended by then. The call's own changes are
+ * recorded with its result.
  *
- * effects/journal/call-order.ts keeps such calls from running together. If two have read before either has
- * ended, the one that ends last wins, and the model is told.
+ * effects/journal/call-order.ts keeps calls that use facts from running at the same time. If two
+ * calls have read a fact before either has ended, the call that ends last wins, and the model is
+ * told.
  */
 
 import { type Defaults, type FactsDelta, type Json, limits } from "@triad/protocol";
@@ -17,7 +19,7 @@ import { FactCopy, type Facts } from "./fact-copy.ts";
 
 /** The facts of one call. */
 export interface CallFacts extends RecordedFacts {
-  /** A try of the call begins. Returns a function for its copy. */
+  /** Begins a try of the call. Returns a function that gets the try's copy of the facts. */
   begin(): () => Record<string, Json>;
   /** Whether the latest try has changed a fact. */
   hasChanges(): boolean;
@@ -49,20 +51,20 @@ interface FactPorts {
 
 interface Try {
   copy?: FactCopy;
-  /** Set when it is published. */
+  /** The facts in which this try overwrites another call's change. Set when it is published. */
   overwritten?: readonly string[];
 }
 
 export class ToolFacts {
   /** The model's ids of the calls that have used the memory of the task's user. */
   readonly privateCalls: Set<string> = new Set();
-  /** For the calls that another framework's loop makes. Undefined for an older team. */
+  /** Orders the calls of another framework's loop. Undefined with older `defaults`. */
   readonly order: CallOrder | undefined;
   private readonly ports: FactPorts;
-  /** The changes of an older team, also those that it recorded before it got new defaults. */
+  /** The changes under older `defaults`, including those recorded before the team got new ones. */
   private readonly merged: MergedFacts;
   private kept: FactsDelta = {};
-  /** Of the tools that have returned, and whose results the step has not got yet. */
+  /** The changes of the tools that have returned, but whose results the step has not got yet. */
   private readonly published = new Map<FactUser, FactsDelta>();
   private readonly proposed = new Map<FactUser, FactsDelta>();
   /** For each running call: updates its copy. */
@@ -135,7 +137,8 @@ export class ToolFacts {
       },
       keep: (changes, overwritten) => {
         const names = Object.keys(changes);
-        // What was not recorded in order can be merged only with its like.
+        // Changes that were recorded without call ordering can be merged only with others of that
+        // kind.
         const isInOrder = overwritten !== undefined || names.some((name) => name in this.kept);
         if (isInOrder) this.kept = { ...this.kept, ...changes };
         this.updateCopies();
@@ -149,7 +152,8 @@ export class ToolFacts {
     if (call.isRecorded) {
       this.followers.set(call, () => copy.follow(readNewest()));
     } else if (this.ports.defaults.overtakesWaitingCalls) {
-      // A replay runs this tool again. Only delivered results come at the same moment then.
+      // A replay runs this tool again. So the tool sees only the changes of results that the step
+      // has got, because only those arrive at the same point in a replay.
       this.followers.set(call, () => copy.follow(this.readWith(this.changed)));
     }
   }

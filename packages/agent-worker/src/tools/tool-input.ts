@@ -1,6 +1,7 @@
 /**
- * Reads a tool's input by its schema. A schema may make other values of it: dates, sets, objects of
- * a class. The log holds JSON, so each start of a step reads what the model had sent once more.
+ * Parses a tool's input with its schema. A schema may turn the input into values that JSON can't
+ * hold, such as dates, sets or instances of a class. The log stores JSON, so each start of a step
+ * parses the model's original input again.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ToolCall } from "@triad/protocol";

@@ -1,4 +1,4 @@
-/** The name of a tool is a part of its calls' names in the log, whose length is limited. */
+/** Shortens long tool names. The log names a call after its tool, and limits that name's length. */
 import { hash } from "node:crypto";
 import { limits, TOOL_PREFIX } from "@triad/protocol";
 

@@ -16,7 +16,9 @@ import { StepStorage } from "../step-storage.ts";
 interface Asked {
   readonly [ASKED]: EffectCall;
   readonly key: string;
-  /** See StepJournal.readLike. Results of 0.9.0 and earlier don't have it. */
+  /**
+   * See StepJournal.readLike. Results that release 0.9.0 or earlier has recorded lack this field.
+   */
   readonly like?: string;
 }
 
@@ -30,12 +32,12 @@ export interface GivenAnswer {
 
 /** One run of a tool's code. */
 interface ToolRun {
-  /** The answers that it has not taken yet. */
+  /** The answers that this run has not used yet. */
   readonly answers: GivenAnswer[];
   readonly resumesCall: boolean;
   readonly followsServerQuestion: boolean;
   readonly isRepeat: boolean;
-  /** Resolves when it ends with a question. */
+  /** Resolves if the run ends with a question. */
   readonly asked: Promise<unknown>;
   endWith(question: EffectCall): void;
   readLike(question: EffectCall): string;
@@ -46,7 +48,7 @@ const sharedAnswers = new WeakMap<StepJournal, Map<string, Promise<unknown>>>();
 
 /** The answers that may belong to this question or wait. */
 function listCandidates({ signal }: Question): readonly GivenAnswer[] {
-  // A tool may take another way in this run. A wait still gets only its own signal.
+  // The tool may take another path in this run. A wait must still get only its own signal.
   return (toolRuns.getStore()?.answers ?? []).filter(
     ({ question }) =>
       question.signal?.name === signal?.name && question.signal?.after === signal?.after,
@@ -54,7 +56,8 @@ function listCandidates({ signal }: Question): readonly GivenAnswer[] {
 }
 
 /**
- * Within one version, answers also count in their order: the tool runs anew, so it may put a new
+ * Finds the answer to a question that the tool has asked before. Within one version of the team,
+ * answers also match by their order, because the tool runs from its beginning and may put a new
  * link or id into its question each time.
  */
 function findToolsAnswer(asked: EffectCall, like: string): GivenAnswer | undefined {
@@ -85,7 +88,7 @@ export const hasAnswer = (question: Question): boolean => findExactAnswer(questi
 /** Whether the tool's last run has left a call running outside, which this run must go on with. */
 export const resumesCall = (): boolean => toolRuns.getStore()?.resumesCall === true;
 
-/** Whether an earlier run of the tool has begun a call, during which its server has asked. */
+/** Whether an earlier run of the tool has begun a call in which its MCP server asked a question. */
 export const followsServerQuestion = (): boolean =>
   toolRuns.getStore()?.followsServerQuestion === true;
 

@@ -1,6 +1,7 @@
 /**
- * `toolSearch()` and `deferLoading` of the AI SDK. The SDK leaves the search to the loop that runs
- * the tools. A model gets a deferred tool once a search has returned its name.
+ * Supports `toolSearch()` and `deferLoading` of the AI SDK, with which a model finds tools by
+ * keyword instead of getting them all. The SDK leaves the search to the loop that runs the tools. A
+ * model gets a deferred tool once a search has returned its name.
  */
 import { z } from "zod";
 import type { Tool } from "../authoring/turn.ts";

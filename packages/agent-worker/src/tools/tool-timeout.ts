@@ -1,4 +1,4 @@
-/** A tool's time limit, and the error of a call that got no answer. */
+/** Applies a tool's timeout, and creates the error for a call that got no response. */
 
 import type { Tool } from "../authoring/turn.ts";
 import { isOutcomeUnknown, OutcomeUnknown } from "../effects/outcome/unknown-outcome.ts";
@@ -6,7 +6,7 @@ import { CallTimeout } from "../effects/timeouts/call-timeouts.ts";
 import { findQuestionPromise } from "./tool-question.ts";
 import { digestUse, type ToolPorts, type ToolUse } from "./tool-use.ts";
 
-/** A tool with `effect: false` has no limit. The calls inside it have theirs. */
+/** A tool with `effect: false` has no timeout. The calls inside it have their own. */
 export function runWithinLimit(
   use: ToolUse,
   key: string,

@@ -1,4 +1,7 @@
-/** One use of a tool by a step, and what it needs of that step. */
+/**
+ * Describes one call of a tool (`ToolUse`), and what the call needs from its step (`ToolPorts`).
+ * Also has the rules for what an approval covers, and for which errors the model gets to read.
+ */
 import { isErrorCode, messageOf, type OnDoubt } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
@@ -18,7 +21,7 @@ export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly callTimeouts: CallTimeouts;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
-  /** The staff tries a step again, so each tool without `readOnly` asks them first. */
+  /** An operator runs the step as a trial, so each tool without `readOnly` needs their approval. */
   readonly isStaffTry: boolean;
   readonly stepTurn: Turn;
   readonly observeCall: CallObserver;
@@ -39,15 +42,17 @@ export interface ToolUse extends WantedCall {
   readonly onKeyNotes?: EffectCall["onKeyNotes"];
   readonly onRun?: EffectCall["onRun"];
   readonly key?: EffectCall["key"];
-  /** For a call inside a tool: it shares a key only with calls that have this digest too. */
+  /**
+   * For a call inside a tool: it shares an idempotency key only with calls that have this digest.
+   */
   readonly keyDigest?: string | undefined;
   /** Called if a parallel call has changed these facts too, and one change is lost. */
   readonly onFactsLost?: (names: readonly string[]) => void;
   /** A person has approved this call. */
   readonly isApproved?: true;
-  /** They have set other arguments. */
+  /** Set if the person who approved the call has changed its arguments. */
   readonly edit?: EffectCall["edit"];
-  /** Its place among the calls of its round. */
+  /** The call's position among the calls of its round. */
   readonly ordered?: OrderedCall | undefined;
 }
 
@@ -56,7 +61,7 @@ export const addToOrder = (order: CallOrder, { readOnly, effect }: Tool): Ordere
 
 export type SecondApproval = Pick<EffectCall, "approveAgain" | "repeatsAfterCrash">;
 
-/** One yes allows one try, unless the author has said that a repeat is safe. */
+/** One approval allows one try, unless the author has said that a repeat is safe. */
 export function createSecondApproval(use: ToolUse, ports: ToolPorts): SecondApproval | undefined {
   if (describeApproval(use) !== "oneTry") return undefined;
   return {

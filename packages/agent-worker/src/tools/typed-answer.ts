@@ -1,6 +1,6 @@
 /**
- * Asks for an answer by schema, and reads it. The schema is also described in words, for models
- * that do not support schemas.
+ * Asks a model for output that fits a schema, and parses that output. The schema is also described
+ * in the system prompt, for models that don't support structured output.
  */
 
 import { type Checked, checkBySchema, stringifySchema } from "../authoring/answer-schema.ts";
@@ -32,8 +32,8 @@ export async function parseOutput(text: string, schema: AnswerSchema<unknown>): 
 }
 
 /**
- * The only field of the object in which a provider gets a list, a choice or a union, because it
- * accepts only objects.
+ * Providers accept only an object as the schema of an output. So a list, a choice or a union is
+ * wrapped in an object that has only this field.
  */
 export const WRAPPER = "answer";
 

@@ -1,6 +1,7 @@
 /**
- * Runs a tool with `effect: false`. The effects inside it are recorded in its place, and get the
- * rules of a tool: an unknown outcome is told as such, and a repeat keeps its key.
+ * Runs a tool with `effect: false`. The tool itself is not recorded, but the effects inside it are,
+ * and they follow the rules for tools: the model is told if an outcome is unknown, and a repeated
+ * call keeps its idempotency key.
  */
 
 import type { EffectOutcome } from "@triad/protocol";
@@ -20,12 +21,12 @@ import { describeApproval, type SecondApproval, type ToolUse } from "./tool-use.
 
 interface InnerRules {
   readonly secondApproval: SecondApproval | undefined;
-  /** A call without an answer is told as unknown. */
+  /** Whether the model is told that the outcome is unknown when a call gets no response. */
   readonly reportsUnknownOutcome: boolean;
   endsStep(error: unknown): boolean;
 }
 
-/** Pages and notes show the result. A replay does not need it. */
+/** The result is kept only for the chat UI and for notes. A replay does not need it. */
 const RESULT_LENGTH_MAX = 16_000;
 
 export async function runUnrecorded(

@@ -1,6 +1,6 @@
 /**
- * Notices tools that a model of `turn.model` has called although they did not go through
- * `turn.tools`.
+ * Warns of tools that a model of `turn.model` has called although they were not passed through
+ * `turn.tools`. Their calls are not recorded, so they would run again in each start of the step.
  */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 
@@ -19,8 +19,9 @@ export class UnrecordedTools {
   }
 
   /**
-   * The AI SDK returns such a call to its caller, and nobody is asked.
-   * @param answer the last one of a step that has ended
+   * Warns of tool calls that never ran. The AI SDK returns a call that needs its `toolApproval` to
+   * the caller, and nobody is asked.
+   * @param answer the last model response of a step that has ended
    */
   *warnOfSkipped(answer: LanguageModelV4GenerateResult | undefined): Generator<string> {
     for (const part of answer?.content ?? [])
@@ -37,8 +38,8 @@ export class UnrecordedTools {
   }
 
   /**
-   * One for each such tool.
-   * @param answer one after which the model was asked again, so its tools have run
+   * Yields one warning for each tool that is not recorded.
+   * @param answer a response after which the model was asked again, so its tools have run
    */
   *warnings(answer: LanguageModelV4GenerateResult | undefined): Generator<string> {
     for (const part of answer?.content ?? []) {

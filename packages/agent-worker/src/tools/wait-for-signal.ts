@@ -1,6 +1,7 @@
 /**
- * `turn.waitFor`. The cluster hands over the signals of a name in order, each as the result of one
- * effect. Their data is checked here, because only the author's own schema knows all its rules.
+ * Implements `turn.waitFor`. The cluster delivers the signals of a name in order, each as the
+ * result of one effect. Their data is validated here, because only the author's own schema knows
+ * all its rules.
  */
 import {
   type AnswerRules,

@@ -6,7 +6,7 @@ const UNSPACED =
 const WORD_BREAK = /[^\p{L}\p{M}\p{N}]+|(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/u;
 const STEM_LENGTH_MIN = 4;
 const ENDING_LENGTH_MAX = 3;
-/** What a word with another ending counts. The word itself counts 1. */
+/** The score of a word with another ending. An exact match scores 1. */
 const OTHER_FORM = 0.75;
 
 /** Returns a function that counts the query's words in a text. */
@@ -37,7 +37,10 @@ function splitPairs(run: string): readonly string[] {
   return characters.slice(1).map((second, i) => characters[i] + second);
 }
 
-/** As "tag" and "tags" do, "query" and "queries", or "Rechnung" and "Rechnungen". */
+/**
+ * Whether two words differ only in their ending, as "tag" and "tags", "query" and "queries", or
+ * "Rechnung" and "Rechnungen" do.
+ */
 function shareStem(a: string, b: string): boolean {
   const [short, long] = a.length <= b.length ? [a, b] : [b, a];
   if (short.length > 1 && (long === `${short}s` || long === `${short}es`)) return true;

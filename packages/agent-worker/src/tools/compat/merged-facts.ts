@@ -1,6 +1,7 @@
 /**
- * The facts of parallel calls before `defaults: "0.8"`. No call sees another's changes. They are
- * merged in the order of the calls, whichever ends first. If that fails, the later call wins.
+ * Merges the facts that parallel tool calls change, for teams with `defaults` before `"0.8"`. No
+ * call sees another call's changes. The changes are merged in the order of the calls, no matter
+ * which call ends first. If two changes can't be merged, the later call wins.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { FactsDelta, Json } from "@triad/protocol";
